@@ -21,11 +21,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code acl} command, with a method for each of its subcommands. */
 @Command(
@@ -33,11 +30,9 @@ import picocli.CommandLine.Spec;
     description = "List, add and remove ACLs, and explain what they decide.",
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false)
-final class AclCommand implements Runnable {
+final class AclCommand extends CommandGroup {
   /** A client from nowhere in particular. */
   private static final String ANY_ADDRESS = "0.0.0.0";
-
-  @Spec private CommandSpec spec;
 
   /** What an ACL says, in the order of a sentence: user, operation, resource. */
   private static final class AclArguments {
@@ -76,10 +71,8 @@ final class AclCommand implements Runnable {
     }
   }
 
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "acl needs a command: list, missing, add, remove or explain");
+  AclCommand() {
+    super("list, missing, add, remove or explain");
   }
 
   @Command(name = "list", aliases = "ls", description = "List all ACLs.", sortOptions = false)
@@ -101,10 +94,7 @@ final class AclCommand implements Runnable {
   private int show(
       ClientOptions client, OutputOption output, Function<Admin, Future<List<Acl>>> which)
       throws InterruptedException {
-    List<Acl> acls;
-    try (AdminSession session = new AdminSession(client)) {
-      acls = AdminSession.await(which.apply(session.admin()));
-    }
+    List<Acl> acls = AdminSession.ask(client, which);
     if (output.isJson()) {
       print(new JsonArray(acls.stream().map(AclCommand::json).toList()).encode());
       return ExitCode.OK;
@@ -140,7 +130,7 @@ final class AclCommand implements Runnable {
   }
 
   @Command(name = "add", description = "Allow a user something, or deny it.", sortOptions = false)
-  int add(@Mixin ClientOptions client, @Mixin AclArguments arguments) throws InterruptedException {
+  void add(@Mixin ClientOptions client, @Mixin AclArguments arguments) throws InterruptedException {
     Acl acl = arguments.acl();
     ResourcePattern pattern = acl.pattern();
     try (AdminSession session = new AdminSession(client)) {
@@ -171,7 +161,6 @@ final class AclCommand implements Runnable {
                 .formatted(ResourceArgument.show(pattern)));
       }
     }
-    return ExitCode.OK;
   }
 
   private static AccessDecision explain(AdminSession session, Principal user, Acl acl)
@@ -190,18 +179,16 @@ final class AclCommand implements Runnable {
       sortOptions = false)
   int remove(@Mixin ClientOptions client, @Mixin AclArguments arguments)
       throws InterruptedException {
-    try (AdminSession session = new AdminSession(client)) {
-      int removed = AdminSession.await(session.admin().deleteAcls(List.of(arguments.acl())));
-      print(removed == 0 ? "there is no such ACL; 'acl list' shows all" : "removed");
-      return removed == 0 ? ExitCode.FAILED : ExitCode.OK;
-    }
+    int removed = AdminSession.ask(client, admin -> admin.deleteAcls(List.of(arguments.acl())));
+    print(removed == 0 ? "there is no such ACL; 'acl list' shows all" : "removed");
+    return removed == 0 ? ExitCode.FAILED : ExitCode.OK;
   }
 
   @Command(
       name = "explain",
       description = "Say whether a user may do something, and which rule decides it.",
       sortOptions = false)
-  int explain(
+  void explain(
       @Mixin ClientOptions client,
       @Parameters(index = "0", paramLabel = "USER", description = "The user.") String user,
       @Parameters(
@@ -225,8 +212,7 @@ final class AclCommand implements Runnable {
       throws InterruptedException {
     ResourcePattern asked = ResourceArgument.parse(resource);
     if (asked.patternType() == PatternType.PREFIXED || asked.isWildcard()) {
-      throw new ParameterException(
-          spec.commandLine(), "'" + resource + "' stands for many resources, expected one");
+      throw usageError("'" + resource + "' stands for many resources, expected one");
     }
     List<String> principals = new ArrayList<>(List.of(user));
     for (String group : Objects.requireNonNullElse(groups, List.<String>of())) {
@@ -245,7 +231,6 @@ final class AclCommand implements Runnable {
     AccessDecision decision =
         Collections.max(decisions, Comparator.comparingInt(AclCommand::weight));
     print((decision.allowed() ? "allowed: " : "denied: ") + reason(decision));
-    return ExitCode.OK;
   }
 
   /** Of the decisions for a user and for each of its groups, the heaviest holds. */
@@ -276,9 +261,5 @@ final class AclCommand implements Runnable {
         + (acl.host().equals(Acl.ANY_HOST) ? "" : " --host " + acl.host())
         + (acl.permission() == Permission.DENY ? " --deny" : "")
         + "'";
-  }
-
-  private void print(String line) {
-    spec.commandLine().getOut().println(line);
   }
 }

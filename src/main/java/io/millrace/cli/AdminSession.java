@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -116,6 +117,14 @@ final class AdminSession implements AutoCloseable {
   /** Checks that a broker answers; see {@link #of}. */
   static void requireBroker(Map<String, String> settings) throws InterruptedException {
     of(settings).close();
+  }
+
+  /** Connects, waits for the result of one request, and disconnects. */
+  static <T extends @Nullable Object> T ask(
+      ClientOptions options, Function<Admin, Future<T>> request) throws InterruptedException {
+    try (AdminSession session = new AdminSession(options)) {
+      return await(request.apply(session.admin()));
+    }
   }
 
   /** Those of the settings that all clients share. */

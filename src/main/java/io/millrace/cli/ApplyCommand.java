@@ -6,10 +6,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code apply} command. */
 @Command(
@@ -19,9 +17,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     addMethodSubcommands = false,
     footer = {"", "It never deletes a topic. 'millrace export' writes such a file."})
-final class ApplyCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
+final class ApplyCommand extends Subcommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The YAML file; - for standard input.")
   private Path file;
 
@@ -40,7 +36,7 @@ final class ApplyCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     ClusterFile wanted = options.read(file);
     try (ConnectedCluster cluster = ConnectedCluster.of(client, registry)) {
-      return options.apply(wanted, cluster, dryRun, spec.commandLine().getOut());
+      return options.apply(wanted, cluster, dryRun, out());
     }
   }
 }

@@ -1,9 +1,6 @@
 package io.millrace.cli;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The {@code bench} command: measures a broker. */
 @Command(
@@ -16,12 +13,8 @@ import picocli.CommandLine.Spec;
       BenchEndToEndCommand.class,
       BenchFanoutCommand.class
     })
-final class BenchCommand implements Runnable {
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "bench needs a command: produce, consume, end-to-end or fanout");
+final class BenchCommand extends CommandGroup {
+  BenchCommand() {
+    super("produce, consume, end-to-end or fanout");
   }
 }

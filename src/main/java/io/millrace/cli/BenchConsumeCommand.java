@@ -16,10 +16,8 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code bench consume} command: reads a topic from its start as fast as it can, record by
@@ -31,10 +29,9 @@ import picocli.CommandLine.Spec;
         "Read records from a topic's start and measure the rate and, given --broker-pid, the"
             + " broker's CPU time.",
     sortOptions = false)
-final class BenchConsumeCommand implements Callable<Integer> {
+final class BenchConsumeCommand extends Subcommand implements Callable<Integer> {
   private static final long MAX_LATENCY_US = 1_000;
 
-  @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
   @Mixin private BenchOptions bench;
   @Mixin private OutputOption output;
@@ -85,7 +82,7 @@ final class BenchConsumeCommand implements Callable<Integer> {
               nanos,
               new Histogram(MAX_LATENCY_US, 2),
               bench.brokerCost().since(before))
-          .print(spec.commandLine().getOut(), output.isJson());
+          .print(out(), output.isJson());
       AdminSession.await(consumer.close());
     } finally {
       vertx.close();

@@ -21,11 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code bench end-to-end} command: writes at a fixed rate and reads at the same time. */
 @Command(
@@ -34,13 +31,12 @@ import picocli.CommandLine.Spec;
         "Send records at a fixed rate, idempotent and with acks=all, and read them. Measures the"
             + " time from send to receipt, and fails unless each record arrives once.",
     sortOptions = false)
-final class BenchEndToEndCommand implements Callable<Integer> {
+final class BenchEndToEndCommand extends Subcommand implements Callable<Integer> {
   private static final long ARRIVAL_TIMEOUT_MS = 30_000;
 
   /** Records are sent in bursts, since a wake-up costs more than a record. */
   private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
   @Mixin private BenchOptions bench;
   @Mixin private OutputOption output;
@@ -105,7 +101,7 @@ final class BenchEndToEndCommand implements Callable<Integer> {
         BrokerCost before = bench.brokerCost();
         run(producer, consumer, (int) bench.records())
             .result(bench.brokerCost().since(before))
-            .print(spec.commandLine().getOut(), output.isJson());
+            .print(out(), output.isJson());
       }
       AdminSession.await(consumer.close());
     } finally {
@@ -116,14 +112,12 @@ final class BenchEndToEndCommand implements Callable<Integer> {
 
   private void requireUsable() {
     if (rate < 1 || recordSizeBytes < NumberedRecords.LEAST_BYTES) {
-      throw new ParameterException(
-          spec.commandLine(), "--rate must be at least 1, and --record-size at least 8");
+      throw usageError("--rate must be at least 1, and --record-size at least 8");
     }
     if (bench.records() < 1
         || bench.warmUp() < 0
         || Math.max(bench.records(), bench.warmUp()) > Integer.MAX_VALUE) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--records must be from 1, and --warm-up from 0, up to " + Integer.MAX_VALUE);
     }
   }

@@ -16,10 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code bench fanout} command: one producer sends to a topic at a fixed rate, and many
@@ -55,7 +52,7 @@ import picocli.CommandLine.Spec;
       "The exit code is 1 if anything was lost, repeated or stray."
     },
     sortOptions = false)
-final class BenchFanoutCommand implements Callable<Integer> {
+final class BenchFanoutCommand extends Subcommand implements Callable<Integer> {
   private static final String MILLRACE = "millrace";
   private static final Map<String, FanoutNats.Mode> NATS_MODES =
       Map.of(
@@ -69,7 +66,6 @@ final class BenchFanoutCommand implements Callable<Integer> {
   private static final int DEFAULT_NATS_PORT = 4222;
   private static final int MAX_CONSUMERS = 60_000;
 
-  @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
 
   @Option(
@@ -200,7 +196,7 @@ final class BenchFanoutCommand implements Callable<Integer> {
       FanoutProducer source = new FanoutProducer(sink, lanes, marker, sizeBytes, rate);
       warmUp(source, readers, lanes);
       FanoutResult result = measure(source, readers, lanes);
-      result.print(spec.commandLine().getOut(), output.isJson());
+      result.print(out(), output.isJson());
       return result.isComplete() ? ExitCode.OK : ExitCode.FAILED;
     }
   }
@@ -226,8 +222,7 @@ final class BenchFanoutCommand implements Callable<Integer> {
 
   private void require(boolean fine, String name, String expected) {
     if (!fine) {
-      throw new ParameterException(
-          spec.commandLine(), "Invalid value for option '" + name + "': expected " + expected);
+      throw usageError("Invalid value for option '" + name + "': expected " + expected);
     }
   }
 

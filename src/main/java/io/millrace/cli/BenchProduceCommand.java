@@ -17,10 +17,8 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code bench produce} command: sends generated records as fast as it can, or at a fixed rate,
@@ -32,11 +30,10 @@ import picocli.CommandLine.Spec;
         "Send records of random letters and measure rate, latency and, given --broker-pid, the"
             + " broker's CPU time.",
     sortOptions = false)
-final class BenchProduceCommand implements Callable<Integer> {
+final class BenchProduceCommand extends Subcommand implements Callable<Integer> {
   private static final int DISTINCT_VALUES = 1_000;
   private static final long MAX_LATENCY_US = TimeUnit.MINUTES.toMicros(10);
 
-  @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
   @Mixin private BenchOptions bench;
   @Mixin private OutputOption output;
@@ -117,7 +114,7 @@ final class BenchProduceCommand implements Callable<Integer> {
               nanos,
               latencyUs,
               bench.brokerCost().since(before));
-      result.print(spec.commandLine().getOut(), output.isJson());
+      result.print(out(), output.isJson());
     }
     return ExitCode.OK;
   }

@@ -3,9 +3,7 @@ package io.millrace.cli;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The command {@code cluster claim-store}. */
 @Command(
@@ -15,9 +13,7 @@ import picocli.CommandLine.Spec;
       "Start all nodes with the new store first. What only the old one had stays lost."
     },
     sortOptions = false)
-final class ClaimStoreCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
+final class ClaimStoreCommand extends Subcommand implements Callable<Integer> {
   @Option(
       names = "--force",
       description =
@@ -29,11 +25,9 @@ final class ClaimStoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     int owner = RestoreCommand.await(client, cluster -> cluster.claimStore(force));
-    spec.commandLine()
-        .getOut()
-        .println(
-            "this cluster is owner %s of the object store; 'millrace why' tells what the store lacks"
-                .formatted(owner));
+    print(
+        "this cluster is owner %s of the object store; 'millrace why' tells what the store lacks"
+            .formatted(owner));
     return ExitCode.OK;
   }
 }

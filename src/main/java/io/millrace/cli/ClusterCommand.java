@@ -10,17 +10,14 @@ import io.millrace.model.access.Acl;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code cluster} command, with a method for each of its subcommands. */
 @Command(
@@ -35,14 +32,10 @@ import picocli.CommandLine.Spec;
       ClaimStoreCommand.class
     },
     sortOptions = false)
-final class ClusterCommand implements Runnable {
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "cluster needs a command: status, nodes, can-stop, drain, moves, forget, rebalance, recover, restore, require-login or"
+final class ClusterCommand extends CommandGroup {
+  ClusterCommand() {
+    super(
+        "status, nodes, can-stop, drain, moves, forget, rebalance, recover, restore, require-login or"
             + " renew-ticket-key");
   }
 
@@ -61,38 +54,34 @@ final class ClusterCommand implements Runnable {
       throws InterruptedException {
     ClusterHealth health = ClusterHealth.ask(client, check);
     List<String> faults = health.faults();
-    PrintWriter out = spec.commandLine().getOut();
     if (output.isJson()) {
       JsonObject json = json(health.cluster());
       health.warning().ifPresent(warning -> json.put("warning", warning));
-      out.println((check ? json.put("faults", new JsonArray(faults)) : json).encode());
+      print((check ? json.put("faults", new JsonArray(faults)) : json).encode());
     } else {
-      health.warning().ifPresent(out::println);
-      lines(health.cluster()).forEach(out::println);
+      health.warning().ifPresent(this::print);
+      lines(health.cluster()).forEach(this::print);
       if (health.cluster().controller() >= 0 && health.cluster().nodes().size() > 1) {
-        ClusterMovesCommand.status(client).forEach(out::println);
+        ClusterMovesCommand.status(client).forEach(this::print);
       }
       if (check) {
-        out.println(
-            faults.isEmpty() ? "all is well" : "not well; 'millrace why' has causes and advice:");
-        faults.forEach(fault -> out.println("  " + Escapes.show(fault)));
+        print(faults.isEmpty() ? "all is well" : "not well; 'millrace why' has causes and advice:");
+        faults.forEach(fault -> print("  " + Escapes.show(fault)));
       }
     }
     return check && !faults.isEmpty() ? ExitCode.UNHEALTHY : ExitCode.OK;
   }
 
   @Command(name = "nodes", description = "List the nodes.", sortOptions = false)
-  int nodes(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
+  void nodes(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
     ClusterHealth health = ClusterHealth.ask(client, false);
-    health.warning().ifPresent(spec.commandLine().getErr()::println);
+    health.warning().ifPresent(err()::println);
     ClusterDetails cluster = health.cluster();
-    PrintWriter out = spec.commandLine().getOut();
     if (output.isJson()) {
-      out.println(json(cluster).getJsonArray("nodes").encode());
+      print(json(cluster).getJsonArray("nodes").encode());
     } else {
-      table(cluster).lines().forEach(out::println);
+      table(cluster).lines().forEach(this::print);
     }
-    return ExitCode.OK;
   }
 
   @Command(
@@ -102,7 +91,7 @@ final class ClusterCommand implements Runnable {
         "'cluster moves' shows how much is left."
       },
       sortOptions = false)
-  int drain(
+  void drain(
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "NODE", description = "Its number.") int node,
       @Option(names = "--cancel", description = "Let it have replicas again.") boolean cancel,
@@ -123,7 +112,6 @@ final class ClusterCommand implements Runnable {
             AdminSession.await(drain(session.admin(), node, dryRun)));
       }
     }
-    return ExitCode.OK;
   }
 
   private static Future<RemovalReport> drain(Admin admin, int node, boolean dryRun) {
@@ -155,29 +143,23 @@ final class ClusterCommand implements Runnable {
         "Its replicas and its vote pass to the others, as in a drain."
       },
       sortOptions = false)
-  int forget(
+  void forget(
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "NODE", description = "Its number.") int node,
       @Option(names = "--dry-run", description = "Say what it would do, and change nothing.")
           boolean dryRun)
       throws InterruptedException {
-    try (AdminSession session = new AdminSession(client)) {
-      print(
-          "node " + node + (dryRun ? " would be" : " is") + " forgotten",
-          AdminSession.await(session.admin().cluster().forget(node, dryRun)));
-    }
-    return ExitCode.OK;
+    print(
+        "node " + node + (dryRun ? " would be" : " is") + " forgotten",
+        AdminSession.ask(client, admin -> admin.cluster().forget(node, dryRun)));
   }
 
   @Command(
       name = "rebalance",
       description = "Spread replicas and leaders evenly over the nodes.",
       sortOptions = false)
-  int rebalance(@Mixin ClientOptions client) throws InterruptedException {
-    try (AdminSession session = new AdminSession(client)) {
-      print("partitions that move: " + AdminSession.await(session.admin().rebalanceCluster()));
-    }
-    return ExitCode.OK;
+  void rebalance(@Mixin ClientOptions client) throws InterruptedException {
+    print("partitions that move: " + AdminSession.ask(client, Admin::rebalanceCluster));
   }
 
   @Command(
@@ -187,20 +169,17 @@ final class ClusterCommand implements Runnable {
         "Run it when all nodes do; it is an ACL, which 'acl list' shows."
       },
       sortOptions = false)
-  int requireLogin(
+  void requireLogin(
       @Mixin ClientOptions client,
       @Option(names = "--cancel", description = "Let other nodes start again.") boolean cancel)
       throws InterruptedException {
     List<Acl> required = List.of(Acl.LOGIN_REQUIRED);
-    try (AdminSession session = new AdminSession(client)) {
-      AdminSession.await(
-          cancel ? session.admin().deleteAcls(required) : session.admin().addAcls(required));
-    }
+    AdminSession.ask(
+        client, admin -> cancel ? admin.deleteAcls(required) : admin.addAcls(required));
     print(
         cancel
             ? "nodes start with any security.mode"
             : "nodes start only with security.mode=enforce; restart those that run with another");
-    return ExitCode.OK;
   }
 
   @Command(
@@ -210,7 +189,7 @@ final class ClusterCommand implements Runnable {
         "Tickets of the last key end soon, with their connections."
       },
       sortOptions = false)
-  int renewTicketKey(
+  void renewTicketKey(
       @Mixin ClientOptions client,
       @Option(
               names = "--old-tickets",
@@ -220,20 +199,13 @@ final class ClusterCommand implements Runnable {
                   "How long old tickets are accepted, up to ${DEFAULT-VALUE}; 0 ends them.")
           int seconds)
       throws InterruptedException {
-    try (AdminSession session = new AdminSession(client)) {
-      AdminSession.await(session.admin().renewTicketKey(seconds));
-    }
+    AdminSession.ask(client, admin -> admin.renewTicketKey(seconds));
     print("renewed; old tickets " + (seconds == 0 ? "have ended" : "end within " + seconds + " s"));
-    return ExitCode.OK;
   }
 
   private void print(String outcome, RemovalReport report) {
     print(outcome + ", replicas that it has: " + report.replicas());
     report.warnings().forEach(warning -> print("warning: " + warning));
-  }
-
-  private void print(String line) {
-    spec.commandLine().getOut().println(line);
   }
 
   /** A summary of the cluster, as lines of text. */

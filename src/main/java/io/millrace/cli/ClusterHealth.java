@@ -4,7 +4,6 @@ import io.millrace.client.ClusterDetails;
 import io.millrace.client.ClusterDetails.NodeDetails;
 import io.millrace.client.ClusterProblems.ProblemDetails;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.StreamException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,14 +28,10 @@ record ClusterHealth(ClusterDetails cluster, List<ProblemDetails> problems) {
   }
 
   private static List<ProblemDetails> problems(AdminSession session) throws InterruptedException {
-    try {
-      return AdminSession.await(session.admin().problems("")).problems();
-    } catch (StreamException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED_VERSION) {
-        throw e;
-      }
-      return List.of(); // The first release only describes its cluster.
-    }
+    // The first release only describes its cluster.
+    return AdminSession.unless(ErrorCode.UNSUPPORTED_VERSION, session.admin().problems(""))
+        .map(found -> found.problems())
+        .orElse(List.of());
   }
 
   /** The line that comes first if the node that answered has no lease. */

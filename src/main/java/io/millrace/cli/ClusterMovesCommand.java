@@ -5,34 +5,26 @@ import io.millrace.model.MoveProgress;
 import io.millrace.model.StreamException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** The {@code cluster moves} command: shows the progress of drains and other moves of replicas. */
 @Command(
     name = "moves",
     description = "Show the progress of drains and moves: bytes left, rate, what they wait for.",
     sortOptions = false)
-final class ClusterMovesCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class ClusterMovesCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
 
   @Override
   public Integer call() throws InterruptedException {
-    MoveProgress all;
-    try (AdminSession session = new AdminSession(client)) {
-      all = AdminSession.await(session.admin().cluster().moves());
-    }
-    PrintWriter out = spec.commandLine().getOut();
+    MoveProgress all = AdminSession.ask(client, admin -> admin.cluster().moves());
     if (output.isJson()) {
-      out.println(
+      print(
           new JsonObject()
               .put("count", all.count())
               .put("bytesLeft", all.bytesLeft())
@@ -43,9 +35,9 @@ final class ClusterMovesCommand implements Callable<Integer> {
               .encode());
       return ExitCode.OK;
     }
-    out.println(summary(all));
+    print(summary(all));
     if (!all.moves().isEmpty()) {
-      table(all).lines().forEach(out::println);
+      table(all).lines().forEach(this::print);
     }
     return ExitCode.OK;
   }

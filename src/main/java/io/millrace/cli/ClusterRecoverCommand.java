@@ -12,9 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code cluster recover} command. */
 @Command(
@@ -24,11 +22,9 @@ import picocli.CommandLine.Spec;
       "Without --force it only tells what may be lost."
     },
     sortOptions = false)
-final class ClusterRecoverCommand implements Callable<Integer> {
-
+final class ClusterRecoverCommand extends Subcommand implements Callable<Integer> {
   private static final int MAX_NAMES = 20;
 
-  @Spec private CommandSpec spec;
   @Mixin private DataOption data;
 
   @Option(
@@ -47,7 +43,7 @@ final class ClusterRecoverCommand implements Callable<Integer> {
         node -> {
           ForcedRecovery recovery = ForcedRecovery.examine(node);
           ForcedRecovery.Report report = recovery.report();
-          print(
+          show(
               "Node %s has the metadata up to entry %s, in %s."
                   .formatted(node.identity().nodeId(), report.lastEntry(), report.source()));
           printLosses(report);
@@ -57,7 +53,7 @@ final class ClusterRecoverCommand implements Callable<Integer> {
           if (force) {
             printNextSteps(report, recovery.force(new SecureRandom()));
           } else {
-            print(
+            show(
                 "Nothing was changed. To go on with this node alone, stop any others and add --force.");
           }
         });
@@ -65,14 +61,14 @@ final class ClusterRecoverCommand implements Callable<Integer> {
   }
 
   private void printLosses(ForcedRecovery.Report report) {
-    print(
+    show(
         "Topics: %s. Partitions that were in sync here: %s. What may be lost:"
             .formatted(report.topics(), report.inSync()));
-    print(
+    show(
         "- Later changes of topics, settings, users and ACLs"
             + report.damage().map(sign -> "; " + sign).orElse(", if there were any"));
     if (!report.otherNodes().isEmpty()) {
-      print("- Records that the other nodes acknowledged without this one after that entry");
+      show("- Records that the other nodes acknowledged without this one after that entry");
     }
     printSome("- The last records of partitions that were out of sync here", report.outOfSync());
     printSome(
@@ -82,15 +78,15 @@ final class ClusterRecoverCommand implements Callable<Integer> {
         "- Folders that the metadata does not give to this node; 'log export' reads them",
         report.unknownFolders());
     if (mayLack(report, InternalTopics.OFFSETS)) {
-      print("- Offsets of groups, which then read records again or begin anew");
+      show("- Offsets of groups, which then read records again or begin anew");
     }
     if (mayLack(report, InternalTopics.SHARE_STATE)) {
-      print("- The state of queues, which then deliver records again or begin anew");
+      show("- The state of queues, which then deliver records again or begin anew");
     }
     if (mayLack(report, InternalTopics.SCHEMAS)) {
-      print("- Schemas: their ids may be given again, so restart the clients, which remember them");
+      show("- Schemas: their ids may be given again, so restart the clients, which remember them");
     }
-    print(
+    show(
         mayLack(report, InternalTopics.TRANSACTIONS)
             ? "- The state of transactions: some may stay open, which 'millrace why' shows"
             : "- Open transactions, which are aborted when they time out");
@@ -105,7 +101,7 @@ final class ClusterRecoverCommand implements Callable<Integer> {
   }
 
   private void printNextSteps(ForcedRecovery.Report report, Path old) {
-    print(
+    show(
         "Recovered under a new cluster id; the former metadata is in " + old + ". Start the node.");
     printSome(
         "Then replace the other nodes by empty ones, run 'node rejoin' on their disks, or 'cluster forget' them",
@@ -116,7 +112,7 @@ final class ClusterRecoverCommand implements Callable<Integer> {
     if (!items.isEmpty()) {
       String first =
           items.stream().limit(MAX_NAMES).map(Object::toString).collect(Collectors.joining(", "));
-      print(
+      show(
           what
               + ": "
               + first
@@ -124,7 +120,7 @@ final class ClusterRecoverCommand implements Callable<Integer> {
     }
   }
 
-  private void print(String line) {
-    spec.commandLine().getOut().println(Escapes.show(line));
+  private void show(String line) {
+    print(Escapes.show(line));
   }
 }

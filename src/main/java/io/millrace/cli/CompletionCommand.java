@@ -4,8 +4,6 @@ import java.util.function.Supplier;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** The {@code completion} command: prints a script that completes commands and options. */
 @Command(
@@ -13,9 +11,8 @@ import picocli.CommandLine.Spec;
     description = "Print a script that completes commands and options in bash and zsh.",
     footerHeading = "%nExample:%n",
     footer = "  source <(millrace completion)")
-final class CompletionCommand implements Runnable {
+final class CompletionCommand extends Subcommand implements Runnable {
   private final Supplier<CommandLine> commands;
-  @Spec private CommandSpec spec;
 
   CompletionCommand(Supplier<CommandLine> commands) {
     this.commands = commands;
@@ -23,6 +20,6 @@ final class CompletionCommand implements Runnable {
 
   @Override
   public void run() {
-    spec.commandLine().getOut().println(AutoComplete.bash("millrace", commands.get()));
+    print(AutoComplete.bash("millrace", commands.get()));
   }
 }

@@ -2,16 +2,13 @@ package io.millrace.cli;
 
 import io.millrace.client.SettingsAdmin;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingScope;
 import io.millrace.model.config.SettingsReport;
-import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +26,9 @@ import picocli.CommandLine.Spec;
     description = "Show the brokers' settings, and change them while they run.",
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false)
-final class ConfigCommand implements Runnable {
+final class ConfigCommand extends CommandGroup {
   /** The settings, by their names here and in Kafka, that decide which records topics keep. */
   private static final Pattern DELETING = Pattern.compile("retention|cleanup|compaction|remote");
-
-  @Spec private CommandSpec spec;
 
   /** The node that a command is about. */
   private static final class NodeOption {
@@ -60,10 +55,8 @@ final class ConfigCommand implements Runnable {
     }
   }
 
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "config needs a command: list, get, set or unset");
+  ConfigCommand() {
+    super("list, get, set or unset");
   }
 
   @Command(
@@ -72,7 +65,7 @@ final class ConfigCommand implements Runnable {
       description =
           "List the settings that can change while brokers run, and where each value comes from.",
       sortOptions = false)
-  int list(
+  void list(
       @Mixin ClientOptions client,
       @Mixin NodeOption node,
       @Option(names = "--all", description = "Also those that need a restart.") boolean all,
@@ -90,14 +83,13 @@ final class ConfigCommand implements Runnable {
     } else {
       printTable(report);
     }
-    return ExitCode.OK;
   }
 
   @Command(
       name = "get",
       description = "Show a setting: its values, and what it is for.",
       sortOptions = false)
-  int get(
+  void get(
       @Mixin ClientOptions client,
       @Mixin NodeOption node,
       @Mixin OutputOption output,
@@ -106,7 +98,7 @@ final class ConfigCommand implements Runnable {
     SettingsReport report = describe(client, node, List.of(name));
     if (output.isJson()) {
       print(new JsonObject(report.toJson()).encode());
-      return ExitCode.OK;
+      return;
     }
     printTable(report);
     for (SettingsReport.Entry setting : report.settings()) {
@@ -120,15 +112,12 @@ final class ConfigCommand implements Runnable {
         print("Set for the cluster: " + Escapes.show(setting.clusterValue()));
       }
     }
-    return ExitCode.OK;
   }
 
   private static SettingsReport describe(ClientOptions client, NodeOption node, List<String> names)
       throws InterruptedException {
     int id = node.id();
-    try (AdminSession session = new AdminSession(client)) {
-      return AdminSession.await(session.admin().settings().describe(id, names));
-    }
+    return AdminSession.ask(client, admin -> admin.settings().describe(id, names));
   }
 
   @Command(
@@ -148,8 +137,7 @@ final class ConfigCommand implements Runnable {
     values.forEach(
         (name, value) -> {
           if (value.isEmpty()) {
-            throw new ParameterException(
-                spec.commandLine(), name + " has no value; to remove one, use 'config unset'");
+            throw usageError(name + " has no value; to remove one, use 'config unset'");
           }
         });
     return alter(client, node, values, deletion, "set", "already set");
@@ -193,22 +181,13 @@ final class ConfigCommand implements Runnable {
       deletion.onChanged();
       print((changed == 0 ? unchanged : dryRun ? "would be " + done : done) + " for " + node);
       if (!dryRun) {
-        AdminSession.await(
-                settings
-                    .describe(id, changes.keySet())
-                    .map(Optional::of)
-                    .recover(ConfigCommand::unlessDenied))
+        // An ACL may deny descriptions to somebody who may make changes.
+        AdminSession.unless(
+                ErrorCode.CLUSTER_AUTHORIZATION_FAILED, settings.describe(id, changes.keySet()))
             .ifPresent(this::printTable);
       }
     }
     return ExitCode.OK;
-  }
-
-  /** An ACL may deny descriptions to somebody who may make changes. */
-  private static Future<Optional<SettingsReport>> unlessDenied(Throwable failure) {
-    return StreamException.of(failure).code() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-        ? Future.succeededFuture(Optional.empty())
-        : Future.failedFuture(failure);
   }
 
   private void printTable(SettingsReport report) {
@@ -249,9 +228,5 @@ final class ConfigCommand implements Runnable {
       case OTHER_NODE -> "another node keeps more";
       default -> value.source().name().toLowerCase(Locale.ROOT);
     };
-  }
-
-  private void print(String line) {
-    spec.commandLine().getOut().println(line);
   }
 }

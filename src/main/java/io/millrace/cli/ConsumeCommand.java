@@ -29,11 +29,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code consume} command: writes a topic's records to standard output. */
 @Command(
@@ -60,12 +57,11 @@ import picocli.CommandLine.Spec;
       "Without --follow it fails if there is no broker for 10 s, or for another time",
       "with --property reconnect.timeout.ms=MS."
     })
-final class ConsumeCommand implements Callable<Integer> {
+final class ConsumeCommand extends Subcommand implements Callable<Integer> {
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
   private static final String NO_BROKER_MS = "10000";
   private static final int OUTPUT_BUFFER_BYTES = 1 << 16;
 
-  @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
 
   @Parameters(arity = "0..*", paramLabel = "TOPIC", description = "What to read.")
@@ -215,17 +211,14 @@ final class ConsumeCommand implements Callable<Integer> {
 
   private int work(Map<String, String> chosen) throws InterruptedException {
     if (group != null || pattern != null || until != null || !partitions.isEmpty()) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--queue reads whole topics: leave --group, --pattern, --partition and --until out");
     }
     if (where != null || select != null) {
-      throw new ParameterException(
-          spec.commandLine(), "--queue reads whole records: leave --where and --select out");
+      throw usageError("--queue reads whole records: leave --where and --select out");
     }
     if (!from.equals("earliest") && !from.equals("latest")) {
-      throw new ParameterException(
-          spec.commandLine(), "with --queue, --from is earliest or latest");
+      throw usageError("with --queue, --from is earliest or latest");
     }
     chosen.put("auto.offset.reset", from);
     chosen.put("max.locked.records", QueueCopy.LOCKED_RECORDS);
@@ -268,22 +261,19 @@ final class ConsumeCommand implements Callable<Integer> {
 
   private Subscription subscription() {
     if (topics.isEmpty() == (pattern == null)) {
-      throw new ParameterException(
-          spec.commandLine(), "consume needs topics, or --pattern for their names");
+      throw usageError("consume needs topics, or --pattern for their names");
     }
     if (pattern != null && until != null) {
-      throw new ParameterException(spec.commandLine(), "--until is for named topics");
+      throw usageError("--until is for named topics");
     }
     if (group != null && !partitions.isEmpty()) {
-      throw new ParameterException(
-          spec.commandLine(), "--group gives out the partitions: leave --partition out");
+      throw usageError("--group gives out the partitions: leave --partition out");
     }
     if (group != null && until != null) {
-      throw new ParameterException(
-          spec.commandLine(), "--group commits all that it reads: leave --until out");
+      throw usageError("--group commits all that it reads: leave --until out");
     }
     if (topics.size() != 1 && !partitions.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "--partition is for one named topic");
+      throw usageError("--partition is for one named topic");
     }
     String topic = topics.isEmpty() ? "" : topics.get(0);
     return new Subscription(topics, pattern, partitions, null, false, where, select)
@@ -291,7 +281,7 @@ final class ConsumeCommand implements Callable<Integer> {
   }
 
   private Consumer reader(Vertx vertx, Map<String, String> settings) {
-    PrintWriter err = spec.commandLine().getErr();
+    PrintWriter err = err();
     return Consumer.create(vertx, settings)
         .caughtUpHandler(end -> caughtUp.set(true))
         .gapHandler(

@@ -8,9 +8,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code export} command. */
 @Command(
@@ -20,8 +18,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     addMethodSubcommands = false,
     footer = {"", "The file has no records, offsets or passwords."})
-final class ExportCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class ExportCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client = new ClientOptions();
 
   @Option(names = "--registry", paramLabel = "URL", description = ConnectedCluster.REGISTRY)
@@ -29,11 +26,9 @@ final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     try (ConnectedCluster cluster = ConnectedCluster.of(client, registry)) {
-      ClusterFile.export(cluster, spec.commandLine().getErr()::println)
-          .lines()
-          .forEach(out::println);
+      ClusterFile.export(cluster, err()::println).lines().forEach(out::println);
     }
     // Half a file is still YAML, and would prune what it lacks.
     if (out.checkError() || System.out.checkError()) {

@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code group} command, with a method for each of its subcommands, except those that have
@@ -31,18 +28,13 @@ import picocli.CommandLine.Spec;
       GroupDeleteOffsetsCommand.class
     },
     sortOptions = false)
-final class GroupCommand implements Runnable {
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "group needs a command: list, describe, reset, delete-offsets or delete");
+final class GroupCommand extends CommandGroup {
+  GroupCommand() {
+    super("list, describe, reset, delete-offsets or delete");
   }
 
   @Command(name = "list", aliases = "ls", description = "List all groups.", sortOptions = false)
-  int list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
+  void list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
     List<GroupDetails> groups = new ArrayList<>();
     try (AdminSession session = new AdminSession(client)) {
       for (GroupListing each : AdminSession.await(session.admin().listGroups())) {
@@ -54,20 +46,19 @@ final class GroupCommand implements Runnable {
     }
     if (output.isJson()) {
       print(new JsonArray(groups.stream().map(GroupReport::summary).toList()).encode());
-      return ExitCode.OK;
+      return;
     }
     Table table = new Table("GROUP", "TYPE", "STATE", "MEMBERS");
     groups.forEach(
         group -> table.row(group.group(), group.type(), group.state(), group.members().size()));
     table.lines().forEach(this::print);
-    return ExitCode.OK;
   }
 
   @Command(
       name = "describe",
       description = "Describe a group: its members, and how far it is in each partition.",
       sortOptions = false)
-  int describe(
+  void describe(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
       @Parameters(paramLabel = "GROUP", description = "Which.") String group)
@@ -86,7 +77,7 @@ final class GroupCommand implements Runnable {
           QueueReport.describe(queue).forEach(this::print);
           QueueReport.members(details).forEach(this::print);
         }
-        return ExitCode.OK;
+        return;
       }
       report =
           GroupReport.of(
@@ -99,25 +90,17 @@ final class GroupCommand implements Runnable {
     } else {
       report.lines().forEach(this::print);
     }
-    return ExitCode.OK;
   }
 
   @Command(
       name = "delete",
       description = "Delete a group without members, with its positions, for good.",
       sortOptions = false)
-  int delete(
+  void delete(
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "GROUP", description = "Which.") String group)
       throws InterruptedException {
-    try (AdminSession session = new AdminSession(client)) {
-      AdminSession.await(session.admin().deleteGroup(group));
-      print("deleted: " + group);
-    }
-    return ExitCode.OK;
-  }
-
-  private void print(String line) {
-    spec.commandLine().getOut().println(line);
+    AdminSession.ask(client, admin -> admin.deleteGroup(group));
+    print("deleted: " + group);
   }
 }

@@ -3,16 +3,13 @@ package io.millrace.cli;
 import io.millrace.model.TopicPartition;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code group delete-offsets} command: deletes a group's committed offsets in a topic. */
 @Command(
@@ -21,8 +18,7 @@ import picocli.CommandLine.Spec;
         "Delete the positions of a group in a topic that none of its members reads; it starts there"
             + " like a new group.",
     sortOptions = false)
-final class GroupDeleteOffsetsCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class GroupDeleteOffsetsCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
 
@@ -46,18 +42,17 @@ final class GroupDeleteOffsetsCommand implements Callable<Integer> {
   }
 
   private void show(Map<TopicPartition, Long> deleted) {
-    PrintWriter out = spec.commandLine().getOut();
     if (output.isJson()) {
       JsonArray rows = new JsonArray();
       deleted.forEach((each, was) -> rows.add(GroupReport.json(each).put("was", was)));
-      out.println(new JsonObject().put("group", group).put("partitions", rows).encode());
+      print(new JsonObject().put("group", group).put("partitions", rows).encode());
     } else if (deleted.isEmpty()) {
-      out.println("no positions: " + group + " has none in " + partitions.topic());
+      print("no positions: " + group + " has none in " + partitions.topic());
     } else {
-      out.println("positions deleted: " + group);
+      print("positions deleted: " + group);
       Table table = new Table("TOPIC", "PARTITION", "WAS");
       deleted.forEach((each, was) -> table.row(partitions.topic(), each.partition(), was));
-      table.lines().forEach(out::println);
+      table.lines().forEach(this::print);
     }
   }
 }

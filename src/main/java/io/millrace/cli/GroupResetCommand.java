@@ -5,10 +5,8 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code group reset} command: sets a group's committed offsets in a topic. */
 @Command(
@@ -22,8 +20,7 @@ import picocli.CommandLine.Spec;
       "  millrace group reset delays --topic flights --to-earliest --dry-run",
       "  millrace group reset delays --topic flights --partitions 0,2 --shift-by -100"
     })
-final class GroupResetCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class GroupResetCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
 
@@ -42,8 +39,7 @@ final class GroupResetCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       Admin admin = session.admin();
-      new GroupReset(group, target, dryRun)
-          .run(admin, partitions.chosen(admin), output, spec.commandLine().getOut());
+      new GroupReset(group, target, dryRun).run(admin, partitions.chosen(admin), output, out());
     }
     return ExitCode.OK;
   }

@@ -11,18 +11,15 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code group seek} command: {@code group reset} for whole topics, as rpk spells it. */
 @Command(
     name = "seek",
     description = "Move a group without members to the start, the end or a time of its topics.",
     sortOptions = false)
-final class GroupSeekCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class GroupSeekCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
 
@@ -60,7 +57,7 @@ final class GroupSeekCommand implements Callable<Integer> {
             ErrorCode.INVALID_REQUEST,
             "group '" + group + "' has no position in any topic; name some with --topics");
       }
-      new GroupReset(group, target, dryRun).run(admin, chosen, output, spec.commandLine().getOut());
+      new GroupReset(group, target, dryRun).run(admin, chosen, output, out());
     }
     return ExitCode.OK;
   }

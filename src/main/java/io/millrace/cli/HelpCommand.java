@@ -3,20 +3,16 @@ package io.millrace.cli;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code help} command: shows the help of the command that its arguments name. It replaces the
  * library's own, whose {@code -h} conflicts with the options that every command inherits.
  */
 @Command(name = "help", helpCommand = true, description = "Show the help of a command.")
-final class HelpCommand implements Runnable {
-  @Spec private CommandSpec spec;
-
+final class HelpCommand extends Subcommand implements Runnable {
   @Parameters(
       paramLabel = "COMMAND",
       arity = "0..*",

@@ -18,11 +18,9 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code latest} command: writes the latest record of a key to standard output. */
 @Command(
@@ -36,9 +34,7 @@ import picocli.CommandLine.Spec;
       "",
       "It fails if the key is absent or deleted."
     })
-final class LatestCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
+final class LatestCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
 
   @Parameters(index = "0", paramLabel = "TOPIC", description = "Where to look.")

@@ -23,11 +23,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code link} command, with a method for each of its subcommands. */
 @Command(
@@ -35,12 +32,10 @@ import picocli.CommandLine.Spec;
     description = "Copy the topics of another cluster with their offsets, and switch over to them.",
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false)
-final class LinkCommand implements Runnable {
+final class LinkCommand extends CommandGroup {
   private static final String NAME = "The link.";
   private static final long POLL_MS = 250;
   private static final long FIRST_LOOK_SECONDS = 30;
-
-  @Spec private CommandSpec spec;
 
   /** A link, or some of its mirrors. */
   static final class Target {
@@ -70,11 +65,8 @@ final class LinkCommand implements Runnable {
     }
   }
 
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "link needs a command: create, list, describe, alter, pause, resume, promote, failover, copy-acls or delete");
+  LinkCommand() {
+    super("create, list, describe, alter, pause, resume, promote, failover, copy-acls or delete");
   }
 
   @Command(
@@ -82,13 +74,13 @@ final class LinkCommand implements Runnable {
       description =
           "Begin to copy from a cluster that speaks Kafka's protocol. The copies are read-only.",
       sortOptions = false)
-  int create(
+  void create(
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Mixin LinkOptions options)
       throws InterruptedException {
     if (!options.settings().containsKey(LinkSettings.BOOTSTRAP_SERVERS.name())) {
-      throw new ParameterException(spec.commandLine(), "link create needs --from HOST:PORT");
+      throw usageError("link create needs --from HOST:PORT");
     }
     try (AdminSession session = new AdminSession(client)) {
       LinksAdmin links = session.admin().links();
@@ -115,7 +107,6 @@ final class LinkCommand implements Runnable {
               : "created link %s; it copies %s".formatted(name, names(link.mirrors())));
       LinkText.notes(link).forEach(this::print);
     }
-    return ExitCode.OK;
   }
 
   private static String names(List<Mirror> mirrors) {
@@ -143,7 +134,7 @@ final class LinkCommand implements Runnable {
       aliases = "ls",
       description = "List the links with their lags.",
       sortOptions = false)
-  int list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
+  void list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
     List<LinkDescription> links = ask(client, LinksAdmin::list);
     if (output.isJson()) {
       print(
@@ -153,7 +144,6 @@ final class LinkCommand implements Runnable {
     } else {
       LinkText.list(links).forEach(this::print);
     }
-    return ExitCode.OK;
   }
 
   @Command(
@@ -161,7 +151,7 @@ final class LinkCommand implements Runnable {
       description =
           "Show a link's mirrors, how far they are behind and why, and what is not copied.",
       sortOptions = false)
-  int describe(
+  void describe(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
       @Parameters(paramLabel = "NAME", description = NAME) String name)
@@ -172,20 +162,19 @@ final class LinkCommand implements Runnable {
     } else {
       LinkText.describe(link).forEach(this::print);
     }
-    return ExitCode.OK;
   }
 
   @Command(
       name = "alter",
       description = "Change a link; an empty value goes back to the default.",
       sortOptions = false)
-  int alter(
+  void alter(
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Mixin LinkOptions options)
       throws InterruptedException {
     if (options.settings().isEmpty() && options.overrides().isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "link alter needs something to change");
+      throw usageError("link alter needs something to change");
     }
     LinkDescription link =
         ask(
@@ -199,14 +188,12 @@ final class LinkCommand implements Runnable {
             ? "changed link %s, which has ended; to copy again, delete it and create a new one"
                 .formatted(name)
             : "changed link " + name);
-    return ExitCode.OK;
   }
 
   @Command(name = "pause", description = "Stop copying for now.", sortOptions = false)
-  int pause(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
+  void pause(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
     ask(client, links -> links.switchTo(target.name, MirrorState.PAUSED, target.topics));
     print("paused " + target);
-    return ExitCode.OK;
   }
 
   @Command(
@@ -214,10 +201,9 @@ final class LinkCommand implements Runnable {
       description =
           "Copy again after a pause, or call a promotion off. A stopped mirror must be named.",
       sortOptions = false)
-  int resume(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
+  void resume(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
     ask(client, links -> links.switchTo(target.name, MirrorState.COPYING, target.topics));
     print("resumed " + target);
-    return ExitCode.OK;
   }
 
   @Command(
@@ -232,11 +218,10 @@ final class LinkCommand implements Runnable {
       @Mixin OutputOption output)
       throws InterruptedException {
     if (output.isJson() && !options.dryRun) {
-      throw new ParameterException(spec.commandLine(), "--output json needs --dry-run");
+      throw usageError("--output json needs --dry-run");
     }
     try (AdminSession session = new AdminSession(client)) {
-      LinkPromotion promotion =
-          new LinkPromotion(session.admin().links(), target, options, spec.commandLine().getErr());
+      LinkPromotion promotion = new LinkPromotion(session.admin().links(), target, options, err());
       if (!options.dryRun) {
         return promote(session, target, promotion);
       }
@@ -318,7 +303,7 @@ final class LinkCommand implements Runnable {
       description =
           "Make the mirrors writable now, without the source. What was not copied is missing.",
       sortOptions = false)
-  int failover(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
+  void failover(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       LinksAdmin links = session.admin().links();
       AdminSession.await(links.switchTo(target.name, MirrorState.FAILING_OVER, target.topics));
@@ -333,7 +318,6 @@ final class LinkCommand implements Runnable {
       LinkText.notes(link).forEach(this::print);
       printSwitch(session, link, link.status().groups());
     }
-    return ExitCode.OK;
   }
 
   private void printSwitch(AdminSession session, LinkDescription link, int groups)
@@ -360,7 +344,7 @@ final class LinkCommand implements Runnable {
       name = "copy-acls",
       description = "Add the source's ACLs of the mirrored topics and of their clients' groups.",
       sortOptions = false)
-  int copyAcls(
+  void copyAcls(
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(names = "--dry-run", description = "Only show them.") boolean dryRun)
@@ -374,29 +358,21 @@ final class LinkCommand implements Runnable {
             .formatted(dryRun ? "would add" : "added", acls.size()));
     print(
         "patterns are narrowed to the present mirrors and their groups; those for transactional ids are left out: add them with 'millrace acl add'");
-    return ExitCode.OK;
   }
 
   @Command(
       name = "delete",
       description = "Delete a link whose mirrors have ended or are deleted. The topics stay.",
       sortOptions = false)
-  int delete(
+  void delete(
       @Mixin ClientOptions client, @Parameters(paramLabel = "NAME", description = NAME) String name)
       throws InterruptedException {
     ask(client, links -> links.delete(name));
     print("deleted link " + name);
-    return ExitCode.OK;
   }
 
   private static <T extends @Nullable Object> T ask(
       ClientOptions client, Function<LinksAdmin, Future<T>> request) throws InterruptedException {
-    try (AdminSession session = new AdminSession(client)) {
-      return AdminSession.await(request.apply(session.admin().links()));
-    }
-  }
-
-  private void print(String line) {
-    spec.commandLine().getOut().println(line);
+    return AdminSession.ask(client, admin -> request.apply(admin.links()));
   }
 }

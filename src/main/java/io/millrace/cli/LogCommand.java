@@ -14,11 +14,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code log} command: inspects the files of a log, without a broker. */
 @Command(
@@ -26,12 +23,9 @@ import picocli.CommandLine.Spec;
     description = "Look at the files of a log: log dump, log verify, log export.",
     subcommands = LogExportCommand.class,
     synopsisSubcommandLabel = "COMMAND")
-final class LogCommand implements Runnable {
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "log needs a command: dump, verify or export");
+final class LogCommand extends CommandGroup {
+  LogCommand() {
+    super("dump, verify or export");
   }
 
   @Command(
@@ -45,7 +39,6 @@ final class LogCommand implements Runnable {
       @Option(names = "--records", description = "Also the records inside the batches.")
           boolean withRecords)
       throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
     boolean[] damaged = {false};
     looking(
         path,
@@ -55,7 +48,7 @@ final class LogCommand implements Runnable {
                     path,
                     entry -> {
                       damaged[0] |= entry instanceof Entry.Damage;
-                      out.println(entry);
+                      print(entry.toString());
                     }));
     return damaged[0] ? ExitCode.DAMAGED : ExitCode.OK;
   }
@@ -72,7 +65,7 @@ final class LogCommand implements Runnable {
     VerifyResult[] found = new VerifyResult[1];
     looking(path, () -> found[0] = VerifyResult.of(new NioDisk(), path));
     VerifyResult verifyResult = found[0];
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (output.isJson()) {
       out.println(json(verifyResult).encode());
     } else {

@@ -15,9 +15,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code node backup} command: copies the data directory of a stopped node, and verifies it.
@@ -29,8 +27,7 @@ import picocli.CommandLine.Spec;
       "Exit code 3 if the copy was made, but the node's files are damaged or incomplete."
     },
     sortOptions = false)
-final class NodeBackupCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class NodeBackupCommand extends Subcommand implements Callable<Integer> {
   @Mixin private DataOption data;
 
   @Option(
@@ -42,7 +39,7 @@ final class NodeBackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     List<String> findings = copy();
     out.println(
         "Copied to "

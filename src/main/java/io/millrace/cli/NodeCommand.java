@@ -1,15 +1,11 @@
 package io.millrace.cli;
 
 import io.millrace.node.RepairGuard;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The {@code node} command: repairs the data directory of a stopped node. */
 @Command(
@@ -17,13 +13,9 @@ import picocli.CommandLine.Spec;
     description = "Copy or repair a stopped node: node backup, node rejoin.",
     subcommands = NodeBackupCommand.class,
     synopsisSubcommandLabel = "COMMAND")
-final class NodeCommand implements Runnable {
-
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "node needs a command: backup or rejoin");
+final class NodeCommand extends CommandGroup {
+  NodeCommand() {
+    super("backup or rejoin");
   }
 
   @Command(
@@ -32,25 +24,23 @@ final class NodeCommand implements Runnable {
         "Let a node whose start is refused return to its cluster as a new member.",
         "It keeps its id and its records, and gets the metadata from the other nodes, so a majority of the voters must work without it."
       })
-  int rejoin(
+  void rejoin(
       @Mixin DataOption data,
       @Option(
               names = "--force",
               description = "Do not check that the other voters work as a majority.")
           boolean force) {
-    PrintWriter out = spec.commandLine().getOut();
     data.repair(
         node -> {
           if (!force) {
             new RepairGuard(node, new PeerProbe()).requireMajorityWithout();
           }
           Path old = node.rejoin(new SecureRandom());
-          out.println(
+          print(
               "Node "
                   + node.identity().nodeId()
                   + " joins as a new member at its next start, and catches up with the others.");
-          out.println("Its former metadata is in " + Escapes.show(old.toString()) + ".");
+          print("Its former metadata is in " + Escapes.show(old.toString()) + ".");
         });
-    return ExitCode.OK;
   }
 }

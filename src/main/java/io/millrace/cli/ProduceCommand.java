@@ -26,11 +26,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code produce} command: sends the content of files, or of standard input, as records. */
 @Command(
@@ -47,8 +44,7 @@ import picocli.CommandLine.Spec;
       "  millrace consume flights --format json | gzip > flights.gz",
       "  millrace produce copy --input records flights.gz"
     })
-final class ProduceCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class ProduceCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
 
   @Parameters(
@@ -162,8 +158,7 @@ final class ProduceCommand implements Callable<Integer> {
     List<InputFile> inputs =
         files.isEmpty() ? List.of(InputFile.STANDARD) : files.stream().map(InputFile::of).toList();
     if (fromLine > 1 && fromRecord > 1) {
-      throw new ParameterException(
-          spec.commandLine(), "--from-line and --from-record exclude each other");
+      throw usageError("--from-line and --from-record exclude each other");
     }
     try (AdminSession session = AdminSession.of(settings)) {
       TopicDetails details = TopicNames.find(session.admin(), topic);
@@ -197,8 +192,7 @@ final class ProduceCommand implements Callable<Integer> {
     int colon = text.indexOf(':');
     int end = equals < 0 ? colon : equals;
     if (end < 1) {
-      throw new ParameterException(
-          spec.commandLine(), "--header is '" + text + "', expected NAME=VALUE or NAME:VALUE");
+      throw usageError("--header is '" + text + "', expected NAME=VALUE or NAME:VALUE");
     } else if (colon > 0 && colon < equals) {
       note(
           "the name of the header '"
@@ -367,12 +361,12 @@ final class ProduceCommand implements Callable<Integer> {
   }
 
   private void note(String text) {
-    PrintWriter err = spec.commandLine().getErr();
+    PrintWriter err = err();
     err.println("millrace: " + text);
   }
 
   private void summarize(long nanos) {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     double seconds = nanos / 1e9;
     long stored = results.count();
     if (output == OutputFormat.JSON) {

@@ -34,11 +34,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code queue} command, with a method for each of its subcommands except {@code requeue}. */
 @Command(
@@ -49,10 +46,8 @@ import picocli.CommandLine.Spec;
     subcommands = QueueRequeueCommand.class,
     sortOptions = false,
     footer = "%nA queue is a group: 'millrace group reset' and 'group delete' work on it.")
-final class QueueCommand implements Runnable {
+final class QueueCommand extends CommandGroup {
   private static final int SHOWN_CHARS = 60;
-
-  @Spec private CommandSpec spec;
 
   /** Options that select records of a queue. */
   private static final class RangeOptions {
@@ -75,15 +70,12 @@ final class QueueCommand implements Runnable {
     }
   }
 
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "queue needs a command: list, describe, set, unset, peek, redeliver, requeue or purge");
+  QueueCommand() {
+    super("list, describe, set, unset, peek, redeliver, requeue or purge");
   }
 
   @Command(name = "list", aliases = "ls", description = "List all queues.", sortOptions = false)
-  int list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
+  void list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
     List<QueueDescription> queues = new ArrayList<>();
     try (AdminSession session = new AdminSession(client)) {
       for (String name : AdminSession.await(session.admin().queues().list())) {
@@ -95,7 +87,6 @@ final class QueueCommand implements Runnable {
         output.isJson()
             ? List.of(new JsonArray(queues.stream().map(QueueJson::of).toList()).encode())
             : QueueReport.list(queues));
-    return ExitCode.OK;
   }
 
   @Command(
@@ -103,16 +94,13 @@ final class QueueCommand implements Runnable {
       description =
           "Describe a queue: its settings, and what its records wait for in each partition.",
       sortOptions = false)
-  int describe(
+  void describe(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
       @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
       throws InterruptedException {
-    try (AdminSession session = new AdminSession(client)) {
-      QueueDescription queue = AdminSession.await(session.admin().queues().describe(group));
-      print(output.isJson() ? json(QueueJson.of(queue)) : QueueReport.describe(queue));
-    }
-    return ExitCode.OK;
+    QueueDescription queue = AdminSession.ask(client, admin -> admin.queues().describe(group));
+    print(output.isJson() ? json(QueueJson.of(queue)) : QueueReport.describe(queue));
   }
 
   @Command(
@@ -139,8 +127,7 @@ final class QueueCommand implements Runnable {
       changes.put(OwnShareSettings.DEAD_LETTER_TOPIC.name(), deadLetters);
     }
     if (changes.isEmpty() || changes.containsValue("")) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "set needs NAME=VALUE or --dead-letter-topic; to remove a value, use 'queue unset'");
     }
     // Checked first, so that a mistake leaves no topic behind.
@@ -178,16 +165,15 @@ final class QueueCommand implements Runnable {
       Map<String, String> settings = new TreeMap<>(accepting);
       settings.putAll(largerLimits(admin, group));
       AdminSession.await(admin.createTopic(topic, -1, settings, false));
-      print(List.of("created: " + topic));
+      print("created: " + topic);
       for (Setting<?> limit :
           List.of(TopicSettings.RETENTION_MS, TopicSettings.MAX_MESSAGE_BYTES)) {
         String value = settings.get(limit.name());
         print(
-            List.of(
-                value == null
-                    ? "  %s: the brokers' default (%s unless changed)"
-                        .formatted(limit, limit.defaultValue())
-                    : "  %s=%s, as in the queue's topics".formatted(limit, value)));
+            value == null
+                ? "  %s: the brokers' default (%s unless changed)"
+                    .formatted(limit, limit.defaultValue())
+                : "  %s=%s, as in the queue's topics".formatted(limit, value));
       }
     }
   }
@@ -243,11 +229,7 @@ final class QueueCommand implements Runnable {
   private int alter(Admin admin, String group, Map<String, String> changes)
       throws InterruptedException {
     Map<String, String> settings = AdminSession.await(admin.queues().alter(group, changes));
-    print(
-        List.of(
-            "settings of "
-                + Escapes.show(group)
-                + (settings.isEmpty() ? ": none of its own" : ":")));
+    print("settings of " + Escapes.show(group) + (settings.isEmpty() ? ": none of its own" : ":"));
     print(QueueReport.settings(settings));
     return ExitCode.OK;
   }
@@ -256,7 +238,7 @@ final class QueueCommand implements Runnable {
       name = "peek",
       description = "Show unfinished records with their states, without locking them.",
       sortOptions = false)
-  int peek(
+  void peek(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
       @Mixin RangeOptions chosen,
@@ -309,7 +291,6 @@ final class QueueCommand implements Runnable {
     print(output.isJson() ? List.of(records.encode()) : table.lines());
     noteGone(found);
     requireAnswers(found);
-    return ExitCode.OK;
   }
 
   private static String shortened(@Nullable String text) {
@@ -325,7 +306,7 @@ final class QueueCommand implements Runnable {
       description =
           "Finish records that no worker has, so that they are never delivered; with --offset, cancel one. The topic keeps them.",
       sortOptions = false)
-  int purge(
+  void purge(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
       @Mixin RangeOptions chosen,
@@ -339,32 +320,29 @@ final class QueueCommand implements Runnable {
       throws InterruptedException {
     QueueRange range = chosen.range();
     if (all != range.topic().isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "purge needs either --topic or --all");
+      throw usageError("purge needs either --topic or --all");
     }
-    try (AdminSession session = new AdminSession(client)) {
-      List<QueuePartition> results =
-          AdminSession.await(
-              dead
-                  ? session.admin().queues().changeDead(group, range, DeadLetterAction.PURGE, 0, 0)
-                  : session.admin().queues().purge(group, range));
-      long purged = results.stream().mapToLong(each -> each.status().purged()).sum();
-      if (chosen.offset != null && purged == 0 && !dead) {
-        requireAnswers(results);
-        throw new StreamException(
-            ErrorCode.NOT_FOUND,
-            "offset %s was not purged: it is finished, a worker has it, or it is not written yet"
-                .formatted(chosen.offset));
-      }
-      long locked =
-          chosen.offset == null && !dead ? QueueDescription.countsOf(results).locked() : 0;
-      print(
-          output.isJson()
-              ? json(QueueJson.purged(results))
-              : List.of(
-                  "purged: " + purged + (locked == 0 ? "" : "; left with workers: " + locked)));
+    List<QueuePartition> results =
+        AdminSession.ask(
+            client,
+            admin ->
+                dead
+                    ? admin.queues().changeDead(group, range, DeadLetterAction.PURGE, 0, 0)
+                    : admin.queues().purge(group, range));
+    long purged = results.stream().mapToLong(each -> each.status().purged()).sum();
+    if (chosen.offset != null && purged == 0 && !dead) {
       requireAnswers(results);
+      throw new StreamException(
+          ErrorCode.NOT_FOUND,
+          "offset %s was not purged: it is finished, a worker has it, or it is not written yet"
+              .formatted(chosen.offset));
     }
-    return ExitCode.OK;
+    long locked = chosen.offset == null && !dead ? QueueDescription.countsOf(results).locked() : 0;
+    print(
+        output.isJson()
+            ? json(QueueJson.purged(results))
+            : List.of("purged: " + purged + (locked == 0 ? "" : "; left with workers: " + locked)));
+    requireAnswers(results);
   }
 
   @Command(
@@ -372,7 +350,7 @@ final class QueueCommand implements Runnable {
       description =
           "Deliver dead letters again, with new attempts, to this queue alone. Nothing is written to the topic, and a repeated command doubles nothing.",
       sortOptions = false)
-  int redeliver(
+  void redeliver(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
       @Mixin RangeOptions chosen,
@@ -386,30 +364,23 @@ final class QueueCommand implements Runnable {
       throws InterruptedException {
     QueueRange range = chosen.range();
     if (all != range.topic().isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "redeliver needs either --topic or --all");
+      throw usageError("redeliver needs either --topic or --all");
     }
     DeadLetterAction action = force ? DeadLetterAction.FORCE_REDELIVER : DeadLetterAction.REDELIVER;
-    try (AdminSession session = new AdminSession(client)) {
-      List<QueuePartition> results =
-          AdminSession.await(session.admin().queues().changeDead(group, range, action, 0, 0));
-      long count = results.stream().mapToLong(each -> each.status().purged()).sum();
-      print(
-          output.isJson()
-              ? json(QueueJson.redelivered(results))
-              : List.of("redelivered: " + count));
-      noteGone(results);
-      requireAnswers(results);
-    }
-    return ExitCode.OK;
+    List<QueuePartition> results =
+        AdminSession.ask(client, admin -> admin.queues().changeDead(group, range, action, 0, 0));
+    long count = results.stream().mapToLong(each -> each.status().purged()).sum();
+    print(
+        output.isJson() ? json(QueueJson.redelivered(results)) : List.of("redelivered: " + count));
+    noteGone(results);
+    requireAnswers(results);
   }
 
   private void noteGone(List<QueuePartition> results) {
     for (QueuePartition each : results) {
       String gone = each.status().obstacles().get(ShareObstacle.GONE_DEAD_LETTERS);
       if (gone != null) {
-        spec.commandLine()
-            .getErr()
-            .println("millrace: " + each.partition() + ": " + Escapes.show(gone));
+        err().println("millrace: " + each.partition() + ": " + Escapes.show(gone));
       }
     }
   }
@@ -436,6 +407,6 @@ final class QueueCommand implements Runnable {
   }
 
   private void print(List<String> lines) {
-    lines.forEach(spec.commandLine().getOut()::println);
+    lines.forEach(this::print);
   }
 }

@@ -26,11 +26,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code queue requeue} command: reads dead letters as a consumer group, for {@link Requeue} to
@@ -41,10 +38,9 @@ import picocli.CommandLine.Spec;
     description =
         "Write the dead letters of a queue to their original topics, each once: the group QUEUE.requeue remembers how far it came. Every reader of these topics gets them again; with 'queue redeliver' only this queue does.",
     sortOptions = false)
-final class QueueRequeueCommand implements Callable<Integer> {
+final class QueueRequeueCommand extends Subcommand implements Callable<Integer> {
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
-  @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
 
   @Parameters(paramLabel = "QUEUE", description = "Which.")
@@ -79,7 +75,7 @@ final class QueueRequeueCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     if (max < 1) {
-      throw new ParameterException(spec.commandLine(), "--max is " + max + ", expected 1 or more");
+      throw usageError("--max is " + max + ", expected 1 or more");
     }
     try (AdminSession session = new AdminSession(client)) {
       Admin admin = session.admin();
@@ -101,7 +97,7 @@ final class QueueRequeueCommand implements Callable<Integer> {
             read(topic, ends, requeue);
           }
         } finally {
-          spec.commandLine().getOut().println("requeued: " + requeue.requeued());
+          print("requeued: " + requeue.requeued());
           if (requeue.settled() > 0) {
             warn(
                 "left out, since they were already requeued, redelivered or purged: "
@@ -231,6 +227,6 @@ final class QueueRequeueCommand implements Callable<Integer> {
   }
 
   private void warn(String text) {
-    spec.commandLine().getErr().println("millrace: " + Escapes.show(text));
+    err().println("millrace: " + Escapes.show(text));
   }
 }

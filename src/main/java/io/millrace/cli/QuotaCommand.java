@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.client.Admin;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaKey;
@@ -13,11 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code quota} command, with a method for each of its subcommands. */
 @Command(
@@ -25,15 +23,13 @@ import picocli.CommandLine.Spec;
     description = "List, set and delete quotas: what clients may use of each broker.",
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false)
-final class QuotaCommand implements Runnable {
+final class QuotaCommand extends CommandGroup {
   private static final String KEYS =
       "producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate;"
           + " connection_creation_rate for addresses.";
 
   /** Stands for all clients without a quota of their own. */
   private static final String EACH = "*";
-
-  @Spec private CommandSpec spec;
 
   /** The clients that a quota is for. */
   private static final class EntityOptions {
@@ -64,20 +60,16 @@ final class QuotaCommand implements Runnable {
     }
   }
 
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "quota needs a command: list, set or delete");
+  QuotaCommand() {
+    super("list, set or delete");
   }
 
   @Command(name = "list", aliases = "ls", description = "List all quotas.", sortOptions = false)
-  int list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
-    List<Quota> quotas;
-    try (AdminSession session = new AdminSession(client)) {
-      quotas = AdminSession.await(session.admin().listQuotas());
-    }
+  void list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
+    List<Quota> quotas = AdminSession.ask(client, Admin::listQuotas);
     if (output.isJson()) {
       print(new JsonArray(quotas.stream().map(QuotaCommand::json).toList()).encode());
-      return ExitCode.OK;
+      return;
     }
     Table table = new Table("USER", "CLIENT-ID", "ADDRESS", "QUOTA", "VALUE");
     quotas.forEach(
@@ -89,7 +81,6 @@ final class QuotaCommand implements Runnable {
                 quota.key().toString(),
                 plain(quota.value())));
     table.lines().forEach(this::print);
-    return ExitCode.OK;
   }
 
   private static Optional<String> shown(Optional<String> name) {
@@ -112,7 +103,7 @@ final class QuotaCommand implements Runnable {
       name = "set",
       description = "Set quotas; others of the same clients stay.",
       sortOptions = false)
-  int set(
+  void set(
       @Mixin ClientOptions client,
       @Mixin EntityOptions clients,
       @Parameters(arity = "1..*", paramLabel = "QUOTA=VALUE", description = KEYS)
@@ -122,19 +113,15 @@ final class QuotaCommand implements Runnable {
     values.forEach(
         (key, value) -> {
           if (value <= 0) {
-            throw new ParameterException(
-                spec.commandLine(), key + " is " + plain(value) + ", expected more than 0");
+            throw usageError(key + " is " + plain(value) + ", expected more than 0");
           }
         });
     List<Quota> quotas =
         values.entrySet().stream()
             .map(value -> new Quota(entity, QuotaKey.of(value.getKey()), value.getValue()))
             .toList();
-    try (AdminSession session = new AdminSession(client)) {
-      int changed = AdminSession.await(session.admin().changeQuotas(quotas));
-      print(changed == 0 ? "it is so already" : "set");
-    }
-    return ExitCode.OK;
+    int changed = AdminSession.ask(client, admin -> admin.changeQuotas(quotas));
+    print(changed == 0 ? "it is so already" : "set");
   }
 
   @Command(name = "delete", description = "Delete quotas.", sortOptions = false)
@@ -152,16 +139,11 @@ final class QuotaCommand implements Runnable {
         keys == null
             ? Stream.of(QuotaKey.values()).filter(key -> key.isOf(entity))
             : keys.stream().map(QuotaKey::of);
-    try (AdminSession session = new AdminSession(client)) {
-      int changed =
-          AdminSession.await(
-              session.admin().changeQuotas(deleted.map(key -> new Quota(entity, key, 0)).toList()));
-      print(changed == 0 ? "there is no such quota; 'quota list' shows all" : "deleted");
-      return changed == 0 ? ExitCode.FAILED : ExitCode.OK;
-    }
-  }
-
-  private void print(String line) {
-    spec.commandLine().getOut().println(line);
+    int changed =
+        AdminSession.ask(
+            client,
+            admin -> admin.changeQuotas(deleted.map(key -> new Quota(entity, key, 0)).toList()));
+    print(changed == 0 ? "there is no such quota; 'quota list' shows all" : "deleted");
+    return changed == 0 ? ExitCode.FAILED : ExitCode.OK;
   }
 }

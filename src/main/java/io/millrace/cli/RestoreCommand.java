@@ -11,9 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The command {@code cluster restore}, and the parts that {@code topic restore} shares with it. */
 final class RestoreCommand {
@@ -45,8 +43,7 @@ final class RestoreCommand {
         "If it is interrupted, repeat it."
       },
       sortOptions = false)
-  static final class OfCluster implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+  static final class OfCluster extends Subcommand implements Callable<Integer> {
     @Mixin private ClientOptions client;
 
     @Option(
@@ -63,7 +60,7 @@ final class RestoreCommand {
           await(
               client,
               cluster -> force && !readOnly ? cluster.forceRestore() : cluster.restore(readOnly));
-      PrintWriter out = spec.commandLine().getOut();
+      PrintWriter out = out();
       out.println(fromBackup(report.backupMs()) + outcome(report));
       report.warnings().forEach(warning -> out.println("warning: " + Escapes.show(warning)));
       return ExitCode.OK;

@@ -15,11 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code schema} command, with a method for each of its subcommands. */
 @Command(
@@ -27,10 +24,8 @@ import picocli.CommandLine.Spec;
     description = "List, register, check and delete schemas in the schema registry.",
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false)
-final class SchemaCommand implements Runnable {
+final class SchemaCommand extends CommandGroup {
   private static final String SUBJECT = "The subject, such as orders-value.";
-
-  @Spec private CommandSpec spec;
 
   /** A schema in a file. */
   private static final class SchemaFile {
@@ -134,11 +129,8 @@ final class SchemaCommand implements Runnable {
     }
   }
 
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "schema needs a command: list, get, register, check, delete, compatibility or adopt");
+  SchemaCommand() {
+    super("list, get, register, check, delete, compatibility or adopt");
   }
 
   @Command(
@@ -146,12 +138,12 @@ final class SchemaCommand implements Runnable {
       aliases = "ls",
       description = "List the subjects with their latest versions.",
       sortOptions = false)
-  int list(@Mixin RegistryOptions registry, @Mixin OutputOption output)
+  void list(@Mixin RegistryOptions registry, @Mixin OutputOption output)
       throws InterruptedException {
     String latest = registry.send("GET", "/schemas?latestOnly=true", null);
     if (output.isJson()) {
       print(latest);
-      return ExitCode.OK;
+      return;
     }
     Table table = new Table("SUBJECT", "VERSION", "ID", "TYPE");
     for (Object each : new JsonArray(latest)) {
@@ -163,11 +155,10 @@ final class SchemaCommand implements Runnable {
           version.getString("schemaType", "AVRO"));
     }
     table.lines().forEach(this::print);
-    return ExitCode.OK;
   }
 
   @Command(name = "get", description = "Print a schema.", sortOptions = false)
-  int get(
+  void get(
       @Mixin RegistryOptions registry,
       @Parameters(paramLabel = "SUBJECT", description = SUBJECT) String subject,
       @Option(
@@ -183,18 +174,16 @@ final class SchemaCommand implements Runnable {
             "/subjects/%s/versions/%s/schema"
                 .formatted(RegistryOptions.segment(subject), RegistryOptions.segment(version)),
             null));
-    return ExitCode.OK;
   }
 
   @Command(
       name = "register",
       description = "Add a schema as the next version of a subject, and print its id.",
       sortOptions = false)
-  int register(@Mixin RegistryOptions registry, @Mixin SchemaFile schema)
+  void register(@Mixin RegistryOptions registry, @Mixin SchemaFile schema)
       throws InterruptedException {
     JsonObject answer = schema.post(registry, schema.path(), schema.body());
     print("id " + answer.getInteger("id"));
-    return ExitCode.OK;
   }
 
   @Command(
@@ -237,7 +226,7 @@ final class SchemaCommand implements Runnable {
       name = "delete",
       description = "Delete a subject or one of its versions. Records stay readable.",
       sortOptions = false)
-  int delete(
+  void delete(
       @Mixin RegistryOptions registry,
       @Parameters(paramLabel = "SUBJECT", description = SUBJECT) String subject,
       @Option(names = "--version", paramLabel = "N", description = "Only this version.")
@@ -256,14 +245,13 @@ final class SchemaCommand implements Runnable {
             + "?permanent="
             + permanent;
     print("deleted: " + registry.send("DELETE", path, null));
-    return ExitCode.OK;
   }
 
   @Command(
       name = "compatibility",
       description = "Print or set what new versions must be compatible with.",
       sortOptions = false)
-  int compatibility(
+  void compatibility(
       @Mixin RegistryOptions registry,
       @Option(names = "--subject", paramLabel = "SUBJECT", description = "Only for this subject.")
           @Nullable String subject,
@@ -281,7 +269,6 @@ final class SchemaCommand implements Runnable {
     }
     String config = registry.send("GET", path + "?defaultToGlobal=true", null);
     print(new JsonObject(config).getString("compatibilityLevel"));
-    return ExitCode.OK;
   }
 
   @Command(
@@ -289,16 +276,10 @@ final class SchemaCommand implements Runnable {
       description =
           "Let this server's registry write to the topic of another one, which must be stopped.",
       sortOptions = false)
-  int adopt(@Mixin ClientOptions client) throws InterruptedException {
-    try (AdminSession session = new AdminSession(client)) {
-      AdminSession.await(
-          session.admin().alterTopic(InternalTopics.SCHEMAS, Map.of("schema.registry", "true")));
-    }
+  void adopt(@Mixin ClientOptions client) throws InterruptedException {
+    AdminSession.ask(
+        client,
+        admin -> admin.alterTopic(InternalTopics.SCHEMAS, Map.of("schema.registry", "true")));
     print("adopted: only this server's registry writes to " + InternalTopics.SCHEMAS + " now");
-    return ExitCode.OK;
-  }
-
-  private void print(String line) {
-    spec.commandLine().getOut().println(line);
   }
 }

@@ -11,10 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The {@code serve} command: runs a broker until it is told to stop. */
 @Command(
@@ -30,10 +27,8 @@ import picocli.CommandLine.Spec;
       "",
       "Example:  millrace serve --data /var/lib/millrace --set tcp.port=7071"
     })
-final class ServeCommand implements Callable<Integer> {
+final class ServeCommand extends Subcommand implements Callable<Integer> {
   private final ServerStarter starter;
-
-  @Spec private CommandSpec spec;
 
   @Option(names = "--config", paramLabel = "FILE", description = "A YAML file of settings.")
   private @org.jspecify.annotations.Nullable Path config;
@@ -76,14 +71,13 @@ final class ServeCommand implements Callable<Integer> {
       flags.add("cluster.bootstrap=true");
     }
     if (applied == null && applying.isAnyGiven()) {
-      throw new ParameterException(
-          spec.commandLine(), "--prune, --allow-deletion and --password-dir need --apply");
+      throw usageError("--prune, --allow-deletion and --password-dir need --apply");
     }
     Optional<ClusterFile> file = Optional.ofNullable(applied).map(applying::read);
     Running running = starter.start(Optional.ofNullable(config), flags);
     if (file.isPresent()) {
       try (ConnectedCluster cluster = ConnectedCluster.of(running)) {
-        applying.apply(file.get(), cluster, false, spec.commandLine().getOut());
+        applying.apply(file.get(), cluster, false, out());
       } catch (RuntimeException e) {
         // Left to the shutdown hook, the process would end with code 0.
         running.close();
@@ -97,7 +91,7 @@ final class ServeCommand implements Callable<Integer> {
       }
     }
     running.toReady();
-    spec.commandLine().getOut().println(running.readyLine());
+    print(running.readyLine());
     return running.awaitStop();
   }
 }

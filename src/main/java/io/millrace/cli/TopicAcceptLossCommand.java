@@ -4,16 +4,13 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.LossReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code topic accept-loss} command: lets partitions continue without lost records. */
 @Command(
@@ -23,8 +20,7 @@ import picocli.CommandLine.Spec;
       "The replica with the most records leads. This cannot be undone: try --dry-run first."
     },
     sortOptions = false)
-final class TopicAcceptLossCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class TopicAcceptLossCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
 
   @Parameters(paramLabel = "TOPIC", description = "Which.")
@@ -42,19 +38,15 @@ final class TopicAcceptLossCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    List<LossReport> reports;
-    try (AdminSession session = new AdminSession(client)) {
-      reports =
-          AdminSession.await(
-              session.admin().cluster().acceptLoss(new TopicName(topic), partitions, dryRun));
-    }
-    PrintWriter out = spec.commandLine().getOut();
+    List<LossReport> reports =
+        AdminSession.ask(
+            client, admin -> admin.cluster().acceptLoss(new TopicName(topic), partitions, dryRun));
     if (reports.isEmpty()) {
-      out.println("no partition of " + topic + " is known to have lost records");
+      print("no partition of " + topic + " is known to have lost records");
     }
     for (LossReport report : reports) {
       String outcome = dryRun ? "loss would be accepted" : "loss accepted";
-      out.println(
+      print(
           "%s partition %s: %s. %s"
               .formatted(
                   topic,

@@ -16,11 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code topic} command, with a method for each of its subcommands, except those that have
@@ -38,21 +36,16 @@ import picocli.CommandLine.Spec;
       ConsumeCommand.class
     },
     sortOptions = false)
-final class TopicCommand implements Runnable {
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "topic needs a command: create, list, describe, alter, accept-loss, restore, delete-records or delete");
+final class TopicCommand extends CommandGroup {
+  TopicCommand() {
+    super("create, list, describe, alter, accept-loss, restore, delete-records or delete");
   }
 
   @Command(
       name = "create",
       description = "Create topics, one after the other.",
       sortOptions = false)
-  int create(
+  void create(
       @Mixin ClientOptions client,
       @Parameters(
               paramLabel = "TOPIC",
@@ -95,17 +88,16 @@ final class TopicCommand implements Runnable {
                 + counted(change.partitions()));
       }
     }
-    return ExitCode.OK;
   }
 
   @Command(name = "list", aliases = "ls", description = "List all topics.", sortOptions = false)
-  int list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
+  void list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       List<TopicReport> topics =
           session.withOffsets(AdminSession.await(session.admin().listTopics()));
       if (output.isJson()) {
         print(new JsonArray(topics.stream().map(TopicReport::json).toList()).encode());
-        return ExitCode.OK;
+        return;
       }
       Table table = new Table("TOPIC", "PARTITIONS", "RECORDS", "SETTINGS", "BYTES", "RECORDS/S");
       topics.forEach(
@@ -119,14 +111,13 @@ final class TopicCommand implements Runnable {
                   topic.load().recordsInPerSecond()));
       table.lines().forEach(this::print);
     }
-    return ExitCode.OK;
   }
 
   @Command(
       name = "describe",
       description = "Describe a topic and its partitions.",
       sortOptions = false)
-  int describe(
+  void describe(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
       @Parameters(paramLabel = "TOPIC", description = "Which.") String topic)
@@ -140,7 +131,7 @@ final class TopicCommand implements Runnable {
         JsonObject json = report.json();
         origin.ifPresent(of -> json.put("mirror", of.toJson()));
         print(json.encode());
-        return ExitCode.OK;
+        return;
       }
       print(
           "topic %s, id %s, %s"
@@ -163,7 +154,6 @@ final class TopicCommand implements Runnable {
       }
       printPartitions(report);
     }
-    return ExitCode.OK;
   }
 
   private void printPartitions(TopicReport report) {
@@ -195,7 +185,7 @@ final class TopicCommand implements Runnable {
       name = "alter",
       description = "Change a topic's settings or replication factor, or add partitions.",
       sortOptions = false)
-  int alter(
+  void alter(
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "TOPIC", description = "Which.") String topic,
       @Option(
@@ -229,7 +219,7 @@ final class TopicCommand implements Runnable {
           changes.isEmpty()
               ? Future.succeededFuture(List.of())
               : session.admin().previews().ofTopicSettings(name, changes))) {
-        return ExitCode.OK;
+        return;
       }
       if (!changes.isEmpty()) {
         AdminSession.await(session.admin().alterTopic(name, changes));
@@ -251,11 +241,10 @@ final class TopicCommand implements Runnable {
                             .partitions())));
       }
     }
-    return ExitCode.OK;
   }
 
   @Command(name = "delete", description = "Delete a topic and its records.", sortOptions = false)
-  int delete(
+  void delete(
       @Mixin ClientOptions client,
       @Mixin DeletionOptions deletion,
       @Parameters(paramLabel = "TOPIC", description = "Which.") String topic)
@@ -266,11 +255,6 @@ final class TopicCommand implements Runnable {
         print("deleted: " + topic);
       }
     }
-    return ExitCode.OK;
-  }
-
-  private void print(String line) {
-    spec.commandLine().getOut().println(line);
   }
 
   private static String counted(int partitions) {

@@ -5,7 +5,6 @@ import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,18 +14,15 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code topic delete-records} command: deletes the oldest records of a topic, or all. */
 @Command(
     name = "delete-records",
     description = "Delete the records of a topic, all or the oldest; the topic stays.",
     sortOptions = false)
-final class TopicDeleteRecordsCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class TopicDeleteRecordsCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
   @Mixin private DeletionOptions deletion;
@@ -84,17 +80,16 @@ final class TopicDeleteRecordsCommand implements Callable<Integer> {
   }
 
   private void show(Map<TopicPartition, Long> starts) {
-    PrintWriter out = spec.commandLine().getOut();
     if (output.isJson()) {
       JsonArray rows = new JsonArray();
       starts.forEach(
           (partition, start) -> rows.add(GroupReport.json(partition).put("start", start)));
-      out.println(new JsonObject().put("topic", topic).put("partitions", rows).encode());
+      print(new JsonObject().put("topic", topic).put("partitions", rows).encode());
       return;
     }
-    out.println("records deleted: " + topic);
+    print("records deleted: " + topic);
     Table table = new Table("PARTITION", "START");
     starts.forEach((partition, start) -> table.row(partition.partition(), start));
-    table.lines().forEach(out::println);
+    table.lines().forEach(this::print);
   }
 }

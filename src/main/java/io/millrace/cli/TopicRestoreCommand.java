@@ -4,17 +4,14 @@ import io.millrace.model.RestoreRequest;
 import io.millrace.model.RestoreSource;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicRestoreReport;
-import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The command {@code topic restore}. */
 @Command(
@@ -25,9 +22,7 @@ import picocli.CommandLine.Spec;
       "If it is interrupted, repeat it."
     },
     sortOptions = false)
-final class TopicRestoreCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
+final class TopicRestoreCommand extends Subcommand implements Callable<Integer> {
   @Parameters(paramLabel = "TOPIC", description = "The name that it has or had.")
   private String topic;
 
@@ -62,20 +57,19 @@ final class TopicRestoreCommand implements Callable<Integer> {
             source);
     TopicRestoreReport report =
         RestoreCommand.await(client, cluster -> cluster.restoreTopic(request));
-    PrintWriter out = spec.commandLine().getOut();
     if (report.source() == RestoreSource.STORE) {
-      out.println(
+      print(
           RestoreCommand.fromBackup(report.backupMs())
               + "topic %s, groups: %s".formatted(request.name(), report.groups()));
     } else {
-      out.println("restored from the trash: topic " + request.name());
+      print("restored from the trash: topic " + request.name());
       Table table = new Table("PARTITION", "NODE", "START", "END");
       for (TopicRestoreReport.Partition each : report.partitions()) {
         table.row(each.partition(), each.nodeId(), each.startOffset(), each.endOffset());
       }
-      table.lines().forEach(out::println);
+      table.lines().forEach(this::print);
     }
-    report.warnings().forEach(warning -> out.println("warning: " + Escapes.show(warning)));
+    report.warnings().forEach(warning -> print("warning: " + Escapes.show(warning)));
     return ExitCode.OK;
   }
 }

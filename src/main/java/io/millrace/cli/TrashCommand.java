@@ -12,23 +12,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code trash} command: lists and purges the removed records that the nodes still keep. */
 @Command(
     name = "trash",
     description = "See or erase removed records: trash list, purge.",
     synopsisSubcommandLabel = "COMMAND")
-final class TrashCommand implements Runnable {
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "trash needs a command: list or purge");
+final class TrashCommand extends CommandGroup {
+  TrashCommand() {
+    super("list or purge");
   }
 
   @Command(
@@ -37,7 +31,7 @@ final class TrashCommand implements Runnable {
         "List the removed records that the nodes still keep.",
         "On its node, 'millrace log export FOLDER' prints the records of an entry."
       })
-  int list(
+  void list(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
       @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Only this one.")
@@ -49,7 +43,6 @@ final class TrashCommand implements Runnable {
     listing
         .missingNodes()
         .forEach(node -> warn("node %s did not answer: its trash is not listed".formatted(node)));
-    return ExitCode.OK;
   }
 
   @Command(
@@ -66,7 +59,7 @@ final class TrashCommand implements Runnable {
       @Option(names = "--all", description = "The records of all topics.") boolean all)
       throws InterruptedException {
     if (all != (topic == null)) {
-      throw new ParameterException(spec.commandLine(), "trash purge needs either a topic or --all");
+      throw usageError("trash purge needs either a topic or --all");
     }
     TrashListing purged =
         ask(client, trash -> topic == null ? trash.purgeAll() : trash.purge(new TopicName(topic)));
@@ -85,9 +78,7 @@ final class TrashCommand implements Runnable {
   private static TrashListing ask(
       ClientOptions client, Function<TrashAdmin, Future<TrashListing>> request)
       throws InterruptedException {
-    try (AdminSession session = new AdminSession(client)) {
-      return AdminSession.await(request.apply(session.admin().trash()));
-    }
+    return AdminSession.ask(client, admin -> request.apply(admin.trash()));
   }
 
   private static List<String> table(TrashListing listing) {
@@ -127,7 +118,7 @@ final class TrashCommand implements Runnable {
   private void show(TrashListing listing, OutputOption output, List<String> text) {
     List<String> lines =
         output.isJson() ? List.of(new JsonObject(listing.toJson()).encode()) : text;
-    lines.forEach(spec.commandLine().getOut()::println);
+    lines.forEach(this::print);
     for (TrashListing.SetAside folder : listing.setAside()) {
       warn(
           "node %s has records of %s outside the trash, which no purge deletes: %s"
@@ -136,6 +127,6 @@ final class TrashCommand implements Runnable {
   }
 
   private void warn(String text) {
-    spec.commandLine().getErr().println(Escapes.show(text));
+    err().println(Escapes.show(text));
   }
 }

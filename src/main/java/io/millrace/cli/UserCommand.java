@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.client.Admin;
 import io.millrace.client.UserDetails;
 import io.millrace.model.access.ScramMechanism;
 import io.vertx.core.json.JsonArray;
@@ -8,10 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code user} command, with a method for each of its subcommands. */
 @Command(
@@ -19,24 +17,17 @@ import picocli.CommandLine.Spec;
     description = "List, create and delete users, and set their passwords.",
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false)
-final class UserCommand implements Runnable {
-  @Spec private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "user needs a command: list, create, set-password or delete");
+final class UserCommand extends CommandGroup {
+  UserCommand() {
+    super("list, create, set-password or delete");
   }
 
   @Command(name = "list", aliases = "ls", description = "List all users.", sortOptions = false)
-  int list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
-    List<UserDetails> users;
-    try (AdminSession session = new AdminSession(client)) {
-      users = AdminSession.await(session.admin().listUsers());
-    }
+  void list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
+    List<UserDetails> users = AdminSession.ask(client, Admin::listUsers);
     if (output.isJson()) {
       print(new JsonArray(users.stream().map(UserCommand::json).toList()).encode());
-      return ExitCode.OK;
+      return;
     }
     Table table = new Table("USER", "ADMIN", "MECHANISMS");
     users.forEach(
@@ -48,7 +39,6 @@ final class UserCommand implements Runnable {
                     .map(ScramMechanism::mechanismName)
                     .collect(Collectors.joining(", "))));
     table.lines().forEach(this::print);
-    return ExitCode.OK;
   }
 
   private static JsonObject json(UserDetails user) {
@@ -64,55 +54,44 @@ final class UserCommand implements Runnable {
       name = "create",
       description = "Create a user, who may do nothing until an ACL allows it.",
       sortOptions = false)
-  int create(
+  void create(
       @Mixin ClientOptions client,
       @Mixin PasswordOption password,
       @Parameters(paramLabel = "USER", description = "The user's name.") String user)
       throws InterruptedException {
     store(client, user, password, true);
     print("created: " + user);
-    return ExitCode.OK;
   }
 
   @Command(
       name = "set-password",
       description = "Give a user another password.",
       sortOptions = false)
-  int setPassword(
+  void setPassword(
       @Mixin ClientOptions client,
       @Mixin PasswordOption password,
       @Parameters(paramLabel = "USER", description = "The user's name.") String user)
       throws InterruptedException {
     store(client, user, password, false);
     print("changed: " + user);
-    return ExitCode.OK;
   }
 
   private static void store(
       ClientOptions client, String user, PasswordOption password, boolean onlyNew)
       throws InterruptedException {
     String secret = password.read();
-    try (AdminSession session = new AdminSession(client)) {
-      AdminSession.await(session.admin().storeUser(user, secret, onlyNew));
-    }
+    AdminSession.ask(client, admin -> admin.storeUser(user, secret, onlyNew));
   }
 
   @Command(
       name = "delete",
       description = "Delete a user; ACLs that name the user stay.",
       sortOptions = false)
-  int delete(
+  void delete(
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "USER", description = "The user's name.") String user)
       throws InterruptedException {
-    try (AdminSession session = new AdminSession(client)) {
-      AdminSession.await(session.admin().deleteUser(user));
-    }
+    AdminSession.ask(client, admin -> admin.deleteUser(user));
     print("deleted: " + user);
-    return ExitCode.OK;
-  }
-
-  private void print(String line) {
-    spec.commandLine().getOut().println(line);
   }
 }

@@ -13,10 +13,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code verify check} command: checks a recorded history against the rules. */
 @Command(
@@ -24,8 +22,7 @@ import picocli.CommandLine.Spec;
     description =
         "Check a history that verify run has written; exit code 3 if a promise was broken.",
     sortOptions = false)
-final class VerifyCheckCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class VerifyCheckCommand extends Subcommand implements Callable<Integer> {
   @Mixin private OutputOption output;
 
   @Parameters(paramLabel = "HISTORY", description = "The file, one JSON event a line.")
@@ -55,6 +52,6 @@ final class VerifyCheckCommand implements Callable<Integer> {
     for (Path replica : replicas) {
       files.read(replica, checker::accept);
     }
-    return VerifyReport.print(checker.finish(), output.isJson(), spec.commandLine().getOut());
+    return VerifyReport.print(checker.finish(), output.isJson(), out());
   }
 }

@@ -19,9 +19,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code verify run} command: sends and reads for a while, then checks the history that it
@@ -39,10 +37,9 @@ import picocli.CommandLine.Spec;
       "",
       "Example:  millrace verify run -b 127.0.0.1:7070,127.0.0.1:7071,127.0.0.1:7072 --seconds 60"
     })
-final class VerifyRunCommand implements Callable<Integer> {
+final class VerifyRunCommand extends Subcommand implements Callable<Integer> {
   private static final long STATUS_MS = 5_000;
 
-  @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
   @Mixin private WorkloadOptions workload;
@@ -61,7 +58,7 @@ final class VerifyRunCommand implements Callable<Integer> {
     Path file = history == null ? Path.of("verify-" + topic.value() + ".jsonl") : history;
     try (StopRequest end = new StopRequest()) {
       record(file, workload.plan(topic, settings), end);
-      spec.commandLine().getErr().println("history: " + file);
+      err().println("history: " + file);
       return check(file);
     }
   }
@@ -81,7 +78,7 @@ final class VerifyRunCommand implements Callable<Integer> {
     Context loop = vertx.getOrCreateContext();
     loop.runOnContext(
         nothing -> {
-          vertx.setPeriodic(STATUS_MS, id -> spec.commandLine().getErr().println(load.progress()));
+          vertx.setPeriodic(STATUS_MS, id -> err().println(load.progress()));
           load.run().onComplete(done);
         });
     end.wanted().thenRun(() -> loop.runOnContext(nothing -> load.sendNoMore()));
@@ -93,6 +90,6 @@ final class VerifyRunCommand implements Callable<Integer> {
     try (BufferedReader lines = Files.newBufferedReader(file)) {
       HistoryReader.read(lines, checker::accept);
     }
-    return VerifyReport.print(checker.finish(), output.isJson(), spec.commandLine().getOut());
+    return VerifyReport.print(checker.finish(), output.isJson(), out());
   }
 }

@@ -1,37 +1,30 @@
 package io.millrace.cli;
 
+import io.millrace.client.Admin;
 import io.millrace.model.access.LoginDetails;
 import io.vertx.core.json.JsonObject;
-import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** The {@code whoami} command. */
 @Command(
     name = "whoami",
     description = "Show the user and the groups that the broker knows this client by.",
     sortOptions = false)
-final class WhoamiCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class WhoamiCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
 
   @Override
   public Integer call() throws InterruptedException {
-    LoginDetails login;
-    try (AdminSession session = new AdminSession(client)) {
-      login = AdminSession.await(session.admin().whoami());
-    }
-    PrintWriter out = spec.commandLine().getOut();
+    LoginDetails login = AdminSession.ask(client, Admin::whoami);
     if (output.isJson()) {
-      out.println(new JsonObject(login.members()).encode());
+      print(new JsonObject(login.members()).encode());
       return ExitCode.OK;
     }
-    out.println(
+    print(
         login.user()
             + (login.superUser() ? ", a super user" : "")
             + (login.ticket() ? ", limited by a ticket" : "")
@@ -39,7 +32,7 @@ final class WhoamiCommand implements Callable<Integer> {
                 ? ""
                 : ", for another %s s"
                     .formatted(TimeUnit.MILLISECONDS.toSeconds(login.expiresInMs()))));
-    login.groups().forEach(out::println);
+    login.groups().forEach(this::print);
     return ExitCode.OK;
   }
 }

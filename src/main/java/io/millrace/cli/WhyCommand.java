@@ -15,9 +15,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code why} command: says what is wrong, why, and what to do. */
 @Command(
@@ -27,8 +25,7 @@ import picocli.CommandLine.Spec;
       "Or ask about one thing: group G, topic T, partition T 3, node 2, client C."
     },
     sortOptions = false)
-final class WhyCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class WhyCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
 
@@ -40,11 +37,9 @@ final class WhyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    ClusterProblems found;
-    try (AdminSession session = new AdminSession(client)) {
-      found = AdminSession.await(session.admin().problems(String.join(" ", subject)));
-    }
-    PrintWriter out = spec.commandLine().getOut();
+    ClusterProblems found =
+        AdminSession.ask(client, admin -> admin.problems(String.join(" ", subject)));
+    PrintWriter out = out();
     if (output.isJson()) {
       JsonArray problems = new JsonArray(found.problems().stream().map(WhyCommand::json).toList());
       out.println(
