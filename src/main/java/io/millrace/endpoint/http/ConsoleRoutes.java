@@ -12,6 +12,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,35 +42,26 @@ final class ConsoleRoutes implements HttpRoutes {
 
   @Override
   public void mount(Resources resources) {
-    resources
-        .at("/")
-        .on(
-            HttpMethod.GET,
-            Needs.NOTHING,
-            (context, access) -> answer(context, files -> send(context, files.page(), "no-cache")))
-        .end();
-    resources
-        .at("/millrace.js")
-        .on(
-            HttpMethod.GET,
-            Needs.NOTHING,
-            (context, access) ->
-                answer(context, files -> send(context, files.client(), "no-cache")))
-        .end();
-    resources
-        .at("/openapi.yaml")
-        .on(
-            HttpMethod.GET,
-            Needs.NOTHING,
-            (context, access) ->
-                answer(context, files -> send(context, files.description(), "no-cache")))
-        .end();
+    mountFile(resources, "/", ConsoleFiles::page);
+    mountFile(resources, "/millrace.js", ConsoleFiles::client);
+    mountFile(resources, "/openapi.yaml", ConsoleFiles::description);
     resources
         .at(FILES + "*")
         .on(
             HttpMethod.GET,
             Needs.NOTHING,
             (context, access) -> answer(context, files -> sendFile(context, files)))
+        .end();
+  }
+
+  private void mountFile(
+      Resources resources, String path, Function<ConsoleFiles, ConsoleFiles.File> file) {
+    resources
+        .at(path)
+        .on(
+            HttpMethod.GET,
+            Needs.NOTHING,
+            (context, access) -> answer(context, all -> send(context, file.apply(all), "no-cache")))
         .end();
   }
 

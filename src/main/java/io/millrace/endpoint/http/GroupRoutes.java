@@ -18,7 +18,6 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
-import java.util.List;
 
 /** Routes to list, describe and delete consumer groups, and to move their positions. */
 final class GroupRoutes implements HttpRoutes {
@@ -42,19 +41,11 @@ final class GroupRoutes implements HttpRoutes {
         .end();
     resources
         .at("/v1/groups/:group/positions")
-        .on(
-            HttpMethod.POST,
-            GroupAdmin.TO_RESET,
-            bodies.reader(List.of(MediaTypes.JSON), LIMIT),
-            this::move)
+        .on(HttpMethod.POST, GroupAdmin.TO_RESET, bodies.json(LIMIT), this::move)
         .end();
     resources
         .at("/v1/groups/:group/skip")
-        .on(
-            HttpMethod.POST,
-            GroupAdmin.TO_RESET,
-            bodies.reader(List.of(MediaTypes.JSON), LIMIT),
-            this::skip)
+        .on(HttpMethod.POST, GroupAdmin.TO_RESET, bodies.json(LIMIT), this::skip)
         .end();
   }
 

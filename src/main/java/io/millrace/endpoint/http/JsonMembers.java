@@ -86,14 +86,7 @@ final class JsonMembers {
   }
 
   int integer(String name, int otherwise) {
-    Object value = take(name);
-    if (value == null) {
-      return otherwise;
-    }
-    if (value instanceof Integer number) {
-      return number;
-    }
-    throw mistyped(name, "a number");
+    return typed(name, Integer.class, otherwise, "a number");
   }
 
   /** A whole number from 0 to {@code max} that must be there, as a number or a text. */
@@ -106,14 +99,15 @@ final class JsonMembers {
   }
 
   boolean bool(String name, boolean otherwise) {
+    return typed(name, Boolean.class, otherwise, "true or false");
+  }
+
+  private <T> T typed(String name, Class<T> type, T otherwise, String expected) {
     Object value = take(name);
-    if (value == null) {
-      return otherwise;
+    if (value != null && !type.isInstance(value)) {
+      throw mistyped(name, expected);
     }
-    if (value instanceof Boolean bool) {
-      return bool;
-    }
-    throw mistyped(name, "true or false");
+    return value == null ? otherwise : type.cast(value);
   }
 
   /** An object of settings; null resets one to its default, as an empty string does. */

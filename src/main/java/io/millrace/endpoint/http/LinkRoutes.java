@@ -43,7 +43,7 @@ final class LinkRoutes implements HttpRoutes {
 
   @Override
   public void mount(Resources resources) {
-    Handler<RoutingContext> json = bodies.reader(List.of(MediaTypes.JSON), LIMIT);
+    Handler<RoutingContext> json = bodies.json(LIMIT);
     resources.at("/v1/links").on(HttpMethod.GET, LinkAdmin.TO_DESCRIBE, this::list).end();
     resources
         .at("/v1/links/:link")

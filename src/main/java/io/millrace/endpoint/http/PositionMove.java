@@ -25,24 +25,13 @@ record PositionMove(String group, String topic, long timestampMs) {
         switch (to) {
           case "earliest" -> OffsetsRequest.EARLIEST;
           case "latest" -> OffsetsRequest.LATEST;
-          case "timestamp" -> time(timestampMs);
+          case "timestamp" ->
+              ReadQuery.natural(timestampMs).orElseThrow(() -> notATime(timestampMs));
           default ->
               throw new StreamException(
                   ErrorCode.INVALID_REQUEST,
                   "\"to\" is '" + to + "', expected earliest, latest or timestamp");
         });
-  }
-
-  private static long time(String text) {
-    try {
-      long time = Long.parseLong(text);
-      if (time >= 0) {
-        return time;
-      }
-    } catch (NumberFormatException e) {
-      throw notATime(text);
-    }
-    throw notATime(text);
   }
 
   private static StreamException notATime(String text) {

@@ -18,7 +18,6 @@ import io.millrace.model.share.ShareInspection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -37,7 +36,7 @@ final class QueueAdminRoutes implements HttpRoutes {
 
   @Override
   public void mount(Resources resources) {
-    var json = bodies.reader(List.of(MediaTypes.JSON), LIMIT);
+    var json = bodies.json(LIMIT);
     resources.at("/v1/queues").on(HttpMethod.GET, GroupAdmin.TO_LIST, this::list).end();
     resources
         .at("/v1/queues/:group")

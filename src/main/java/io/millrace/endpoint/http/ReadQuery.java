@@ -13,6 +13,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
+import java.util.OptionalLong;
 
 /**
  * The parameters of a read: {@code
@@ -57,42 +58,40 @@ record ReadQuery(
   }
 
   private static long offset(String text) {
-    try {
-      return switch (text) {
-        case "earliest" -> OffsetsRequest.EARLIEST;
-        case "latest" -> OffsetsRequest.LATEST;
-        default -> {
-          long offset = Long.parseLong(text);
-          if (offset < 0) {
-            throw new NumberFormatException("negative");
-          }
-          yield offset;
-        }
-      };
-    } catch (NumberFormatException e) {
-      throw new StreamException(
-          ErrorCode.INVALID_START_OFFSET,
-          "offset is neither earliest, latest nor a number of 0 or more",
-          e);
-    }
+    return switch (text) {
+      case "earliest" -> OffsetsRequest.EARLIEST;
+      case "latest" -> OffsetsRequest.LATEST;
+      default -> natural(text).orElseThrow(ReadQuery::notAnOffset);
+    };
+  }
+
+  private static StreamException notAnOffset() {
+    return new StreamException(
+        ErrorCode.INVALID_START_OFFSET,
+        "offset is neither earliest, latest nor a number of 0 or more");
   }
 
   /** A number from the query; {@code otherwise} if it is missing. */
   static int number(HttpServerRequest request, String name, int otherwise, int max) {
     String text = request.getParam(name);
-    try {
-      int value = text == null ? otherwise : Integer.parseInt(text);
-      if (text == null || (value >= 0 && value <= max)) {
-        return value;
-      }
-    } catch (NumberFormatException e) {
-      throw outOfRange(name, max);
+    if (text == null) {
+      return otherwise;
     }
-    throw outOfRange(name, max);
+    long value = natural(text).orElse(Long.MAX_VALUE);
+    if (value > max) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, name + " is not a number from 0 to " + max);
+    }
+    return (int) value;
   }
 
-  private static StreamException outOfRange(String name, int max) {
-    return new StreamException(
-        ErrorCode.INVALID_REQUEST, name + " is not a number from 0 to " + max);
+  /** The number of 0 or more that a text is; empty if it is none. */
+  static OptionalLong natural(String text) {
+    try {
+      long number = Long.parseLong(text);
+      return number < 0 ? OptionalLong.empty() : OptionalLong.of(number);
+    } catch (NumberFormatException notANumber) {
+      return OptionalLong.empty();
+    }
   }
 }

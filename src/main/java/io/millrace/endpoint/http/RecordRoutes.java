@@ -70,7 +70,7 @@ final class RecordRoutes implements HttpRoutes {
         .on(
             HttpMethod.POST,
             Needs.to(WRITE, TOPIC).and(WRITE, TRANSACTIONAL_ID).and(READ, GROUP).and(READ, TOPIC),
-            bodies.reader(List.of(MediaTypes.JSON), limit),
+            bodies.json(limit),
             writes::handleTransaction)
         .end();
   }

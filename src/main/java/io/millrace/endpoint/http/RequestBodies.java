@@ -27,4 +27,9 @@ public record RequestBodies(
       reader.handle(context);
     };
   }
+
+  /** A {@link #reader} that accepts only JSON. */
+  Handler<RoutingContext> json(BodyLimit limit) {
+    return reader(List.of(MediaTypes.JSON), limit);
+  }
 }

@@ -15,7 +15,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
-import java.util.List;
 
 /**
  * The route that brings back a deleted topic or deleted records.
@@ -37,11 +36,7 @@ final class RestoreRoutes implements HttpRoutes {
   public void mount(Resources resources) {
     resources
         .at("/v1/topics/:topic/restore")
-        .on(
-            HttpMethod.POST,
-            Needs.to(ALTER, CLUSTER),
-            bodies.reader(List.of(MediaTypes.JSON), LIMIT),
-            this::restore)
+        .on(HttpMethod.POST, Needs.to(ALTER, CLUSTER), bodies.json(LIMIT), this::restore)
         .end();
   }
 

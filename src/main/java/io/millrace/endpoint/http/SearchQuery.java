@@ -83,15 +83,8 @@ record SearchQuery(
   }
 
   private static long number(String from, String kind) {
-    try {
-      long number = Long.parseLong(from.substring(kind.length()));
-      if (number >= 0) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      throw notANumber(from, kind);
-    }
-    throw notANumber(from, kind);
+    return ReadQuery.natural(from.substring(kind.length()))
+        .orElseThrow(() -> notANumber(from, kind));
   }
 
   private static StreamException notANumber(String from, String kind) {

@@ -49,7 +49,7 @@ final class SettingsRoutes implements HttpRoutes {
           .on(
               HttpMethod.PATCH,
               Needs.to(ALTER_CONFIGS, CLUSTER).and(Operation.DESCRIBE, ResourceType.TOPIC),
-              bodies.reader(List.of(MediaTypes.JSON), LIMIT),
+              bodies.json(LIMIT),
               this::alter)
           .end();
     }

@@ -58,11 +58,7 @@ final class TicketRoutes implements HttpRoutes {
   public void mount(Resources resources) {
     resources
         .at("/v1/tickets")
-        .on(
-            HttpMethod.POST,
-            Needs.PRINCIPAL,
-            bodies.reader(List.of(MediaTypes.JSON), LIMIT),
-            this::issue)
+        .on(HttpMethod.POST, Needs.PRINCIPAL, bodies.json(LIMIT), this::issue)
         .end();
     resources.at("/v1/whoami").on(HttpMethod.GET, Needs.PRINCIPAL, TicketRoutes::whoami).end();
   }

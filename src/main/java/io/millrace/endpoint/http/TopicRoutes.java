@@ -92,12 +92,12 @@ final class TopicRoutes implements HttpRoutes {
                 .or(CREATE, CLUSTER)
                 .and(DESCRIBE_CONFIGS, TOPIC)
                 .and(DESCRIBE, TRANSACTIONAL_ID),
-            bodies.reader(List.of(MediaTypes.JSON), LIMIT),
+            bodies.json(LIMIT),
             this::create)
         .on(
             HttpMethod.PATCH,
             Needs.to(ALTER_CONFIGS, TOPIC).and(ALTER, TOPIC).and(DESCRIBE, TRANSACTIONAL_ID),
-            bodies.reader(List.of(MediaTypes.JSON), LIMIT),
+            bodies.json(LIMIT),
             this::alter)
         .on(HttpMethod.DELETE, Needs.to(DELETE, TOPIC), this::delete)
         .end();
@@ -107,11 +107,7 @@ final class TopicRoutes implements HttpRoutes {
         .end();
     resources
         .at("/v1/topics/:topic/accept-loss")
-        .on(
-            HttpMethod.POST,
-            Needs.to(ALTER, CLUSTER),
-            bodies.reader(List.of(MediaTypes.JSON), LIMIT),
-            this::acceptLoss)
+        .on(HttpMethod.POST, Needs.to(ALTER, CLUSTER), bodies.json(LIMIT), this::acceptLoss)
         .end();
   }
 
@@ -144,10 +140,7 @@ final class TopicRoutes implements HttpRoutes {
 
   private void list(RoutingContext context, ClientAccess access) {
     if (TopicListing.isAskedBy(context.request())) {
-      listing
-          .list(context.request(), access)
-          .onSuccess(topics -> JsonReply.send(context, 200, topics))
-          .onFailure(context::fail);
+      JsonReply.answer(context, listing.list(context.request(), access));
       return;
     }
     JsonArray topics = new JsonArray();
@@ -180,9 +173,7 @@ final class TopicRoutes implements HttpRoutes {
                 new ControllerCommand.CreateTopic(name, partitions, factor, settings, validateOnly))
             .map(ControllerResult.TopicChanged::topic);
     if (validateOnly) {
-      created
-          .onSuccess(topic -> JsonReply.send(context, 200, TopicDescriptions.summary(topic)))
-          .onFailure(context::fail);
+      JsonReply.answer(context, created.map(TopicDescriptions::summary));
     } else {
       answerWith(context, access, 201, created);
     }
@@ -263,19 +254,12 @@ final class TopicRoutes implements HttpRoutes {
 
   private void delete(RoutingContext context, ClientAccess access) {
     TopicImage topic = topic(context, DELETE, access);
-    access
-        .controller()
-        .deleteTopic(topic.name())
-        .onSuccess(
-            done ->
-                JsonReply.send(
-                    context,
-                    200,
-                    new JsonObject()
-                        .put("name", topic.name().value())
-                        .put("topicId", topic.id().toString())
-                        .put("deleted", true)))
-        .onFailure(context::fail);
+    JsonObject deleted =
+        new JsonObject()
+            .put("name", topic.name().value())
+            .put("topicId", topic.id().toString())
+            .put("deleted", true);
+    JsonReply.answer(context, access.controller().deleteTopic(topic.name()).map(deleted));
   }
 
   private void acceptLoss(RoutingContext context, ClientAccess access) {
@@ -284,20 +268,15 @@ final class TopicRoutes implements HttpRoutes {
     int partition = body.integer("partition", Integer.MIN_VALUE);
     boolean dryRun = body.bool("dryRun", false);
     body.refuseOthers();
-    access
-        .controller()
-        .acceptLoss(name, partition == Integer.MIN_VALUE ? List.of() : List.of(partition), dryRun)
-        .map(reports -> reports.stream().map(TopicRoutes::json).toList())
-        .onSuccess(
-            reports ->
-                JsonReply.send(
-                    context,
-                    200,
-                    new JsonObject()
-                        .put("name", name.value())
-                        .put("dryRun", dryRun)
-                        .put("partitions", new JsonArray(reports))))
-        .onFailure(context::fail);
+    List<Integer> chosen = partition == Integer.MIN_VALUE ? List.of() : List.of(partition);
+    JsonObject reply = new JsonObject().put("name", name.value()).put("dryRun", dryRun);
+    JsonReply.answer(
+        context,
+        access
+            .controller()
+            .acceptLoss(name, chosen, dryRun)
+            .map(reports -> reports.stream().map(TopicRoutes::json).toList())
+            .map(reports -> reply.put("partitions", new JsonArray(reports))));
   }
 
   private static JsonObject json(LossReport report) {

@@ -11,7 +11,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
-import java.util.List;
 
 /** Routes to list open transactions and to abort them. */
 final class TransactionRoutes implements HttpRoutes {
@@ -33,18 +32,14 @@ final class TransactionRoutes implements HttpRoutes {
         .end();
     resources
         .at("/v1/transactions/abort")
-        .on(
-            HttpMethod.POST,
-            TransactionAdmin.TO_ABORT,
-            bodies.reader(List.of(MediaTypes.JSON), LIMIT),
-            this::abort)
+        .on(HttpMethod.POST, TransactionAdmin.TO_ABORT, bodies.json(LIMIT), this::abort)
         .end();
     resources
         .at("/v1/topics/:topic/abort-transaction")
         .on(
             HttpMethod.POST,
             TransactionAdmin.TO_ABORT_HANGING,
-            bodies.reader(List.of(MediaTypes.JSON), LIMIT),
+            bodies.json(LIMIT),
             this::abortHanging)
         .end();
   }

@@ -58,7 +58,7 @@ final class WorkerRoutes implements HttpRoutes {
 
   @Override
   public void mount(Resources resources) {
-    Handler<RoutingContext> body = bodies.reader(List.of(MediaTypes.JSON), LIMIT);
+    Handler<RoutingContext> body = bodies.json(LIMIT);
     resources
         .at("/v1/queues/:group/take")
         .on(HttpMethod.POST, TO_WORK, body, this::take)
