@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import io.millrace.client.ConsumerRecord;
+import io.millrace.model.Buffers;
 import io.millrace.record.RecordHeader;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -99,20 +100,14 @@ enum RecordFormat {
       json.put(name, StandardCharsets.UTF_8.newDecoder().decode(bytes.duplicate()).toString());
     } catch (CharacterCodingException e) {
       // Not text: said by the name of the field, so that nothing is lost.
-      json.put(name + "Base64", Base64.getEncoder().encodeToString(bytes(bytes)));
+      json.put(name + "Base64", Base64.getEncoder().encodeToString(Buffers.toArray(bytes)));
     }
   }
 
   private static void writeBytes(@Nullable ByteBuffer bytes, OutputStream out) throws IOException {
     if (bytes != null) {
-      out.write(bytes(bytes));
+      out.write(Buffers.toArray(bytes));
     }
-  }
-
-  private static byte[] bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
-    return bytes;
   }
 
   @Override

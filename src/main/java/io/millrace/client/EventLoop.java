@@ -43,6 +43,15 @@ interface EventLoop {
   /** Reports an exception that the application's own code has thrown. */
   void report(Throwable failure);
 
+  /** Runs the application's code now, and reports what it throws. */
+  default void runReporting(Runnable call) {
+    try {
+      call.run();
+    } catch (RuntimeException e) {
+      report(e);
+    }
+  }
+
   /** A scheduled task. */
   interface Timer {
     /** Cancels the task, if it has not run. On the loop only. */

@@ -122,7 +122,7 @@ final class GroupMembership {
       stream.receiver().begin(position);
     }
     if (!positions.isEmpty()) {
-      tell(() -> listener.onAssigned(positions));
+      loop.runReporting(() -> listener.onAssigned(positions));
     }
   }
 
@@ -184,7 +184,7 @@ final class GroupMembership {
     life++;
     drop(gone);
     if (!gone.isEmpty()) {
-      tell(() -> listener.onLost(Set.copyOf(gone)));
+      loop.runReporting(() -> listener.onLost(Set.copyOf(gone)));
     }
   }
 
@@ -192,14 +192,6 @@ final class GroupMembership {
     assigned.removeAll(gone);
     offsets.drop(gone);
     stream.delivery().delivered().removeAll(gone);
-  }
-
-  private void tell(Runnable call) {
-    try {
-      call.run();
-    } catch (RuntimeException e) {
-      loop.report(e);
-    }
   }
 
   /** The connection, or the stream, is lost, and with it all assigned partitions. */

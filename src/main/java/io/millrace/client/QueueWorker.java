@@ -134,20 +134,11 @@ public final class QueueWorker {
   }
 
   void tellCaughtUp() {
-    call(() -> onCaughtUp.handle(null));
+    loop.runReporting(() -> onCaughtUp.handle(null));
   }
 
   void tell(StreamException failure) {
-    call(() -> onException.handle(failure));
-  }
-
-  /** Runs a handler of the application. */
-  private void call(Runnable handler) {
-    try {
-      handler.run();
-    } catch (RuntimeException e) {
-      loop.report(e);
-    }
+    loop.runReporting(() -> onException.handle(failure));
   }
 
   private Future<Void> onLoop(Supplier<Future<Void>> task) {
@@ -194,7 +185,7 @@ public final class QueueWorker {
 
     @Override
     public void onEnd() {
-      call(() -> onEnd.handle(null));
+      loop.runReporting(() -> onEnd.handle(null));
     }
   }
 }

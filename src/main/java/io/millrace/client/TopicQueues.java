@@ -292,10 +292,6 @@ final class TopicQueues {
     if (who == null) {
       return;
     }
-    try {
-      who.complete(null, failure);
-    } catch (RuntimeException e) {
-      loop.report(e);
-    }
+    loop.runReporting(() -> who.complete(null, failure));
   }
 }

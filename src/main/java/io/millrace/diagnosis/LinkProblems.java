@@ -65,7 +65,7 @@ public record LinkProblems(
         Kind.MIRROR_STOPPED,
         topic,
         "Mirror %s of link %s has stopped.".formatted(topic.name(), mirror.link()),
-        sentence(mirror.reason()),
+        Sentences.sentence(mirror.reason()),
         "Its records are kept. Delete the topic to copy it anew, or take it as it is with 'millrace link failover %s --topic %s'."
             .formatted(mirror.link(), topic.name()));
   }
@@ -88,7 +88,7 @@ public record LinkProblems(
             ? "It is paused."
             : worst.reason().isEmpty()
                 ? "The source has more than was copied so far, or does not answer."
-                : sentence(worst.reason());
+                : Sentences.sentence(worst.reason());
     return Optional.of(
         ofMirror(
             Kind.MIRROR_BEHIND,
@@ -141,7 +141,7 @@ public record LinkProblems(
             link,
             "Link %s does not copy all topics, settings and offsets from %s."
                 .formatted(link.name(), link.source()),
-            sentence(
+            Sentences.sentence(
                 status.problem().isEmpty()
                     ? subject(notes.get(0).name()) + ": " + notes.get(0).value()
                     : status.problem()),
@@ -161,7 +161,7 @@ public record LinkProblems(
                 Kind.LINK_INCOMPLETE,
                 link,
                 "The promotion of link %s has begun, and waits.".formatted(link.name()),
-                sentence(status.waitsFor()),
+                Sentences.sentence(status.waitsFor()),
                 List.of(),
                 "It switches by itself once the cause is gone. Call it off with 'millrace link resume %s'."
                     .formatted(link.name())));
@@ -207,11 +207,5 @@ public record LinkProblems(
         todo,
         "millrace link describe " + link.name(),
         List.of(Resource.CLUSTER));
-  }
-
-  private static String sentence(String reason) {
-    return Character.toUpperCase(reason.charAt(0))
-        + reason.substring(1)
-        + (reason.endsWith(".") ? "" : ".");
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.filter;
 
+import io.millrace.model.Buffers;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -45,8 +46,7 @@ sealed interface Datum {
       if (digits.remaining() > MAX_LENGTH) {
         return Opaque.OTHER;
       }
-      byte[] bytes = new byte[digits.remaining()];
-      digits.get(digits.position(), bytes);
+      byte[] bytes = Buffers.toArray(digits);
       String text = new String(bytes, StandardCharsets.ISO_8859_1);
       return FORM.matcher(text).matches() ? new Decimal(new BigDecimal(text)) : Opaque.OTHER;
     }

@@ -1,5 +1,6 @@
 package io.millrace.filter;
 
+import io.millrace.model.Buffers;
 import io.millrace.record.RecordBatchBuilder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -32,8 +33,7 @@ public final class RowChanges {
    * stay fast in a hash map when a writer makes their hashes collide.
    */
   public static String rowOf(ByteBuffer key) {
-    byte[] bytes = new byte[key.remaining()];
-    key.get(key.position(), bytes);
+    byte[] bytes = Buffers.toArray(key);
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 

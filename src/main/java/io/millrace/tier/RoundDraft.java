@@ -1,6 +1,7 @@
 package io.millrace.tier;
 
 import io.millrace.log.PartitionLog;
+import io.millrace.model.Buffers;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.TierPointer;
 import java.io.IOException;
@@ -132,8 +133,7 @@ public final class RoundDraft {
     PartitionLog.UploadPoint end = plan.end();
     if (end.offset() != before.endOffset()) {
       ByteBuffer snapshot = end.producers().run();
-      byte[] bytes = new byte[snapshot.remaining()];
-      snapshot.duplicate().get(bytes);
+      byte[] bytes = Buffers.toArray(snapshot);
       producers = bytes.length == 0 ? "" : name(".producers");
       if (bytes.length > 0) {
         node.uploads().put(producers, ObjectStore.Content.of(bytes));

@@ -17,7 +17,6 @@ import io.millrace.model.group.GroupRequest.Protocol;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.group.Reader;
 import io.millrace.model.group.TopicPartitions;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,8 +52,8 @@ final class ValueDecoding {
         new ClientOrigin(member.getClientId(), member.getClientHost()),
         member.getRebalanceTimeoutMs(),
         member.getSessionTimeoutMs(),
-        bytes(member.getMetadata()),
-        bytes(member.getAssignment()));
+        OpaqueBytes.copyOf(member.getMetadata()),
+        OpaqueBytes.copyOf(member.getAssignment()));
   }
 
   static GroupRecord.ConsumerGroupValue consumerGroup(StoredConsumerGroup value) {
@@ -84,7 +83,7 @@ final class ValueDecoding {
     return new GroupRecord.ClassicPart(
         value.getClassicSessionTimeoutMs(),
         value.getClassicProtocols().stream()
-            .map(one -> new Protocol(one.getName(), bytes(one.getMetadata())))
+            .map(one -> new Protocol(one.getName(), OpaqueBytes.copyOf(one.getMetadata())))
             .toList());
   }
 
@@ -109,11 +108,5 @@ final class ValueDecoding {
                     new TopicId(topic.getTopicIdHigh(), topic.getTopicIdLow()),
                     topic.getPartitions()))
         .toList();
-  }
-
-  private static OpaqueBytes bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
-    return OpaqueBytes.of(bytes);
   }
 }

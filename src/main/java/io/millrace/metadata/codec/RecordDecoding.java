@@ -61,7 +61,6 @@ import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaKey;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -253,17 +252,11 @@ final class RecordDecoding {
                     verifier ->
                         new ScramVerifier(
                             ScramMechanism.valueOf(verifier.getMechanism()),
-                            bytes(verifier.getSalt()),
+                            OpaqueBytes.copyOf(verifier.getSalt()),
                             verifier.getIterations(),
-                            bytes(verifier.getStoredKey()),
-                            bytes(verifier.getServerKey())))
+                            OpaqueBytes.copyOf(verifier.getStoredKey()),
+                            OpaqueBytes.copyOf(verifier.getServerKey())))
                 .toList()));
-  }
-
-  private static OpaqueBytes bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.get(bytes);
-    return OpaqueBytes.of(bytes);
   }
 
   private static MetadataRecord userDeleted(UserDeleted record) {
@@ -297,7 +290,7 @@ final class RecordDecoding {
   private static MetadataRecord keyStored(KeyStored record) {
     return new MetadataRecord.KeyStored(
         KeyPurpose.valueOf(record.getPurpose()),
-        new ClusterKey(bytes(record.getKey()), record.getPreviousUntilMs()));
+        new ClusterKey(OpaqueBytes.copyOf(record.getKey()), record.getPreviousUntilMs()));
   }
 
   private static MetadataRecord quotasChanged(QuotasChanged record) {

@@ -1,5 +1,7 @@
 package io.millrace.model.group;
 
+import io.millrace.model.Buffers;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
@@ -18,6 +20,11 @@ public final class OpaqueBytes {
   /** Wraps the array without copying it. */
   public static OpaqueBytes of(byte[] bytes) {
     return bytes.length == 0 ? EMPTY : new OpaqueBytes(bytes);
+  }
+
+  /** A copy of the remaining bytes; the buffer's position stays. */
+  public static OpaqueBytes copyOf(ByteBuffer buffer) {
+    return of(Buffers.toArray(buffer));
   }
 
   /** The array itself; read-only. */

@@ -55,7 +55,7 @@ public final class ConsumerProtocolCodec implements SubscriptionCodec {
         owned,
         read.generationId(),
         Optional.ofNullable(read.rackId()),
-        userData == null ? OpaqueBytes.EMPTY : OpaqueBytes.of(bytes(userData)));
+        userData == null ? OpaqueBytes.EMPTY : OpaqueBytes.copyOf(userData));
   }
 
   @Override
@@ -76,7 +76,7 @@ public final class ConsumerProtocolCodec implements SubscriptionCodec {
     short known =
         (short)
             Math.max(0, Math.min(version, ConsumerProtocolAssignment.HIGHEST_SUPPORTED_VERSION));
-    return OpaqueBytes.of(bytes(MessageUtil.toVersionPrefixedByteBuffer(known, assignment)));
+    return OpaqueBytes.copyOf(MessageUtil.toVersionPrefixedByteBuffer(known, assignment));
   }
 
   @Override
@@ -97,7 +97,7 @@ public final class ConsumerProtocolCodec implements SubscriptionCodec {
             assignment,
             read -> {
               ByteBuffer userData = read.userData();
-              return userData == null ? OpaqueBytes.EMPTY : OpaqueBytes.of(bytes(userData));
+              return userData == null ? OpaqueBytes.EMPTY : OpaqueBytes.copyOf(userData);
             })
         .orElse(OpaqueBytes.EMPTY);
   }
@@ -140,11 +140,5 @@ public final class ConsumerProtocolCodec implements SubscriptionCodec {
 
   private static RequestReader reader(OpaqueBytes bytes) {
     return new RequestReader(ByteBuffer.wrap(bytes.array()), MAX_FIELDS);
-  }
-
-  private static byte[] bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
-    return bytes;
   }
 }

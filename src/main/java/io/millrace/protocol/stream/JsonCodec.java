@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.netty.buffer.ByteBuf;
@@ -69,8 +70,7 @@ final class JsonCodec {
 
   /** Decodes the remaining bytes as one message. */
   SpecificRecord decode(ByteBuffer frame) {
-    byte[] bytes = new byte[frame.remaining()];
-    frame.duplicate().get(bytes);
+    byte[] bytes = Buffers.toArray(frame);
     JsonFactory parsers = factoryFor(bytes.length);
     try {
       MessageType type = findType(parsers, bytes);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.coordinator.RecordCodec;
+import io.millrace.model.Buffers;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.schema.SchemaKey;
 import io.millrace.schema.SchemaKey.Kind;
@@ -79,14 +80,16 @@ public final class SchemaRecordCodec implements RecordCodec<SchemaRecord> {
   @Override
   public Optional<SchemaRecord> decode(ByteBuffer keyBytes, @Nullable ByteBuffer valueBytes) {
     try {
-      byte[] foreign = copy(keyBytes);
+      byte[] foreign = Buffers.toArray(keyBytes);
       JsonNode json = MAPPER.readTree(foreign);
       SchemaKey key = readKey(json);
       if (key == null) {
         return Optional.empty();
       }
       SchemaValue value =
-          valueBytes == null ? null : values.read(key, MAPPER.readTree(copy(valueBytes)));
+          valueBytes == null
+              ? null
+              : values.read(key, MAPPER.readTree(Buffers.toArray(valueBytes)));
       return Optional.of(
           new SchemaRecord(
               key,
@@ -96,12 +99,6 @@ public final class SchemaRecordCodec implements RecordCodec<SchemaRecord> {
     } catch (IOException | IllegalArgumentException e) {
       return Optional.empty();
     }
-  }
-
-  private static byte[] copy(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
-    return bytes;
   }
 
   /** The key; null for kinds that this registry does not have. */

@@ -60,7 +60,7 @@ public final class ShareStateCodec extends AvroRecordCodec<ShareStateRecord> {
                       record.number()),
               PageStored::value,
               runs -> new StoredPage(ByteBuffer.wrap(runs.array())),
-              page -> bytes(page.getRuns()),
+              page -> OpaqueBytes.copyOf(page.getRuns()),
               (key, value) ->
                   new PageStored(
                       key.getGroupId(),
@@ -106,14 +106,8 @@ public final class ShareStateCodec extends AvroRecordCodec<ShareStateRecord> {
             head.getUnfinished(),
             head.getDeadLetters()),
         head.getPages().stream()
-            .map(page -> new SharePage(page.getNumber(), bytes(page.getRuns())))
+            .map(page -> new SharePage(page.getNumber(), OpaqueBytes.copyOf(page.getRuns())))
             .toList());
-  }
-
-  private static OpaqueBytes bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.get(buffer.position(), bytes);
-    return OpaqueBytes.of(bytes);
   }
 
   private static long high(ShareStateRecord record) {

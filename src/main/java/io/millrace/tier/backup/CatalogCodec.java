@@ -8,6 +8,7 @@ import io.millrace.metadata.MetadataState;
 import io.millrace.metadata.codec.MetadataRecordCodec;
 import io.millrace.metadata.codec.UnreadableRecordException;
 import io.millrace.metadata.file.ProposalBytes;
+import io.millrace.model.Buffers;
 import io.millrace.model.Feature;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.ClusterImage;
@@ -93,8 +94,7 @@ final class CatalogCodec {
   }
 
   private static void writeBytes(ByteBuffer buffer, DataOutputStream out) throws IOException {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
+    byte[] bytes = Buffers.toArray(buffer);
     out.writeInt(bytes.length);
     out.write(bytes);
   }

@@ -20,7 +20,6 @@ import io.millrace.tier.backup.Catalog;
 import io.millrace.tier.backup.Catalog.Position;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +40,6 @@ final class Restore {
   /** More epochs than a partition begins after its backup, so that none has two histories. */
   private static final int EPOCH_STEP = 65_536;
 
-  private static final int MAX_NAMES = 10;
   private static final Set<ErrorCode> HAS_MEMBERS =
       Set.of(
           ErrorCode.UNKNOWN_MEMBER_ID,
@@ -147,7 +145,7 @@ final class Restore {
       throw new StreamException(
           ErrorCode.NON_EMPTY_GROUP,
           "the records are back, but not the offsets of groups that have members: %s; stop these, and repeat the restore"
-              .formatted(some(active)));
+              .formatted(TrashWarnings.some(active)));
     }
   }
 
@@ -193,11 +191,6 @@ final class Restore {
     warnings.computeIfAbsent(warning, first -> new TreeSet<>()).add(subject.toString());
   }
 
-  private static String some(Collection<String> subjects) {
-    return subjects.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
-        + (subjects.size() > MAX_NAMES ? " and " + (subjects.size() - MAX_NAMES) + " more" : "");
-  }
-
   /** Looks for the objects of the restored topics, without reading their records. */
   private void checkObjects(Catalog catalog) throws IOException {
     for (Map.Entry<TopicName, TopicName> name : names.entrySet()) {
@@ -228,7 +221,8 @@ final class Restore {
       warn("not all objects are known to be in the store", String.valueOf(e.getMessage()));
     }
     List<String> sentences = new ArrayList<>();
-    warnings.forEach((warning, subjects) -> sentences.add(warning + ": " + some(subjects)));
+    warnings.forEach(
+        (warning, subjects) -> sentences.add(warning + ": " + TrashWarnings.some(subjects)));
     return new RestoreReport(catalog.id().timeMs(), names.size(), groups, users, sentences);
   }
 }

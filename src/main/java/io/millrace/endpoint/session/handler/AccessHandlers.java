@@ -39,7 +39,6 @@ import io.millrace.protocol.stream.message.UserEntry;
 import io.millrace.protocol.stream.message.VerifierEntry;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -101,16 +100,10 @@ final class AccessHandlers {
   private static ScramVerifier verifier(VerifierEntry entry) {
     return new ScramVerifier(
         AclEntries.constant(ScramMechanism.class, entry.getMechanism()),
-        bytes(entry.getSalt()),
+        OpaqueBytes.copyOf(entry.getSalt()),
         entry.getIterations(),
-        bytes(entry.getStoredKey()),
-        bytes(entry.getServerKey()));
-  }
-
-  private static OpaqueBytes bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
-    return OpaqueBytes.of(bytes);
+        OpaqueBytes.copyOf(entry.getStoredKey()),
+        OpaqueBytes.copyOf(entry.getServerKey()));
   }
 
   static void deleteUser(

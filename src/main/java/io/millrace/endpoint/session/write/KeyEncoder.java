@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session.write;
 
 import io.millrace.endpoint.session.RecordSchemas;
+import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.TopicSettings;
@@ -129,8 +130,7 @@ final class KeyEncoder {
   }
 
   private static ByteBuffer prefixed(int id, ByteBuffer text) {
-    byte[] bytes = new byte[text.remaining()];
-    text.duplicate().get(bytes);
+    byte[] bytes = Buffers.toArray(text);
     return ByteBuffer.wrap(SchemaPrefix.write(id, bytes));
   }
 

@@ -1,0 +1,15 @@
+package io.millrace.model;
+
+import java.nio.ByteBuffer;
+
+/** Copies of the contents of buffers. */
+public final class Buffers {
+  private Buffers() {}
+
+  /** The remaining bytes in a new array; the buffer's position stays. */
+  public static byte[] toArray(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.get(buffer.position(), bytes);
+    return bytes;
+  }
+}
