@@ -477,6 +477,9 @@
 # Size of the file 'reserve', whose space lets checkpoints and a start succeed on a full disk; 100 bytes per partition or more. [long, bytes, 0 to 1073741824]
 #log.reserve.bytes: 1048576
 
+# Size of the journal that lets partitions with flush.mode=ack share an fsync; it is created when first needed. 0 turns it off. [int, bytes, 0 to 1073741824]
+#log.write.journal.bytes: 134217728
+
 # The queue.retention.ms that a topic with the default retention gets once a queue reads it; 0 for none. [long, ms, 0 or more; live]
 #queue.auto.retention.ms: 3888000000
 

@@ -2,6 +2,8 @@ package io.millrace.cli;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.log.NioDisk;
+import io.millrace.log.directory.LocalMachine;
+import io.millrace.log.directory.OfflineReplay;
 import io.millrace.log.inspect.LogExport;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -14,6 +16,7 @@ import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -68,11 +71,13 @@ final class LogExportCommand implements Callable<Integer> {
             ? new Lines(parts.group(1), Integer.parseInt(parts.group(2)), out)
             : new Lines(name, 0, out);
     try {
+      List<String> gaps = OfflineReplay.before(new NioDisk(), directory, new LocalMachine());
+      gaps.forEach(lines::note);
       LogExport.Result result =
           LogExport.run(new NioDisk(), directory, lines.partition, withUndecided, lines);
       out.flush();
       summarize(result, lines);
-      return result.damagedRanges() == 0 ? ExitCode.OK : ExitCode.DAMAGED;
+      return result.damagedRanges() == 0 && gaps.isEmpty() ? ExitCode.OK : ExitCode.DAMAGED;
     } catch (NoSuchFileException | NotDirectoryException e) {
       throw new StreamException(ErrorCode.NOT_FOUND, "there is no folder at " + folder, e);
     } catch (IOException e) {

@@ -113,6 +113,16 @@ public interface PartitionLog {
    */
   LogTask<Long> beginFlush();
 
+  /** The same, but a small tail goes to the sink, and is durable only once that is synced. */
+  default LogTask<Long> beginFlush(Journal.TailSink sink) {
+    return beginFlush();
+  }
+
+  /** Whether the next flush has only a tail to sync that suits the {@link Journal}. */
+  default boolean hasOnlySmallTail() {
+    return false;
+  }
+
   /**
    * Whether a flush is needed: for records, or for files that retention, compaction or the next
    * start depend on.

@@ -9,6 +9,7 @@ import io.millrace.log.directory.NodeManifest;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
 import io.millrace.log.directory.PreviousStop;
+import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.segment.LastStop;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.model.PartitionId;
@@ -140,6 +141,10 @@ public final class NodeBackup {
     try (DataDirectory directory =
         DataDirectory.open(copy.disk(), copy.path(), new LocalMachine())) {
       directory.checkpointDamage().ifPresent(findings::add);
+      directory.replay().gaps().values().stream()
+          .map(JournalReplay.Gap::what)
+          .distinct()
+          .forEach(findings::add);
       findings.addAll(directory.unreadablePartitions().values());
       LastStop stop =
           directory.previousStop() == PreviousStop.MACHINE_LOST

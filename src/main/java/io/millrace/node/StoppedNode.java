@@ -6,6 +6,7 @@ import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.HostMachine;
 import io.millrace.log.directory.ManifestFile;
 import io.millrace.log.directory.NodeManifest;
+import io.millrace.log.directory.OfflineReplay;
 import io.millrace.metadata.file.SingleNodeLogFiles;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -60,6 +61,8 @@ public final class StoppedNode implements Closeable {
         && !place.disk().exists(place.path().resolve(DirectoryIdentity.FILE))) {
       throw noNode(place);
     }
+    // A journal that cannot be replayed stays, and the next start reports it.
+    OfflineReplay.before(place.disk(), place.path(), machine);
     Closeable lock = machine.lock(place.path());
     try {
       return new StoppedNode(place, lock);

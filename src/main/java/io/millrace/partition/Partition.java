@@ -1,5 +1,6 @@
 package io.millrace.partition;
 
+import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.Acks;
@@ -476,18 +477,17 @@ public final class Partition {
   }
 
   /** Starts an fsync; its outcome goes to {@link #onFlushed} or {@link #onFailed}. */
-  public LogTask<Long> beginFlush() {
+  public LogTask<Long> beginFlush(Journal.TailSink sink) {
     flush.began();
-    return log.beginFlush();
+    return log.beginFlush(sink);
   }
 
   public void onFlushed(long durableEndOffset) {
     log.flushed(durableEndOffset);
     changed();
     flush.ended();
-    LeaderRole leading = role.leader();
-    if (leading != null) {
-      onLocalEnd(leading.replica());
+    if (role.leader() != null) {
+      onLocalEnd(role.leader().replica());
     }
   }
 

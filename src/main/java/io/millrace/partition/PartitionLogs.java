@@ -1,5 +1,6 @@
 package io.millrace.partition;
 
+import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.PartitionId;
@@ -105,6 +106,11 @@ public interface PartitionLogs {
    * process dies meanwhile, the node registers as in sync nowhere at its next start.
    */
   LogTask<?> lacksCommitted(PartitionId id, boolean isSo);
+
+  /** The node's journal; empty if it uses none. */
+  default Optional<Journal> journal() {
+    return Optional.empty();
+  }
 
   /** Notes the present image of an open log's topic, for the trash. Does not block. */
   default void onTopic(PartitionId id, TopicImage topic) {}

@@ -16,6 +16,7 @@ import io.millrace.partition.storage.StoredPartitions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ final class DataDirectoryStep implements StartStep {
 
   private final NodeDisk place;
   private final long reserveBytes;
+  private final int journalBytes;
   private final TrashLimits trashLimits;
   private @Nullable NodeFiles files;
   private @Nullable DataDirectory directory;
@@ -39,6 +41,7 @@ final class DataDirectoryStep implements StartStep {
 
   DataDirectoryStep(SettingValues settings) {
     this.reserveBytes = settings.get(LogSettings.LOG_RESERVE_BYTES);
+    this.journalBytes = settings.get(LogSettings.LOG_WRITE_JOURNAL_BYTES);
     this.trashLimits = TrashLimits.of(settings);
     this.place = NodeDisk.local(Path.of(settings.get(ServerSettings.DATA_DIR)));
   }
@@ -66,6 +69,7 @@ final class DataDirectoryStep implements StartStep {
       throw e;
     }
     partitions = StoredPartitions.check(directory, disk(), reserveBytes);
+    directory.useJournal(journalBytes, new SecureRandom().nextLong(), TimeSource.SYSTEM);
     NativeCodecs.load(disk(), directory.path());
     LOG.info("data.dir={} previousStop={}", directory.path(), directory.previousStop());
   }

@@ -158,16 +158,22 @@ final class CodeRules {
           "log.segment.Truncation",
           // The part of a batch whose append was refused.
           "log.segment.LogAppender",
+          // The journal, once the segments are synced or their loss is settled.
+          "log.journal.Generation",
+          "log.journal.JournalState",
+          "log.journal.WriteJournal",
           // Compaction.
           "log.segment.SegmentReplacement",
           "log.segment.SegmentSwap",
           "log.segment.SegmentWriter",
           // The disks and the store themselves.
           "log.AtomicFile",
+          "log.ForwardingDisk",
           "log.NioDisk",
           "log.NioDiskFile",
           "log.WindowsDisk",
           "log.directory.ReclaimingDisk",
+          "log.journal.JournaledDisk",
           "metadata.file.NioMetadataDirectory",
           "tier.directory.DirectoryStore",
           // Files without records, and copies.

@@ -94,8 +94,12 @@ final class PackagePlan {
               .importing("log", "log.keys", "log.segment", "record", "model.*"),
           row("log.scrub", "reads cold segments again, to find damage early")
               .importing("log", "record", "model.*"),
+          row(
+                  "log.journal",
+                  "the journal that lets one fsync serve many partitions, and its replay")
+              .importing("log", "log.segment", "model.*"),
           row("log.directory", "the data directory: lock, identity, checkpoints, its partitions")
-              .importing("log", "log.segment", "record", "model.*"),
+              .importing("log", "log.journal", "log.segment", "record", "model.*"),
           row("log.inspect", "reads and checks the files of a log without opening it")
               .importing("log", "log.segment", "log.directory", "record", "model.*"),
           row("tier", "history in an object store: the port to it, objects, uploads, reads")
@@ -107,7 +111,8 @@ final class PackagePlan {
           row("partition", "one partition: its log, its role, its waiting acks and fetches")
               .importing("log", "log.keys", "replication", "tier", "record", "model.*"),
           row("partition.storage", "the partitions on disk: what is lost, deleted or set aside")
-              .importing("partition", "log", "log.segment", "log.directory", "model.*"),
+              .importing(
+                  "partition", "log", "log.segment", "log.journal", "log.directory", "model.*"),
           row("link", "what a mirror fetches and appends; which topics and ACLs come along")
               .importing("partition", "log", "schema", "schema.codec", "record", "model.*"),
           row("coordinator", "what all coordinators share: the port to their runtime")
@@ -157,6 +162,7 @@ final class PackagePlan {
               .importing(
                   "log",
                   "log.directory",
+                  "log.journal",
                   "log.segment",
                   "metadata",
                   "metadata.file",

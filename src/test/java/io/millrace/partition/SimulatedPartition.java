@@ -1,5 +1,6 @@
 package io.millrace.partition;
 
+import io.millrace.log.Journal.TailSink;
 import io.millrace.log.LogTask;
 import io.millrace.log.ReadOutcome;
 import io.millrace.model.Acks;
@@ -319,7 +320,7 @@ public final class SimulatedPartition {
   /** Begins an fsync if one is due. */
   public void flush() {
     if (partition.isFlushDue()) {
-      LogTask<Long> task = partition.beginFlush();
+      LogTask<Long> task = partition.beginFlush(TailSink.NONE);
       node.later(0, 30, () -> partition.onFlushed(run(task)));
     }
   }

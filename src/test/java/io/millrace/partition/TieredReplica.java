@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.Journal.TailSink;
 import io.millrace.log.LogTask;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.Workers;
@@ -219,7 +220,7 @@ final class TieredReplica {
     if (partition.replication().isTruncating()) {
       return;
     } else if (log.needsFlush()) {
-      partition.onFlushed(SimulatedPartition.run(partition.beginFlush()));
+      partition.onFlushed(SimulatedPartition.run(partition.beginFlush(TailSink.NONE)));
     }
     SimulatedPartition.run(partition.enforceRetention());
     long now = world.time.monotonicNanos();

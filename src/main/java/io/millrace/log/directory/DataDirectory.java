@@ -2,9 +2,14 @@ package io.millrace.log.directory;
 
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFullException;
+import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
+import io.millrace.log.journal.JournalReplay;
+import io.millrace.log.journal.JournaledDisk;
+import io.millrace.log.journal.WriteJournal;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,14 +55,20 @@ public final class DataDirectory implements Closeable {
   private final Checkpoints checkpoints;
   private final KeptDirectories kept;
   private final Trash trash;
+  private final Disk volume;
+  private final JournaledDisk guarded;
+  private final JournalReplay replay;
+  private volatile @Nullable WriteJournal journal;
   private final Set<PartitionId> lacking = new HashSet<>();
   private Optional<DirectoryIdentity> identity;
   private boolean running;
 
   private DataDirectory(Disk volume, Path path, HostMachine machine, Closeable lock)
       throws IOException {
-    this.trash = new Trash(volume, path);
-    this.disk = new ReclaimingDisk(volume, trash);
+    this.volume = volume;
+    this.guarded = new JournaledDisk(volume);
+    this.trash = new Trash(guarded, path);
+    this.disk = new ReclaimingDisk(guarded, trash);
     this.path = path;
     this.machine = machine;
     this.lock = lock;
@@ -82,6 +94,10 @@ public final class DataDirectory implements Closeable {
       LOGGER.warn(
           "the disk is full: starting with the space of {}", path.resolve(ReserveFile.NAME));
     }
+    this.replay = new JournalReplay(disk, path, new VersionMark(disk, path));
+    if (previousStop.needsRecovery() && replay.isNeeded()) {
+      replay.run(partitions.paths(), previousStop == PreviousStop.MACHINE_LOST);
+    }
   }
 
   private PreviousStop withoutMarker(boolean wasInUse) {
@@ -96,8 +112,8 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
-   * Locks a data directory and reads its state. A missing directory is created if its parent
-   * exists.
+   * Locks a data directory, reads its state and replays its journal. A missing directory is created
+   * if its parent exists.
    *
    * @throws StreamException DATA_DIRECTORY_IN_USE if another process has locked it,
    *     DATA_DIRECTORY_INVALID if it cannot be used: missing, a file, not readable, not writable,
@@ -315,6 +331,30 @@ public final class DataDirectory implements Closeable {
     return kept;
   }
 
+  /** The outcome of replaying the journal that the previous process left. */
+  public JournalReplay replay() {
+    return replay;
+  }
+
+  /**
+   * Gives this process a journal, unless the former one is kept for a partition that lacks records.
+   *
+   * @param sizeBytes 0 for none
+   * @param secret a random number
+   */
+  public void useJournal(int sizeBytes, long secret, TimeSource time) {
+    if (sizeBytes > 0 && replay.gaps().isEmpty()) {
+      WriteJournal created =
+          new WriteJournal(volume, path, new VersionMark(volume, path), sizeBytes, secret, time);
+      guarded.guard(created);
+      journal = created;
+    }
+  }
+
+  public Optional<Journal> journal() {
+    return Optional.ofNullable(journal);
+  }
+
   public Trash trash() {
     return trash;
   }
@@ -354,6 +394,9 @@ public final class DataDirectory implements Closeable {
    */
   public void closeCleanly(Map<PartitionId, PartitionCheckpoint> last) throws IOException {
     last.forEach(checkpoints::note);
+    if (journal != null) {
+      journal.remove();
+    }
     removeMarker();
     close();
   }
@@ -373,6 +416,10 @@ public final class DataDirectory implements Closeable {
    */
   @Override
   public void close() throws IOException {
-    lock.close();
+    try (lock) {
+      if (journal != null) {
+        journal.close();
+      }
+    }
   }
 }

@@ -48,14 +48,17 @@ public record DirectoryIdentity(String clusterId, NodeId nodeId, String director
     }
     KeyValueText text =
         KeyValueText.parse(FILE, AtomicFile.read(disk, file, KeyValueText.MAX_BYTES));
-    text.requireVersion(VERSION);
+    if (text.getInt("version") != VersionMark.WITH_JOURNAL) {
+      text.requireVersion(VERSION);
+    }
     return Optional.of(text);
   }
 
   /** Atomically and durably writes the file of a directory that has a {@link NodeManifest}. */
   public void write(Disk disk, Path directory) throws IOException {
     Map<String, String> values = new LinkedHashMap<>();
-    values.put("version", Integer.toString(VERSION));
+    boolean hasJournal = new VersionMark(disk, directory).isSet();
+    values.put("version", Integer.toString(hasJournal ? VersionMark.WITH_JOURNAL : VERSION));
     putInto(values);
     values.put(HAS_MANIFEST, "true");
     AtomicFile.replace(disk, directory.resolve(FILE), KeyValueText.format(values));

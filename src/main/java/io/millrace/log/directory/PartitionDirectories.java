@@ -11,6 +11,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,6 +109,13 @@ final class PartitionDirectories {
   /** A copy of all directories. */
   Map<PartitionId, PartitionDirectory> present() {
     return Map.copyOf(present);
+  }
+
+  /** The paths of all directories. */
+  Map<PartitionId, Path> paths() {
+    Map<PartitionId, Path> paths = new HashMap<>();
+    present.forEach((id, directory) -> paths.put(id, directory.path()));
+    return paths;
   }
 
   /** Partition directories whose topic id cannot be read, by name, with the reason. */

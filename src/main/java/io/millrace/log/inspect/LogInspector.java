@@ -5,6 +5,8 @@ import io.millrace.log.Disk;
 import io.millrace.log.directory.CheckpointFile;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
+import io.millrace.log.directory.LocalMachine;
+import io.millrace.log.directory.OfflineReplay;
 import io.millrace.log.segment.AbortedEntry;
 import io.millrace.log.segment.CompactedSegment;
 import io.millrace.log.segment.CompactionCheckpoint;
@@ -26,8 +28,8 @@ import java.util.function.Consumer;
 
 /**
  * The inspector of log files, for {@code log dump} and {@code log verify}: reports their content
- * and any damage. A path may be a single file, a partition's directory or a data directory. Reads
- * only.
+ * and any damage. A path may be a single file, a partition's directory or a data directory. It
+ * writes only to replay the journal after a power loss.
  *
  * <p>Threading: one thread; blocking.
  */
@@ -55,6 +57,8 @@ public final class LogInspector {
     if (!disk.exists(path)) {
       throw new NoSuchFileException(path.toString());
     }
+    OfflineReplay.before(disk, path, new LocalMachine())
+        .forEach(what -> sink.accept(new Entry.Damage(path, -1, what)));
     String name = String.valueOf(path.getFileName());
     if (name.endsWith(SegmentFiles.LOG_SUFFIX)) {
       segment(path, sink);

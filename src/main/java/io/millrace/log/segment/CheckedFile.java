@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The format of all small files of a partition, with a header and a checksum, big-endian:
+ * The format of all small files of a partition and of the journal, with a header and a checksum,
+ * big-endian:
  *
  * <pre>
  *  byte  size  field
@@ -22,7 +23,7 @@ import java.util.zip.CRC32C;
  *
  * <p>A file is replaced as a whole: written beside the old one, synced, renamed over it.
  */
-final class CheckedFile {
+public final class CheckedFile {
   static final String TEMPORARY_SUFFIX = ".tmp";
 
   private static final int HEADER_BYTES = 12;
@@ -32,7 +33,7 @@ final class CheckedFile {
   private CheckedFile() {}
 
   /** Encodes a file with the payload's remaining bytes. */
-  static ByteBuffer frame(int magic, int version, ByteBuffer payload) {
+  public static ByteBuffer frame(int magic, int version, ByteBuffer payload) {
     int size = payload.remaining();
     ByteBuffer file = ByteBuffer.allocate(HEADER_BYTES + size + CRC_BYTES);
     file.putInt(magic).putShort((short) version).putShort((short) 0).putInt(size);
@@ -52,7 +53,7 @@ final class CheckedFile {
    * @throws IOException with the actual and expected values, if the file is damaged or of another
    *     kind or version
    */
-  static ByteBuffer unframe(int magic, int version, ByteBuffer file) throws IOException {
+  public static ByteBuffer unframe(int magic, int version, ByteBuffer file) throws IOException {
     int size = file.remaining();
     if (size < HEADER_BYTES + CRC_BYTES || file.getInt(0) != magic) {
       throw new IOException("its " + size + " bytes do not begin with the expected header");

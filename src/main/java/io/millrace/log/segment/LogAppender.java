@@ -150,7 +150,7 @@ final class LogAppender {
     if (BatchHeader.isControl(batch, at)) {
       state.markerAppended(base);
     }
-    state.pending().appended();
+    state.pending().appended(size);
   }
 
   private boolean mustRoll(Segment active, ByteBuffer batch, long lastOffset) throws IOException {

@@ -2,6 +2,7 @@ package io.millrace.log.segment;
 
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
+import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class PendingSync {
   private static final long NONE = PendingSnapshot.NONE;
 
+  /** The size of a tail whose beginning is not known, so that its segment is synced. */
+  private static final long UNKNOWN_BYTES = Integer.MAX_VALUE;
+
   private final Disk disk;
   private final Path directory;
   private final AbortedIndex abortedIndex;
@@ -31,6 +35,7 @@ final class PendingSync {
   private @Nullable EpochTable epochs;
   private boolean namesChanged;
   private boolean appended;
+  private long tailBytes;
   private long durableEnd;
   private long replaceableSnapshot = NONE;
   private @Nullable Flush running;
@@ -79,7 +84,13 @@ final class PendingSync {
     return running == null && !isNeeded();
   }
 
-  void appended() {
+  /** Whether only a few bytes at the end of the active segment wait for a flush. */
+  boolean hasOnlySmallTail() {
+    return tailBytes > 0 && tailBytes <= Journal.MAX_TAIL_BYTES && !namesChanged && epochs == null;
+  }
+
+  void appended(int sizeBytes) {
+    tailBytes += sizeBytes;
     appended = true;
   }
 
@@ -118,11 +129,12 @@ final class PendingSync {
   /**
    * Creates the flush of everything that is unsynced now; later changes belong to the next flush.
    */
-  Flush begin(Segment active) {
+  Flush begin(Segment active, Journal.TailSink sink) {
     if (running != null) {
       throw new IllegalStateException("a flush of this log is already in progress");
     }
-    Flush flush = new Flush(active);
+    Flush flush = new Flush(active, sink);
+    tailBytes = 0;
     closedSegments.clear();
     snapshots.clear();
     epochs = null;
@@ -159,7 +171,7 @@ final class PendingSync {
       retryAll();
     }
     appended = true;
-    Flush flush = begin(active);
+    Flush flush = begin(active, Journal.TailSink.NONE);
     flush.sync();
     done(flush.end);
   }
@@ -191,6 +203,7 @@ final class PendingSync {
     }
     epochs = epochs == null ? flush.epochs : epochs;
     namesChanged |= flush.namesChanged;
+    tailBytes = UNKNOWN_BYTES;
     appended = true;
   }
 
@@ -199,6 +212,7 @@ final class PendingSync {
    * afterwards.
    */
   void truncated(long offset) {
+    tailBytes = UNKNOWN_BYTES;
     durableEnd = Math.min(durableEnd, offset);
     snapshots.removeIf(snapshot -> snapshot.offset() > offset);
     replaceableSnapshot = replaceableSnapshot > offset ? NONE : replaceableSnapshot;
@@ -244,9 +258,13 @@ final class PendingSync {
     private final boolean namesChanged = PendingSync.this.namesChanged;
     private final @Nullable DiskFile active;
     private final long end;
+    private final Journal.TailSink sink;
+    private final Journal.@Nullable Tail tail;
     private long ceiling = Long.MAX_VALUE;
 
-    private Flush(Segment activeSegment) {
+    private Flush(Segment activeSegment, Journal.TailSink sink) {
+      this.sink = sink;
+      this.tail = hasOnlySmallTail() ? activeSegment.tail((int) tailBytes) : null;
       this.active = appended ? activeSegment.openWriter().orElse(null) : null;
       this.end = activeSegment.nextOffset();
     }
@@ -285,7 +303,7 @@ final class PendingSync {
       for (PendingSnapshot snapshot : snapshots) {
         snapshot.deleteReplaced(disk, directory);
       }
-      if (active != null) {
+      if (active != null && (tail == null || !sink.take(tail))) {
         active.sync();
       }
     }

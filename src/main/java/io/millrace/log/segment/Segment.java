@@ -2,6 +2,7 @@ package io.millrace.log.segment;
 
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
+import io.millrace.log.Journal;
 import io.millrace.log.TransientDiskException;
 import io.millrace.record.BatchHeader;
 import java.io.IOException;
@@ -108,6 +109,11 @@ final class Segment {
   /** The file for writing, if it is open, as it is after an append. */
   Optional<DiskFile> openWriter() {
     return Optional.ofNullable(writer);
+  }
+
+  /** The last bytes of the segment. */
+  Journal.Tail tail(int bytes) {
+    return new Journal.Tail(log.path(), baseOffset, sizeBytes - bytes, bytes, nextOffset);
   }
 
   /** Truncates the file to the segment's end. */

@@ -1,6 +1,7 @@
 package io.millrace.log.segment;
 
 import io.millrace.log.AppendOutcome;
+import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
@@ -208,14 +209,24 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
+  public boolean hasOnlySmallTail() {
+    return needsFlush() && state.pending().hasOnlySmallTail();
+  }
+
+  @Override
   public LogTask<Long> beginFlush() {
+    return beginFlush(Journal.TailSink.NONE);
+  }
+
+  @Override
+  public LogTask<Long> beginFlush(Journal.TailSink sink) {
     long position = endPosition();
     if (position - bytesAtSnapshot >= SNAPSHOT_EVERY_BYTES) {
       bytesAtSnapshot = position;
       long end = state.endOffset();
       state.pending().snapshot(end, ProducerSnapshot.encode(state.producers(), end));
     }
-    return state.pending().begin(state.segments().active());
+    return state.pending().begin(state.segments().active(), sink);
   }
 
   @Override

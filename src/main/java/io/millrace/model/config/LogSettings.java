@@ -58,6 +58,11 @@ public final class LogSettings {
           .doc(
               "Size of the file 'reserve', whose space lets checkpoints and a start succeed on a"
                   + " full disk; 100 bytes per partition or more.");
+  public static final Setting<Integer> LOG_WRITE_JOURNAL_BYTES =
+      Setting.integer("log.write.journal.bytes", 134_217_728, 0, 1 << 30)
+          .doc(
+              "Size of the journal that lets partitions with flush.mode=ack share an fsync; it is"
+                  + " created when first needed. 0 turns it off.");
   public static final Setting<Long> QUEUE_AUTO_RETENTION_MS =
       Setting.longInteger("queue.auto.retention.ms", 3_888_000_000L, 0, Long.MAX_VALUE)
           .live(SettingScope.CLUSTER)

@@ -1,6 +1,7 @@
 package io.millrace.partition.storage;
 
 import io.millrace.log.AtomicFile;
+import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.directory.Checkpoints;
@@ -159,6 +160,11 @@ public final class DirectoryLogs implements PartitionLogs {
       stored.remove(ids, image, self);
       return ids;
     };
+  }
+
+  @Override
+  public Optional<Journal> journal() {
+    return directory.journal();
   }
 
   @Override

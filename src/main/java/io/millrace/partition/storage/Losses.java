@@ -5,6 +5,7 @@ import io.millrace.log.directory.Checkpoints;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
+import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.segment.LastStop;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.segment.OpenRequest;
@@ -115,6 +116,19 @@ final class Losses {
           new RecordLoss(known.logStartOffset(), end, end, known.highWatermark(), isClean);
       found.putIfAbsent(id, new Loss(records, Optional.empty()));
     }
+  }
+
+  /** Adds that the journal could not complete a partition to what its files have shown. */
+  void onJournalGap(PartitionId id, JournalReplay.Gap gap) {
+    PartitionCheckpoint known = directory.checkpointOf(id);
+    long logEnd = endsAfterPowerLoss.getOrDefault(id, known.recoveryPoint());
+    long from = of(id).map(RecordLoss::fromOffset).orElse(logEnd);
+    long end = Math.max(gap.endOffset(), of(id).map(RecordLoss::logEndOffset).orElse(logEnd));
+    found.put(
+        id,
+        new Loss(
+            new RecordLoss(from, end, end, known.highWatermark(), false),
+            Optional.of(gap.what()).filter(what -> directory.hasPartition(id))));
   }
 
   Set<PartitionId> partitions() {

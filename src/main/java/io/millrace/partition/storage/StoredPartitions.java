@@ -82,7 +82,8 @@ public final class StoredPartitions {
   }
 
   /**
-   * Compares all partitions with their checkpoints, and changes nothing on the disk.
+   * Compares all partitions with their checkpoints, and changes no log. It ends the replay of the
+   * journal.
    *
    * @param reserveBytes the space to hold for a full disk once the logs are recovered
    */
@@ -117,6 +118,8 @@ public final class StoredPartitions {
         losses.onMissing(id, lastStop);
       }
     }
+    directory.replay().gaps().forEach(losses::onJournalGap);
+    directory.replay().finish();
     if (losses.areCheckpointsOlder()) {
       LOG.warn(
           "{} is older than the logs: records that were deleted by offset may reappear",
@@ -155,6 +158,7 @@ public final class StoredPartitions {
     Set<PartitionId> found = new LinkedHashSet<>(directory.partitions().keySet());
     found.addAll(checkpoints.partitions());
     found.addAll(kept.inRepair());
+    found.addAll(directory.replay().gaps().keySet());
     for (PartitionId id : found) {
       try {
         removeUnlessAssigned(id, image, self);
@@ -264,6 +268,7 @@ public final class StoredPartitions {
   }
 
   private void settle(PartitionId id) throws IOException {
+    directory.replay().settle(id);
     losses.forget(id);
     unconfirmedEnds.remove(id);
     lastStops.remove(id);
@@ -360,6 +365,8 @@ public final class StoredPartitions {
     if (unexamined.contains(id)) {
       losses.examine(directory.partition(id).orElseThrow(), lastStop(id));
       unexamined.remove(id);
+      Optional.ofNullable(directory.replay().gaps().get(id))
+          .ifPresent(gap -> losses.onJournalGap(id, gap));
     }
   }
 

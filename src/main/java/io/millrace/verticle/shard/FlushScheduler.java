@@ -1,11 +1,14 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.log.Journal;
+import io.millrace.log.Workers;
 import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -18,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * The scheduler of fsyncs for a shard's partitions. An fsync starts at once if writes are
  * acknowledged only after it, otherwise when {@code flush.ms} has passed, longest due first. The
  * number of concurrent fsyncs is limited; records written meanwhile are covered by the partition's
- * next one.
+ * next one. Small writes whose acknowledgements wait go to {@link JointFlushes}.
  *
  * <p>A partition that was written to keeps its file open. If there are more open files than
  * allowed, all dirty partitions are flushed as soon as possible, and the files that have been clean
@@ -42,6 +45,7 @@ final class FlushScheduler {
   /** Partitions that are flushed and still have an open file, longest clean first. */
   private final Set<HostedPartition> clean = new LinkedHashSet<>();
 
+  private @Nullable JointFlushes joint;
   private int inFlight;
   private int countedFiles;
   private long lastNumber;
@@ -70,12 +74,35 @@ final class FlushScheduler {
             "Time from a write to the end of the fsync that covers it.");
   }
 
+  /** Lets partitions share fsyncs; {@link #afterEvent} must then follow each event. */
+  void share(JointFlushes flushes) {
+    joint = flushes;
+  }
+
+  /** Starts one fsync for the partitions that the last events have written to. */
+  void afterEvent() {
+    List<HostedPartition> alone = joint == null ? List.of() : joint.start(this::beginJointly);
+    for (HostedPartition hosted : alone) {
+      if (hosted.partition().isDirty() && !hosted.isClosing()) {
+        beginOrSchedule(hosted);
+      }
+    }
+  }
+
   /** Called when the partition may have been written to, or its fsync may be due earlier. */
   void touched(HostedPartition hosted) {
     if (!hosted.partition().isDirty() || hosted.isClosing()) {
       return;
     }
     clean.remove(hosted);
+    if (joint != null && joint.offer(hosted)) {
+      unschedule(hosted);
+    } else {
+      beginOrSchedule(hosted);
+    }
+  }
+
+  private void beginOrSchedule(HostedPartition hosted) {
     if (inFlight < maxInFlight && hosted.partition().isFlushDue()) {
       begin(hosted);
     } else {
@@ -122,7 +149,7 @@ final class FlushScheduler {
 
   private int tooManyOpen() {
     int before = countedFiles;
-    countedFiles = dirty.size() + inFlight + clean.size();
+    countedFiles = dirty.size() + inFlight + clean.size() + (joint == null ? 0 : joint.size());
     return files.update(before, countedFiles);
   }
 
@@ -188,12 +215,7 @@ final class FlushScheduler {
     hosted.flush(
         durableEndOffset -> {
           inFlight--;
-          delay.recordNanos(time.monotonicNanos() - writtenNanos);
-          hosted.partition().onFlushed(durableEndOffset);
-          if (!hosted.isClosing()) {
-            clean.add(hosted);
-          }
-          touched(hosted);
+          flushed(hosted, writtenNanos, durableEndOffset);
           run();
         },
         failure -> {
@@ -201,6 +223,22 @@ final class FlushScheduler {
           failed(hosted, failure);
           run();
         });
+  }
+
+  private void beginJointly(HostedPartition hosted, Workers group, Journal.TailSink sink) {
+    unschedule(hosted);
+    long writtenNanos = hosted.partition().dirtySinceNanos();
+    hosted.flush(
+        group, sink, end -> flushed(hosted, writtenNanos, end), failure -> failed(hosted, failure));
+  }
+
+  private void flushed(HostedPartition hosted, long writtenNanos, long durableEndOffset) {
+    delay.recordNanos(time.monotonicNanos() - writtenNanos);
+    hosted.partition().onFlushed(durableEndOffset);
+    if (!hosted.isClosing()) {
+      clean.add(hosted);
+    }
+    touched(hosted);
   }
 
   private void failed(HostedPartition hosted, IOException failure) {

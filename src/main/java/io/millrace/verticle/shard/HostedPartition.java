@@ -1,6 +1,8 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
+import io.millrace.log.Workers;
 import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionLogs;
 import java.io.IOException;
@@ -44,10 +46,18 @@ final class HostedPartition {
 
   /** Runs an fsync; the caller has checked that one is due. */
   void flush(Consumer<Long> whenDone, Consumer<IOException> whenFailed) {
+    flush(tasks.on(Tasks.Pool.FLUSH), Journal.TailSink.NONE, whenDone, whenFailed);
+  }
+
+  /** The same on workers that sync the sink before they report the flush as done. */
+  void flush(
+      Workers workers,
+      Journal.TailSink sink,
+      Consumer<Long> whenDone,
+      Consumer<IOException> whenFailed) {
     flushing = true;
-    tasks.run(
-        Tasks.Pool.FLUSH,
-        partition.beginFlush(),
+    workers.run(
+        partition.beginFlush(sink),
         durable -> {
           flushing = false;
           whenDone.accept(durable);

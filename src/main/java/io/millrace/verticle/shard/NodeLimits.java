@@ -18,6 +18,7 @@ public final class NodeLimits {
   private final ByteRateLimit moveThrottle;
   private final AppendFiles appendFiles;
   private final ScrubTurns scrubTurns;
+  private final AtomicInteger jointFlushes = new AtomicInteger();
   private final Map<Tasks.Pool, AtomicInteger> waitingReads =
       Map.of(Tasks.Pool.READ, new AtomicInteger(), Tasks.Pool.DOWNLOAD, new AtomicInteger());
 
@@ -37,6 +38,11 @@ public final class NodeLimits {
 
   AppendFiles appendFiles() {
     return appendFiles;
+  }
+
+  /** The number of partitions that {@link JointFlushes} are flushing. */
+  AtomicInteger jointFlushes() {
+    return jointFlushes;
   }
 
   ScrubTurns scrubTurns() {

@@ -18,6 +18,7 @@ import io.millrace.verticle.Outbox;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -77,7 +78,7 @@ final class Shard {
     this.logs = environment.logs();
     this.outbox = outbox;
     this.time = environment.time();
-    this.flushes = flushScheduler(environment);
+    this.flushes = flushScheduler(environment, tasks);
     this.partitions = new ShardPartitions(environment, tasks, verifier(transactions));
     ShardMaintenance upkeep = new ShardMaintenance(environment, tasks, flushes);
     KeyIndexScheduler keyIndexes =
@@ -126,12 +127,20 @@ final class Shard {
     partitions.reportTo(parts);
   }
 
-  private static FlushScheduler flushScheduler(ShardEnvironment environment) {
-    return new FlushScheduler(
-        environment.time(),
-        environment.metrics(),
-        environment.settings().get(ServerSettings.BACKGROUND_THREADS),
-        environment.limits().appendFiles());
+  private static FlushScheduler flushScheduler(ShardEnvironment environment, Tasks tasks) {
+    FlushScheduler scheduler =
+        new FlushScheduler(
+            environment.time(),
+            environment.metrics(),
+            environment.settings().get(ServerSettings.BACKGROUND_THREADS),
+            environment.limits().appendFiles());
+    AtomicInteger running = environment.limits().jointFlushes();
+    environment
+        .logs()
+        .journal()
+        .map(journal -> new JointFlushes(journal, tasks.on(Tasks.Pool.FLUSH), running))
+        .ifPresent(scheduler::share);
+    return scheduler;
   }
 
   /** By the new protocol, the first batch of a transaction adds the partition to it. */
@@ -162,11 +171,12 @@ final class Shard {
     if (fetcher.followedCount() > 0) {
       guard(fetcher::run);
     }
+    guard(flushes::afterEvent);
     outbox.flush();
   }
 
   /** Runs an event; if it fails, the others continue. */
-  private static void guard(Runnable event) {
+  static void guard(Runnable event) {
     try {
       event.run();
     } catch (RuntimeException e) {

@@ -90,7 +90,8 @@ final class WorkerTasks implements Tasks, AutoCloseable {
     home.runOnContext(ignored -> handBack.accept(outcome));
   }
 
-  private static <T extends @org.jspecify.annotations.Nullable Object> Runnable attempt(
+  /** Runs a task, and returns the call of the callback that is due. */
+  static <T extends @org.jspecify.annotations.Nullable Object> Runnable attempt(
       LogTask<T> task, Consumer<T> whenDone, Consumer<IOException> whenFailed) {
     try {
       T result = task.run();

@@ -32,11 +32,14 @@ final class CrashPointSimulationTest {
   private static final int MOST_ARE_MISSED_WITHIN = 40;
 
   private static CrashPoints complete;
+  private static JournalCrashes journal;
 
   @BeforeAll
   static void runWithEverySync() throws IOException {
     complete = new CrashPoints(SEEDS, 1, Long.MAX_VALUE, operation -> false);
     complete.run();
+    journal = new JournalCrashes(operation -> false);
+    journal.run();
   }
 
   @Test
@@ -135,6 +138,21 @@ final class CrashPointSimulationTest {
   }
 
   @Test
+  void shouldMissTheSyncsOfTheJournal() {
+    // given
+    Set<String> own = new TreeSet<>(journal.syncSites);
+    complete.syncSites().forEach(site -> own.remove(site.name()));
+
+    // then
+    assertThat(journal.savedByReplay).isGreaterThan(100);
+    assertThat(own).hasSize(8);
+    for (String site : own) {
+      JournalCrashes without = new JournalCrashes(one -> one.site().equals(site));
+      assertThatThrownBy(without::run, site).isInstanceOf(AssertionError.class);
+    }
+  }
+
+  @Test
   void shouldMissTheSyncsOfACopyForARestore() throws IOException {
     // given
     AssemblyCrashes assembly = new AssemblyCrashes(operation -> false);
@@ -181,6 +199,7 @@ final class CrashPointSimulationTest {
     trash.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     AssemblyCrashes assembly = new AssemblyCrashes(operation -> false);
     assembly.run();
+    journal.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     assembly.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     // then
     assertThat(seen).isEqualTo(inCode);

@@ -330,7 +330,8 @@ public final class SimulatedDisk implements Disk {
   private static String siteOf(Iterator<StackWalker.StackFrame> frames) {
     StackWalker.StackFrame frame = frames.next();
     while (frame.getClassName().startsWith(HERE)
-        || frame.getClassName().contains(".ReclaimingDisk")) {
+        || frame.getClassName().contains(".ForwardingDisk")
+        || frame.getClassName().contains(".JournaledDisk")) {
       frame = frames.next();
     }
     StringBuilder site = new StringBuilder();

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** A machine that boots when it is told to and whose clocks move when they are told to. */
-final class SimulatedMachine implements HostMachine, TimeSource {
+public final class SimulatedMachine implements HostMachine, TimeSource {
   static final long NOW_MS = 1_700_000_000_000L;
 
   private static final long NANOS_PER_MS = 1_000_000;
@@ -15,7 +15,7 @@ final class SimulatedMachine implements HostMachine, TimeSource {
   private final String bootId;
   private long passedMs;
 
-  SimulatedMachine(String bootId) {
+  public SimulatedMachine(String bootId) {
     this.bootId = bootId;
   }
 

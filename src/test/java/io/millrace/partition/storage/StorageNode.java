@@ -16,6 +16,7 @@ import io.millrace.log.segment.LogLimits;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.log.simulation.SimulatedMachine;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StrayDirectory;
@@ -29,7 +30,6 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.partition.PartitionLogs;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -129,25 +129,14 @@ final class StorageNode {
     return LongStream.range(from, toExclusive).mapToObj(StorageNode::value).toList();
   }
 
+  HostMachine machine() {
+    return new SimulatedMachine("boot-" + boots);
+  }
+
   /** Begins a start, up to the node's registration. */
   StoredPartitions check() throws IOException {
-    String bootId = "boot-" + boots;
     Disk used = TestDisks.over(disk);
-    directory =
-        DataDirectory.open(
-            used,
-            ROOT,
-            new HostMachine() {
-              @Override
-              public Optional<String> bootId() {
-                return Optional.of(bootId);
-              }
-
-              @Override
-              public Closeable lock(Path path) {
-                return () -> {};
-              }
-            });
+    directory = DataDirectory.open(used, ROOT, machine());
     if (trashLimits != null) {
       directory.trash().configure(trashLimits, time);
     }

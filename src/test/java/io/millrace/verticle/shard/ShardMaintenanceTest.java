@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.bus.TypedBus;
 import io.millrace.link.Mirrors;
 import io.millrace.log.DiskFullException;
+import io.millrace.log.Journal.TailSink;
 import io.millrace.log.LogTask;
 import io.millrace.log.ManualTime;
 import io.millrace.log.OpenFilesException;
@@ -230,7 +231,7 @@ class ShardMaintenanceTest {
   void shouldScrubWhatIsColdAndRestWhenNothingIs() throws IOException {
     // given
     append();
-    LogTask<Long> flush = hosted.partition().beginFlush();
+    LogTask<Long> flush = hosted.partition().beginFlush(TailSink.NONE);
     hosted.partition().onFlushed(flush.run());
     upkeep.onUpkeepTick();
     upkeep.onTick();
@@ -280,7 +281,7 @@ class ShardMaintenanceTest {
     InMemoryLog records = new InMemoryLog();
     hosted = hosted(records);
     append();
-    hosted.partition().onFlushed(hosted.partition().beginFlush().run());
+    hosted.partition().onFlushed(hosted.partition().beginFlush(TailSink.NONE).run());
     records.setCold(true);
     ShardMaintenance shard =
         new ShardMaintenance(

@@ -1,0 +1,196 @@
+package io.millrace.log.journal;
+
+import io.millrace.log.Disk;
+import io.millrace.log.DiskFile;
+import io.millrace.log.TransientDiskException;
+import io.millrace.log.journal.JournalFormat.Entry;
+import io.millrace.log.journal.JournalState.Stage;
+import io.millrace.log.segment.SegmentFiles;
+import io.millrace.model.PartitionId;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The replay of the journal that an earlier process left: writes its entries into their segments
+ * again, before any log is judged. It can be repeated. A partition that it cannot complete has a
+ * {@link Gap}. The journal stays for such partitions, until the files are back or the loss is
+ * {@link #settle settled}.
+ *
+ * <p>Threading: safe from any thread; blocking.
+ */
+public final class JournalReplay {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
+
+  private final Disk disk;
+  private final Path directory;
+  private final JournalMark mark;
+  private final Map<PartitionId, Gap> gaps = new LinkedHashMap<>();
+  private final Map<PartitionId, Long> ends = new LinkedHashMap<>();
+  private final Map<Path, PartitionId> written = new LinkedHashMap<>();
+  private JournalState state = new JournalState(0, 0, Stage.IN_USE, Set.of());
+  private @Nullable String damage;
+
+  /**
+   * The finding that a partition may lack acknowledged records.
+   *
+   * @param endOffset the highest that the journal is known to have had; 0 if none is
+   */
+  public record Gap(String what, long endOffset) {}
+
+  public JournalReplay(Disk disk, Path directory, JournalMark mark) {
+    this.disk = disk;
+    this.directory = directory;
+    this.mark = mark;
+  }
+
+  /** Whether the directory has a journal, or should have one. */
+  public boolean isNeeded() throws IOException {
+    return mark.isSet() || disk.exists(directory.resolve(JournalState.FILE));
+  }
+
+  /**
+   * Completes and syncs the segments, and changes no other file.
+   *
+   * @param folders the directories of the partitions
+   * @param isCacheLost whether the machine may have stopped; if not, segments lack nothing
+   */
+  public synchronized void run(Map<PartitionId, Path> folders, boolean isCacheLost)
+      throws IOException {
+    boolean mayLack = isCacheLost;
+    Path statePath = directory.resolve(JournalState.FILE);
+    try {
+      state = JournalState.read(disk, directory);
+      mayLack |= state.stage() != Stage.IN_USE;
+      damage = state.stage() == Stage.LOST ? statePath + " was lost" : null;
+    } catch (IOException e) {
+      state = new JournalState(0, 0, Stage.LOST, folders.keySet());
+      damage = describe(statePath, e);
+    }
+    for (int i = 0; i < state.generations(); i++) {
+      replay(state.first() + i, folders);
+    }
+    if (damage != null && !mayLack) {
+      LOG.warn("{}; nothing is lost, since the machine has kept running", damage);
+      noteAllSegments(folders);
+    }
+    for (Map.Entry<Path, PartitionId> segment : written.entrySet()) {
+      try (DiskFile file = disk.open(segment.getKey(), true)) {
+        file.sync();
+      } catch (IOException e) {
+        noteGap(segment.getValue(), describe(segment.getKey(), e));
+      }
+    }
+    if (damage != null && mayLack) {
+      for (PartitionId id : state.partitions()) {
+        if (folders.containsKey(id)) {
+          gaps.put(id, new Gap(damage, 0));
+        }
+      }
+    }
+    gaps.replaceAll((id, gap) -> new Gap(gap.what(), ends.getOrDefault(id, 0L)));
+  }
+
+  private static String describe(Path file, IOException cause) throws TransientDiskException {
+    if (cause instanceof TransientDiskException shortage) {
+      throw shortage;
+    }
+    return cause instanceof NoSuchFileException
+        ? file + " is missing"
+        : file + " cannot be used (" + cause.getMessage() + ")";
+  }
+
+  private void replay(long generation, Map<PartitionId, Path> folders) throws IOException {
+    Path path = JournalFormat.file(directory, generation);
+    try (DiskFile file = disk.open(path, false)) {
+      JournalFormat.read(file, generation, entry -> apply(entry, folders.get(entry.partition())));
+    } catch (IOException e) {
+      damage = describe(path, e);
+    }
+  }
+
+  private void apply(Entry entry, @Nullable Path folder) throws TransientDiskException {
+    PartitionId id = entry.partition();
+    if (!state.partitions().contains(id)) {
+      return;
+    }
+    ends.merge(id, entry.endOffset(), Math::max);
+    if (folder == null) {
+      noteGap(id, "the directory of partition " + id + " is missing");
+      return;
+    }
+    Path path = SegmentFiles.log(folder, entry.segment());
+    try {
+      if (!written.containsKey(path) && !disk.exists(path)) {
+        throw new NoSuchFileException(path.toString());
+      }
+      try (DiskFile file = disk.open(path, true)) {
+        if (file.size() < entry.position()) {
+          throw new IOException("it is cut short or an older copy");
+        }
+        file.write(entry.batches(), entry.position());
+        written.put(path, id);
+      }
+    } catch (IOException e) {
+      noteGap(id, describe(path, e));
+    }
+  }
+
+  private void noteGap(PartitionId id, String what) {
+    gaps.putIfAbsent(id, new Gap(what, 0));
+  }
+
+  private void noteAllSegments(Map<PartitionId, Path> folders) throws IOException {
+    for (PartitionId id : state.partitions()) {
+      Path folder = folders.get(id);
+      if (folder != null) {
+        disk.list(folder).stream()
+            .filter(name -> name.endsWith(SegmentFiles.LOG_SUFFIX))
+            .forEach(name -> written.put(folder.resolve(name), id));
+      }
+    }
+  }
+
+  /** The partitions that may lack records; a copy. */
+  public synchronized Map<PartitionId, Gap> gaps() {
+    return new LinkedHashMap<>(gaps);
+  }
+
+  /** Durably makes the entries of all complete partitions void; call it before logs are opened. */
+  public synchronized void finish() throws IOException {
+    keepFor(gaps.keySet());
+  }
+
+  /** Durably gives up the entries of a partition whose loss is accepted or repaired. */
+  public synchronized void settle(PartitionId id) throws IOException {
+    if (gaps.containsKey(id)) {
+      if (state.stage() == Stage.LOST) {
+        JournalState.deleteEntries(disk, directory); // The lost file may yet be put back.
+      }
+      Set<PartitionId> rest = new LinkedHashSet<>(gaps.keySet());
+      rest.remove(id);
+      keepFor(rest);
+      gaps.remove(id);
+    }
+  }
+
+  private void keepFor(Set<PartitionId> partitions) throws IOException {
+    if (!partitions.isEmpty()) {
+      Stage stage = state.stage() == Stage.LOST ? Stage.LOST : Stage.INCOMPLETE;
+      new JournalState(state.first(), state.generations(), stage, partitions)
+          .write(disk, directory);
+      mark.set(true);
+    } else if (isNeeded()
+        || disk.exists(JournalFormat.file(directory, 0))
+        || disk.exists(JournalFormat.file(directory, 1))) {
+      JournalState.remove(disk, directory, mark);
+    }
+  }
+}

@@ -1,0 +1,400 @@
+package io.millrace.log.journal;
+
+import static io.millrace.log.journal.JournalFormat.BLOCK_HEADER_BYTES;
+import static io.millrace.log.journal.JournalFormat.ENTRY_HEADER_BYTES;
+import static io.millrace.log.journal.JournalFormat.MAX_BLOCK_BYTES;
+import static io.millrace.log.journal.JournalFormat.PAGE_BYTES;
+
+import io.millrace.log.Disk;
+import io.millrace.log.Journal;
+import io.millrace.log.LogTask;
+import io.millrace.log.TransientDiskException;
+import io.millrace.model.OpenFiles;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TimeSource;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@link Journal} of a data directory. Its files are created when it is first needed. One
+ * generation is filled while the one before is released:
+ *
+ * <pre>
+ *   created -> filled -> sealed -> its segments synced -> void, and its file used again
+ * </pre>
+ *
+ * <p>Invariant: a segment is not cut, replaced, moved or deleted while entries for it count. {@link
+ * JournaledDisk} sees to that. If the journal cannot be written, segments are synced instead.
+ *
+ * <p>Threading: safe from any thread. Locks are taken in the order {@code releasing}, {@code
+ * writing}, {@code this}. Tails are added during an fsync, so shards share the next one.
+ */
+public final class WriteJournal implements Journal, Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(WriteJournal.class);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** A file is created only on a volume that has room for this many. */
+  private static final int SPARE_FILES = 8;
+
+  private final Disk disk;
+  private final Path directory;
+  private final JournalMark mark;
+  private final TimeSource time;
+  private final int fileBytes;
+  private final int maxSegments = Math.max(2, OpenFiles.ofProcess().forAppending() / 4);
+  private final Object releasing = new Object();
+  private final Object writing = new Object();
+  private final AtomicBoolean isMaintained = new AtomicBoolean();
+
+  /** The generations whose entries count, oldest first; at most two. */
+  private final List<Generation> live = new CopyOnWriteArrayList<>();
+
+  private volatile boolean isStopped;
+  private volatile long retryAtNanos;
+  private long nextNumber;
+  private boolean isMarked;
+  private @Nullable JournalState stored;
+  private ByteBuffer buffer = ByteBuffer.allocate(0);
+  private @Nullable Block open;
+
+  /** The entries that one write and one fsync store. */
+  private static final class Block {
+    private final Generation generation;
+    private boolean hasNewPartition;
+    private volatile boolean isDurable;
+
+    Block(Generation generation) {
+      this.generation = generation;
+    }
+  }
+
+  /**
+   * @param sizeBytes of both files together
+   * @param firstNumber a secret random number, so that no record in a reused file passes for a
+   *     block
+   */
+  public WriteJournal(
+      Disk disk,
+      Path directory,
+      JournalMark mark,
+      int sizeBytes,
+      long firstNumber,
+      TimeSource time) {
+    this.disk = disk;
+    this.directory = directory;
+    this.mark = mark;
+    this.fileBytes = Math.max(2 * PAGE_BYTES, (sizeBytes / 2) & -PAGE_BYTES);
+    this.nextNumber = firstNumber;
+    this.time = time;
+    this.retryAtNanos = time.monotonicNanos();
+  }
+
+  @Override
+  public boolean isReady() {
+    return current() != null;
+  }
+
+  private @Nullable Generation current() {
+    for (Generation generation : live) {
+      if (!generation.isSealed() && !isStopped) {
+        return generation;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public Commit begin() {
+    Set<Block> blocks = new LinkedHashSet<>();
+    return new Commit() {
+      @Override
+      public TailSink sinkFor(PartitionId partition) {
+        return tail -> take(partition, tail, blocks);
+      }
+
+      @Override
+      public void sync() throws IOException {
+        for (Block block : blocks) {
+          write(block);
+          if (!block.isDurable) {
+            block.generation.syncSegments();
+          }
+        }
+      }
+    };
+  }
+
+  private boolean take(PartitionId id, Tail tail, Set<Block> blocks) throws IOException {
+    int entryBytes = ENTRY_HEADER_BYTES + tail.sizeBytes();
+    while (true) {
+      Block full;
+      synchronized (this) {
+        Generation generation = current();
+        if (generation == null || BLOCK_HEADER_BYTES + entryBytes > buffer.capacity()) {
+          return false;
+        }
+        if (open != null && (open.generation != generation || entryBytes > buffer.remaining())) {
+          full = open;
+        } else if (generation.hasRoom(buffer.position() + entryBytes, tail.file(), maxSegments)) {
+          return add(generation, id, tail, blocks);
+        } else {
+          generation.seal();
+          continue;
+        }
+      }
+      write(full);
+    }
+  }
+
+  private boolean add(Generation generation, PartitionId id, Tail tail, Set<Block> blocks)
+      throws IOException {
+    int partitions = generation.partitions().size();
+    try {
+      generation.add(buffer, id, tail);
+    } catch (TransientDiskException e) {
+      return false; // The log has its segment open, and needs no further file.
+    }
+    Block block = open == null ? new Block(generation) : open;
+    open = block;
+    block.hasNewPartition |= generation.partitions().size() > partitions;
+    blocks.add(block);
+    return true;
+  }
+
+  /** Writes and syncs a block, unless another thread has. If that fails, it is not durable. */
+  private void write(Block block) {
+    if (block.isDurable) {
+      return;
+    }
+    synchronized (writing) {
+      try {
+        Set<PartitionId> partitions;
+        synchronized (this) {
+          if (open != block) {
+            return;
+          }
+          partitions = block.hasNewPartition ? livePartitions() : Set.of();
+          try {
+            block.generation.write(buffer);
+          } finally {
+            dropOpenBlock();
+          }
+        }
+        block.generation.sync();
+        if (stored == null || !stored.partitions().containsAll(partitions)) {
+          storeLive();
+        }
+        block.isDurable = true;
+      } catch (IOException e) {
+        synchronized (this) {
+          // A good block behind this one would make it look like damage.
+          live.forEach(Generation::seal);
+          dropOpenBlock();
+        }
+        pause(e);
+      }
+    }
+  }
+
+  private void dropOpenBlock() {
+    open = null;
+    buffer.clear().position(BLOCK_HEADER_BYTES);
+  }
+
+  private void pause(IOException cause) {
+    retryAtNanos = time.monotonicNanos() + RETRY_NANOS;
+    boolean isFinal = !(cause instanceof TransientDiskException);
+    if (isFinal) {
+      isStopped = true;
+    }
+    LOG.warn(
+        "the journal cannot be used {}, so each partition is synced alone: {}",
+        isFinal ? "until a restart" : "for now",
+        cause.toString());
+  }
+
+  private synchronized Set<PartitionId> livePartitions() {
+    Set<PartitionId> all = new LinkedHashSet<>();
+    live.forEach(generation -> all.addAll(generation.partitions()));
+    return all;
+  }
+
+  private void storeLive() throws IOException {
+    store(live, stored == null ? Set.of() : stored.partitions());
+  }
+
+  /**
+   * Durably lets these generations count; hold {@code writing}.
+   *
+   * @param expected further partitions to list, which spares a write when they come
+   */
+  private void store(List<Generation> generations, Set<PartitionId> expected) throws IOException {
+    Set<PartitionId> partitions = livePartitions();
+    partitions.addAll(expected);
+    long first = generations.isEmpty() ? 0 : generations.get(0).number();
+    JournalState next =
+        new JournalState(first, generations.size(), JournalState.Stage.IN_USE, partitions);
+    if (!next.equals(stored)) {
+      stored = null;
+      next.write(disk, directory);
+      stored = next;
+    }
+  }
+
+  @Override
+  public Optional<LogTask<Boolean>> maintenance() {
+    boolean isNeeded = live.size() < 2 || live.stream().anyMatch(Generation::isSealed);
+    return isNeeded
+            && !isStopped
+            && time.monotonicNanos() - retryAtNanos >= 0
+            && isMaintained.compareAndSet(false, true)
+        ? Optional.of(this::maintain)
+        : Optional.empty();
+  }
+
+  private boolean maintain() {
+    synchronized (releasing) {
+      try {
+        if (!isStopped && !live.isEmpty() && live.get(0).isSealed()) {
+          releaseOldest();
+        }
+        while (!isStopped && live.size() < 2) {
+          if (!addGeneration()) {
+            retryAtNanos = time.monotonicNanos() + RETRY_NANOS;
+            break;
+          }
+        }
+      } catch (IOException e) {
+        pause(e);
+      } finally {
+        isMaintained.set(false);
+      }
+    }
+    return isReady();
+  }
+
+  /** Returns false if the volume is nearly full, since records need its space more. */
+  private boolean addGeneration() throws IOException {
+    boolean hasSpace = disk.space(directory).usableBytes() / SPARE_FILES >= fileBytes;
+    if (!hasSpace && !isMarked) {
+      return false;
+    }
+    synchronized (writing) {
+      storeLive();
+    }
+    if (!hasSpace) {
+      disk.delete(JournalFormat.file(directory, nextNumber));
+      if (live.isEmpty()) {
+        JournalState.deleteEntries(disk, directory);
+      }
+      return false;
+    }
+    if (!isMarked) {
+      mark.set(true);
+      synchronized (this) {
+        buffer = ByteBuffer.allocateDirect(Math.min(MAX_BLOCK_BYTES, fileBytes - PAGE_BYTES));
+        dropOpenBlock();
+      }
+      isMarked = true;
+    }
+    Generation next = Generation.create(disk, directory, nextNumber, fileBytes);
+    nextNumber++;
+    synchronized (writing) {
+      live.add(next);
+      storeLive();
+    }
+    return true;
+  }
+
+  /** Syncs the segments of the oldest generation, and durably makes its entries void. */
+  private void releaseOldest() throws IOException {
+    Generation oldest = live.get(0);
+    Block last;
+    synchronized (this) {
+      oldest.seal();
+      last = open;
+    }
+    if (last != null) {
+      write(last);
+    }
+    oldest.syncSegments();
+    synchronized (writing) {
+      try {
+        store(live.subList(1, live.size()), Set.of());
+        oldest.eraseHeader();
+      } catch (TransientDiskException e) {
+        oldest.cutEntries();
+      } catch (IOException e) {
+        isStopped = true;
+        throw e;
+      }
+      live.remove(0);
+    }
+    oldest.close();
+  }
+
+  /** Makes all entries void for a segment from this position on, or for a partition's directory. */
+  void release(Path path, long fromPosition) throws IOException {
+    if (covers(path, fromPosition)) {
+      synchronized (releasing) {
+        while (covers(path, fromPosition)) {
+          releaseOldest();
+        }
+      }
+    }
+  }
+
+  /** Keeps the entries of a segment whose bytes may never reach the disk, for the next start. */
+  void onSyncFailed(Path segment, IOException cause) {
+    live.stream()
+        .filter(generation -> generation.covers(segment, 0))
+        .forEach(generation -> generation.onSyncFailed(cause));
+  }
+
+  private boolean covers(Path path, long fromPosition) {
+    return live.stream().anyMatch(generation -> generation.covers(path, fromPosition));
+  }
+
+  /** Syncs all segments, and deletes the journal. */
+  public void remove() throws IOException {
+    isStopped = true;
+    synchronized (releasing) {
+      for (Generation generation : live) {
+        synchronized (this) {
+          generation.seal();
+        }
+        generation.syncSegments();
+      }
+      synchronized (writing) {
+        close();
+        if (disk.exists(directory.resolve(JournalState.FILE)) || isMarked) {
+          JournalState.remove(disk, directory, mark);
+        }
+        live.clear();
+      }
+    }
+  }
+
+  /** Closes the files, and leaves their entries to the next start. */
+  @Override
+  public void close() throws IOException {
+    isStopped = true;
+    synchronized (releasing) {
+      for (Generation generation : live) {
+        generation.close();
+      }
+    }
+  }
+}

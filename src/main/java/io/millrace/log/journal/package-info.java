@@ -1,0 +1,9 @@
+/**
+ * The journal of writes, which lets one fsync serve many partitions, and its replay at a start.
+ *
+ * <p>Threading: pool threads; blocking.
+ */
+@NullMarked
+package io.millrace.log.journal;
+
+import org.jspecify.annotations.NullMarked;

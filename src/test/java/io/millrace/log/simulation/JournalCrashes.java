@@ -1,0 +1,207 @@
+package io.millrace.log.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.Batches;
+import io.millrace.log.Journal;
+import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.directory.DirectoryIdentity;
+import io.millrace.log.segment.LogLimits;
+import io.millrace.log.segment.OpenRequest;
+import io.millrace.log.segment.SegmentedLog;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Removal;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.testing.Seeds;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Logs that share the journal while they are written, rolled, truncated and removed. The machine
+ * stops before each operation of the disk, and once more after the replay.
+ */
+final class JournalCrashes {
+  private static final Path ROOT = Path.of("/data");
+  private static final int PARTITIONS = 2;
+  private static final int THREE_BLOCKS_EACH = 32 << 10;
+  private static final int SEEDS = Seeds.count(4);
+
+  /** The places where the code syncs meanwhile. */
+  final Set<String> syncSites = new TreeSet<>();
+
+  /** The stops after which only the journal had some records. */
+  int savedByReplay;
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final Predicate<DiskOperation> ignoredSyncs;
+  private final List<Expected> logs = new ArrayList<>();
+  private DataDirectory data;
+  private int values;
+
+  /** A log must be a prefix of what was written, with at least the acknowledged records. */
+  private static final class Expected {
+    final PartitionId id;
+    final List<String> written = new ArrayList<>();
+    int acknowledged;
+    SegmentedLog log;
+
+    Expected(int number) {
+      id = new PartitionId(new TopicId(1, 1), number);
+    }
+  }
+
+  JournalCrashes(Predicate<DiskOperation> ignoredSyncs) {
+    this.ignoredSyncs = ignoredSyncs;
+    disk.ignoreSyncs(ignoredSyncs);
+  }
+
+  /** Throws an AssertionError if a record is lost, or returns. */
+  void run() throws IOException {
+    data = DataDirectory.open(disk, ROOT, new SimulatedMachine("first"));
+    data.establish(new DirectoryIdentity("c", new NodeId(1), "d"));
+    data.markRunning();
+    data.useJournal(THREE_BLOCKS_EACH, 7, new SimulatedMachine("first"));
+    for (int number = 0; number < PARTITIONS; number++) {
+      logs.add(new Expected(number));
+      logs.get(number).log = open(data, logs.get(number).id);
+    }
+    disk.observe(operation -> stopInEachWay());
+    write(10);
+    truncate(logs.get(0));
+    write(3);
+    replace(logs.get(1));
+    write(3);
+    long usedBytes = 0;
+    for (Path file : disk.files(ROOT)) {
+      usedBytes += disk.bytes(file).length;
+    }
+    disk.setCapacityBytes(usedBytes);
+    truncate(logs.get(1));
+    disk.setCapacityBytes(Long.MAX_VALUE);
+    write(3);
+    for (Expected each : logs) {
+      each.log.close().run();
+    }
+    data.closeCleanly(Map.of());
+    stopInEachWay();
+    noteSites(disk);
+    assertThat(disk.list(ROOT)).noneMatch(name -> name.startsWith("write-journal"));
+    assertThat(identity(disk)).contains("version=1");
+  }
+
+  private void write(int rounds) throws IOException {
+    Journal journal = data.journal().orElseThrow();
+    for (int round = 0; round < rounds; round++) {
+      journal.maintenance().ifPresent(Batches::run);
+      Journal.Commit commit = journal.begin();
+      for (Expected each : logs) {
+        String value = "%0300d".formatted(values++);
+        each.written.add(value);
+        each.log.append(Batches.of(SimulatedMachine.NOW_MS, value), 0);
+        each.log.beginFlush(commit.sinkFor(each.id)).run();
+      }
+      commit.sync();
+      for (Expected each : logs) {
+        each.log.flushed(each.written.size());
+        each.acknowledged = each.written.size();
+        each.log.closeIdleFiles();
+      }
+    }
+  }
+
+  private void truncate(Expected one) throws IOException {
+    one.acknowledged -= 2;
+    one.log.truncateTo(one.acknowledged, Removal.Cut.DIVERGED).run();
+    one.written.subList(one.acknowledged, one.written.size()).clear();
+  }
+
+  /** Removes a replica, and adds it again without records. */
+  private void replace(Expected one) throws IOException {
+    one.log.close().run();
+    one.acknowledged = 0;
+    data.deletePartition(one.id);
+    one.written.clear();
+    data.removeDeleted();
+    one.log = open(data, one.id);
+  }
+
+  private void stopInEachWay() {
+    long operations = disk.operations().size();
+    try {
+      restart(disk.afterKill(), "first");
+      restart(disk.afterPowerLoss(Loss.ALL_DROPPED, 0), "second");
+      restart(disk.afterPowerLoss(Loss.BYTES_DROPPED, 0), "second");
+      for (int seed = 0; seed < SEEDS; seed++) {
+        restart(disk.afterPowerLoss(Loss.TORN, operations * SEEDS + seed), "second");
+      }
+    } catch (IOException | AssertionError e) {
+      throw new AssertionError("a stop at " + disk.operations().get((int) operations - 1), e);
+    }
+  }
+
+  private void restart(SimulatedDisk found, String boot) throws IOException {
+    found.ignoreSyncs(ignoredSyncs);
+    long before = segmentBytes(found);
+    DataDirectory replayed = DataDirectory.open(found, ROOT, new SimulatedMachine(boot));
+    assertThat(replayed.replay().gaps()).isEmpty();
+    if (segmentBytes(found) > before) {
+      savedByReplay++;
+      assertThat(identity(found)).as("keeps earlier releases out").contains("version=2");
+    }
+    replayed.replay().finish();
+    noteSites(found);
+    SimulatedDisk second = found.afterPowerLoss(Loss.TORN, disk.operations().size());
+    DataDirectory last = DataDirectory.open(second, ROOT, new SimulatedMachine("third"));
+    assertThat(last.replay().gaps()).isEmpty();
+    for (Expected each : logs) {
+      List<String> read = Batches.valuesFrom(open(last, each.id), 0);
+      assertThat(read.size()).isBetween(each.acknowledged, each.written.size());
+      assertThat(read).isEqualTo(each.written.subList(0, read.size()));
+    }
+  }
+
+  private static long segmentBytes(SimulatedDisk on) throws IOException {
+    long sum = 0;
+    for (Path file : on.files(ROOT)) {
+      sum += file.toString().endsWith(".log") ? on.bytes(file).length : 0;
+    }
+    return sum;
+  }
+
+  private static String identity(SimulatedDisk on) throws IOException {
+    return new String(on.bytes(ROOT.resolve(DirectoryIdentity.FILE)), StandardCharsets.UTF_8);
+  }
+
+  private void noteSites(SimulatedDisk on) {
+    on.operations().stream()
+        .filter(done -> done.kind().isSync())
+        .forEach(done -> syncSites.add(done.site()));
+  }
+
+  private static SegmentedLog open(DataDirectory in, PartitionId id) throws IOException {
+    TopicPartition name = new TopicPartition(new TopicName("orders"), id.partition());
+    return SegmentedLog.open(
+        new OpenRequest(
+            in.disk(),
+            in.createPartition(id, name).path(),
+            name,
+            id.topicId(),
+            TopicSettings.of(Map.of("segment.bytes", "2400")),
+            LogLimits.DEFAULTS,
+            new SimulatedMachine("any"),
+            in.previousStop().toLastStop(),
+            OpenRequest.UNKNOWN_OFFSET,
+            0));
+  }
+}

@@ -1,0 +1,187 @@
+package io.millrace.partition.storage;
+
+import static io.millrace.partition.storage.StorageNode.ALONE;
+import static io.millrace.partition.storage.StorageNode.EPOCH;
+import static io.millrace.partition.storage.StorageNode.FOLDER;
+import static io.millrace.partition.storage.StorageNode.ID;
+import static io.millrace.partition.storage.StorageNode.NAME;
+import static io.millrace.partition.storage.StorageNode.ROOT;
+import static io.millrace.partition.storage.StorageNode.values;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.log.AlsoAsWindows;
+import io.millrace.log.Batches;
+import io.millrace.log.Journal;
+import io.millrace.log.LostRecordsException;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.directory.OfflineReplay;
+import io.millrace.model.Removal;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node with offsets 35 to 37 only in its journal, whose files or fsyncs then fail. */
+@AlsoAsWindows
+final class JournalLossTest {
+  private static final Path ENTRIES = ROOT.resolve("write-journal.0");
+  private static final Path STATE = ROOT.resolve("write-journal.state");
+
+  private StorageNode node;
+
+  @BeforeEach
+  void start() throws IOException {
+    node = StorageNode.withRecords();
+    node.directory.useJournal(64 << 10, 0, node.time);
+    node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+    for (int i = 0; i < 3; i++) {
+      write();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"missing", "cut", "flipped", "no state", "no segment", "no folder"})
+  void shouldStayOfflineUntilTheFilesAreBack(String damage) throws IOException {
+    // given
+    node.losePower();
+    Map<Path, ByteBuffer> files = node.files(ROOT);
+    Path damaged = inflict(damage);
+    files.keySet().removeIf(file -> !file.startsWith(damaged));
+
+    // when
+    for (int start = 0; start < 2; start++) {
+      assertThatThrownBy(() -> node.start(ALONE))
+          .isInstanceOf(LostRecordsException.class)
+          .hasMessageContainingAll(damaged.toString(), "accept-loss");
+      node.stop();
+    }
+    node.restore(files);
+
+    // then
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"missing", "cut", "flipped", "no state"})
+  void shouldNotNeedTheJournalAfterAKill(String damage) throws IOException {
+    // given
+    node.kill();
+    inflict(damage);
+
+    // when
+    node.check();
+    node.losePower();
+
+    // then
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
+  }
+
+  @Test
+  void shouldReplayNothingOverWhatFollowsAnAcceptedLoss() throws IOException {
+    // given
+    node.losePower();
+    byte[] entries = node.disk.bytes(ENTRIES);
+    inflict("missing");
+    assertThatThrownBy(() -> node.start(ALONE)).isInstanceOf(LostRecordsException.class);
+
+    // when
+    node.logs.acceptLoss(ID, NAME, EPOCH).run();
+    node.open(ID, ALONE).append(Batches.of(System.currentTimeMillis(), "new"), EPOCH);
+    Batches.flush(node.log(ID));
+    node.losePower();
+    node.write(ENTRIES, entries);
+
+    // then
+    assertThat(Batches.valuesFrom(node.start(ALONE), 35)).containsExactly("new");
+  }
+
+  @Test
+  void shouldNotLetAnOlderStateBringBackWhatWasTruncated() throws IOException {
+    // given
+    byte[] state = node.disk.bytes(STATE);
+    node.log(ID).truncateTo(36, Removal.Cut.DIVERGED).run();
+
+    // when
+    node.kill();
+    node.write(STATE, state);
+
+    // then
+    assertThat(node.start(ALONE).endOffset()).isEqualTo(36);
+  }
+
+  @Test
+  void shouldSyncTheSegmentIfTheJournalFails() throws IOException {
+    // given
+    node.disk.failWhen(one -> one.kind().isSync() && one.path().equals(ENTRIES));
+
+    // when
+    write();
+    node.losePower();
+
+    // then
+    assertThat(node.directory.journal().orElseThrow().isReady()).isFalse();
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 39));
+  }
+
+  @Test
+  void shouldKeepTheEntriesOfASegmentWhoseFsyncHasFailed() throws IOException {
+    // given
+    node.disk.failWhen(one -> one.kind().isSync());
+    assertThatThrownBy(() -> StorageNode.append(node.log(ID), 1, EPOCH))
+        .hasMessageContaining("Input/output");
+    node.disk.failWhen(one -> false);
+
+    // when
+    assertThatThrownBy(() -> node.directory.closeCleanly(Map.of())).hasMessageContaining("restart");
+    node.losePower();
+
+    // then
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
+  }
+
+  @Test
+  void shouldCompleteTheSegmentsForACommandThatReadsThem() throws IOException {
+    // given
+    node.losePower();
+    assertThat(node.valuesBelow(FOLDER)).hasSize(35);
+
+    // when
+    List<String> findings =
+        OfflineReplay.before(node.disk, StorageNode.segment(30), node.machine());
+
+    // then
+    assertThat(findings).isEmpty();
+    assertThat(node.valuesBelow(FOLDER)).isEqualTo(values(0, 38));
+    inflict("missing");
+    assertThat(OfflineReplay.before(node.disk, FOLDER, node.machine()))
+        .containsExactly("the newest records may be missing: " + ENTRIES + " is missing");
+  }
+
+  private void write() throws IOException {
+    PartitionLog log = node.log(ID);
+    String value = values(log.endOffset(), log.endOffset() + 1).get(0);
+    log.append(Batches.of(System.currentTimeMillis(), value), EPOCH);
+    Journal.Commit commit = node.directory.journal().orElseThrow().begin();
+    long end = log.beginFlush(commit.sinkFor(ID)).run();
+    commit.sync();
+    log.flushed(end);
+  }
+
+  private Path inflict(String damage) throws IOException {
+    Path path =
+        Map.of("no state", STATE, "no segment", StorageNode.segment(30), "no folder", FOLDER)
+            .getOrDefault(damage, ENTRIES);
+    switch (damage) {
+      case "cut" -> node.cut(path, 8192);
+      case "flipped" -> node.disk.flipByte(path, 8192 + 100);
+      default -> node.delete(path);
+    }
+    return path;
+  }
+}

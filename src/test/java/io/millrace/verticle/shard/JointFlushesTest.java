@@ -1,0 +1,182 @@
+package io.millrace.verticle.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.Batches;
+import io.millrace.log.Journal;
+import io.millrace.log.ManualTime;
+import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.directory.DirectoryIdentity;
+import io.millrace.log.segment.LastStop;
+import io.millrace.log.segment.LogLimits;
+import io.millrace.log.segment.OpenRequest;
+import io.millrace.log.segment.SegmentedLog;
+import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.log.simulation.SimulatedMachine;
+import io.millrace.model.Acks;
+import io.millrace.model.AppendOrigin;
+import io.millrace.model.Metrics;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.partition.Partition;
+import io.millrace.partition.PartitionEnvironment;
+import io.millrace.partition.PartitionLogs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The fsyncs and answers of writes to three partitions with flush.mode=ack. */
+final class JointFlushesTest {
+  private static final NodeId SELF = new NodeId(1);
+  private static final Path ROOT = Path.of("/data");
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final QueuedTasks tasks = new QueuedTasks();
+  private final ManualTime time = new ManualTime();
+  private final AtomicInteger runningOnNode = new AtomicInteger();
+  private final FlushScheduler flushes =
+      new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1));
+  private final List<HostedPartition> partitions = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
+
+  /** The first write begins an epoch, the second creates the journal, the third is listed in it. */
+  @BeforeEach
+  void start() throws IOException {
+    DataDirectory data = DataDirectory.open(disk, ROOT, new SimulatedMachine("boot"));
+    data.establish(new DirectoryIdentity("c", SELF, "d"));
+    data.useJournal(2 << 20, 0, time);
+    flushes.share(
+        new JointFlushes(data.journal().orElseThrow(), tasks.on(Tasks.Pool.FLUSH), runningOnNode));
+    for (int number = 0; number < 3; number++) {
+      partitions.add(host(data, number));
+    }
+    for (int round = 0; round < 3; round++) {
+      write(3, 10);
+      finish();
+    }
+    assertThat(events).hasSize(9).containsOnly("NONE");
+    events.clear();
+    disk.observe(
+        one -> {
+          if (one.kind().isSync()) {
+            events.add(one.path().getName(1).toString());
+          }
+        });
+  }
+
+  @Test
+  void shouldAnswerAllAfterOneFsync() {
+    // when
+    write(3, 10);
+    write(2, 10);
+    finish();
+
+    // then
+    assertThat(events)
+        .containsExactly(
+            "write-journal.0", "NONE", "NONE", "NONE", "write-journal.0", "NONE", "NONE");
+  }
+
+  @Test
+  void shouldSyncTheSegmentOfAPartitionThatIsAloneOnTheNode() {
+    // when
+    write(1, 10);
+    finish();
+    runningOnNode.incrementAndGet();
+    write(1, 10);
+    finish();
+
+    // then
+    assertThat(events).containsExactly("orders-0", "NONE", "write-journal.0", "NONE");
+  }
+
+  @Test
+  void shouldWriteLargeBatchesOnce() {
+    // when
+    write(2, Journal.MAX_TAIL_BYTES);
+    finish();
+
+    // then
+    assertThat(events).containsExactly("orders-0", "NONE", "orders-1", "NONE");
+  }
+
+  @Test
+  void shouldAcknowledgeNothingIfNoFsyncSucceeds() {
+    // given
+    disk.failWhen(one -> one.kind().isSync());
+
+    // when
+    write(3, 10);
+    finish();
+
+    // then
+    assertThat(events).doesNotContain("NONE");
+    assertThat(partitions).allMatch(hosted -> hosted.partition().offline().isPresent());
+  }
+
+  private void write(int count, int valueBytes) {
+    for (HostedPartition hosted : partitions.subList(0, count)) {
+      hosted
+          .partition()
+          .append(
+              Batches.sized(time.wallClockMs(), 1, valueBytes),
+              Acks.ALL,
+              AppendOrigin.CLIENT,
+              Optional.empty(),
+              result -> events.add(result.error().name()));
+      flushes.touched(hosted);
+    }
+    flushes.afterEvent();
+  }
+
+  private void finish() {
+    while (tasks.waiting() > 0) {
+      tasks.runNext();
+      flushes.afterEvent();
+    }
+  }
+
+  private HostedPartition host(DataDirectory data, int number) throws IOException {
+    PartitionId id = new PartitionId(new TopicId(1, 2), number);
+    TopicPartition name = new TopicPartition(new TopicName("orders"), number);
+    SettingValues settings = TopicSettings.of(Map.of("flush.mode", "ack"));
+    Path folder = data.createPartition(id, name).path();
+    SegmentedLog log =
+        SegmentedLog.open(
+            new OpenRequest(
+                data.disk(),
+                folder,
+                name,
+                id.topicId(),
+                settings,
+                LogLimits.DEFAULTS,
+                time,
+                LastStop.CLEAN,
+                0,
+                0));
+    Partition partition =
+        new Partition(
+            id,
+            name,
+            PartitionEnvironment.alone(SELF, time, 100),
+            new PartitionLogs.OpenedLog(log, 0),
+            settings);
+    partition.follow(
+        new PartitionImage(number, Optional.of(SELF), 1, 0, List.of(SELF), List.of(SELF)),
+        settings);
+    return new HostedPartition(
+        partition, new TopicMeters(Metrics.NONE).acquire(name.topic()), tasks);
+  }
+}
