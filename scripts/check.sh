@@ -4,7 +4,7 @@
 # not), and the seeds of each fuzzer. Ends with what could not run, the number of tests, and the exit code that goes with it.
 # It needs a JDK and Maven. As root on Debian, it installs the other tools.
 #
-#   scripts/check.sh          20 to 35 minutes on two cores
+#   scripts/check.sh          about 20 minutes on two cores
 #   scripts/check.sh --full   the same, then every long run in scripts/full.d, in the order of their names
 #
 # Settings, as environment variables:

@@ -1,11 +1,11 @@
 package io.millrace.log.directory;
 
-import java.nio.file.NotDirectoryException;
 import io.millrace.log.Disk;
 import io.millrace.log.journal.JournalReplay;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.io.IOException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,13 @@ public final class OfflineReplay {
   }
 
   private static boolean isFile(Disk disk, Path path) throws IOException {
-try { disk.list(path); return false; } catch (NotDirectoryException e) { return true; } }
+    try {
+      disk.list(path);
+      return false;
+    } catch (NotDirectoryException e) {
+      return true;
+    }
+  }
 
   private static List<String> replay(Disk disk, Path directory, Path wanted, HostMachine machine)
       throws IOException {

@@ -35,7 +35,7 @@ final class JournalCrashes {
   private static final Path ROOT = Path.of("/data");
   private static final int PARTITIONS = 2;
   private static final int THREE_BLOCKS_EACH = 32 << 10;
-  private static final int SEEDS = Seeds.count(4);
+  private static final int SEEDS = Seeds.count(2);
 
   /** The places where the code syncs meanwhile. */
   final Set<String> syncSites = new TreeSet<>();
@@ -76,7 +76,8 @@ final class JournalCrashes {
       logs.add(new Expected(number));
       logs.get(number).log = open(data, logs.get(number).id);
     }
-    disk.observe(operation -> stopInEachWay());
+    // The order in which names reach the disk matters only just before their sync.
+    disk.observe(next -> stopInEachWay(next.path().equals(ROOT) ? 8 * SEEDS : SEEDS));
     write(10);
     truncate(logs.get(0));
     write(3);
@@ -94,7 +95,7 @@ final class JournalCrashes {
       each.log.close().run();
     }
     data.closeCleanly(Map.of());
-    stopInEachWay();
+    stopInEachWay(SEEDS);
     noteSites(disk);
     assertThat(disk.list(ROOT)).noneMatch(name -> name.startsWith("write-journal"));
     assertThat(identity(disk)).contains("version=1");
@@ -136,14 +137,14 @@ final class JournalCrashes {
     one.log = open(data, one.id);
   }
 
-  private void stopInEachWay() {
+  private void stopInEachWay(int seeds) {
     long operations = disk.operations().size();
     try {
       restart(disk.afterKill(), "first");
       restart(disk.afterPowerLoss(Loss.ALL_DROPPED, 0), "second");
       restart(disk.afterPowerLoss(Loss.BYTES_DROPPED, 0), "second");
-      for (int seed = 0; seed < SEEDS; seed++) {
-        restart(disk.afterPowerLoss(Loss.TORN, operations * SEEDS + seed), "second");
+      for (int seed = 0; seed < seeds; seed++) {
+        restart(disk.afterPowerLoss(Loss.TORN, operations * seeds + seed), "second");
       }
     } catch (IOException | AssertionError e) {
       throw new AssertionError("a stop at " + disk.operations().get((int) operations - 1), e);
