@@ -3,7 +3,5 @@
  *
  * <p>Threading: pool threads; blocking.
  */
-@NullMarked
+@org.jspecify.annotations.NullMarked
 package io.millrace.log.journal;
-
-import org.jspecify.annotations.NullMarked;
