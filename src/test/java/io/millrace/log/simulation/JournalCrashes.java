@@ -3,6 +3,7 @@ package io.millrace.log.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.Batches;
+import io.millrace.log.Disk;
 import io.millrace.log.Journal;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
@@ -44,6 +45,7 @@ final class JournalCrashes {
   int savedByReplay;
 
   private final SimulatedDisk disk = new SimulatedDisk();
+  private final SimulatedMachine machine = new SimulatedMachine("first");
   private final Predicate<DiskOperation> ignoredSyncs;
   private final List<Expected> logs = new ArrayList<>();
   private DataDirectory data;
@@ -68,17 +70,23 @@ final class JournalCrashes {
 
   /** Throws an AssertionError if a record is lost, or returns. */
   void run() throws IOException {
-    data = DataDirectory.open(disk, ROOT, new SimulatedMachine("first"));
+    data = DataDirectory.open(disk, ROOT, machine);
     data.establish(new DirectoryIdentity("c", new NodeId(1), "d"));
     data.markRunning();
-    data.useJournal(THREE_BLOCKS_EACH, 7, new SimulatedMachine("first"));
+    data.useJournal(THREE_BLOCKS_EACH, 7, machine);
     for (int number = 0; number < PARTITIONS; number++) {
       logs.add(new Expected(number));
       logs.get(number).log = open(data, logs.get(number).id);
     }
     // The order in which names reach the disk matters only just before their sync.
     disk.observe(next -> stopInEachWay(next.path().equals(ROOT) ? 8 * SEEDS : SEEDS));
-    write(10);
+    write(2);
+    disk.setSpace(new Disk.Space(1, 0));
+    write(4);
+    assertThat(disk.list(ROOT)).as("on a volume without space").doesNotContain("write-journal.1");
+    disk.setSpace(Disk.Space.UNKNOWN);
+    machine.pass(60_000);
+    write(4);
     truncate(logs.get(0));
     write(3);
     replace(logs.get(1));
