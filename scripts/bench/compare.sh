@@ -20,6 +20,7 @@
 #               LONGEST_WARM_UP_SECONDS (300 beside Kafka, else none): the warm-up goes on until the JIT compilers take under 5 % of the CPU time
 #               TOGETHER (yes: both run at the same time, so that the machine's noise falls on both; no, as always with Kafka: in turn)
 #               ROUNDS (1 together, 3 in turn; the tables show the median and the range)   RESULTS (target/compare/results.tsv)
+#               FRESH (no: the rounds of a paced case share brokers and warm-up; yes: each round starts them anew)
 #
 # A side that is more than a second behind does not sustain the rate, and its round stays out of the tables: lower RATE then.
 # On a machine that is fully busy, clients send larger batches, which cost less: then use TOGETHER=no for figures that are to stand alone.
@@ -147,9 +148,9 @@ consume_again() {
   on_each write 0 4 "$@" >/dev/null && on_each read "$warm_up" "$seconds" "$@" | awk '{ print "RESULT -", $2, $3, "- - - -" }'
 }
 
-# run_together CASE SIDE...
+# run_together CASE SIDE...: as many rounds as $at_once says, from $first_round on.
 run_together() {
-  local name=$1 side clusters=() brokers=() topics=busy lines line=0
+  local name=$1 side clusters=() brokers=() topics=busy lines line=0 round
   shift
   for side in "$@"; do
     start_side "$side"
@@ -157,20 +158,21 @@ run_together() {
     clusters+=("$bootstrap=${brokers[side]// /,}")
   done
   [[ $quiet -eq 0 ]] || topics+=,quiet
-  heat "$(calculate "0.7 + $# * $nodes * $rate * $size * ($longest + $seconds) / 1e9")"
+  heat "$(calculate "0.7 + $# * $nodes * $rate * $size * ($longest + $at_once * ($seconds + 5)) / 1e9")"
   if [[ $name = million && ${sides[$1]} != kafka ]]; then
     measured own_client
   elif [[ $name = consume ]]; then
     measured consume_again "${clusters[@]}"
   else
     # shellcheck disable=SC2086  # a list of words
-    measured $client_java -Xmx3g "-Dsize=$size" "-Dkeys=$keys" "-Dwarm.up.max=$longest" Load paced "$topics" "$rate" "$warm_up" "$seconds" "${clusters[@]}"
+    measured $client_java -Xmx3g "-Dsize=$size" "-Dkeys=$keys" "-Dwarm.up.max=$longest" "-Drounds=$at_once" \
+      "-Dturns=$([[ $together = yes ]] && echo false || echo true)" Load paced "$topics" "$rate" "$warm_up" "$seconds" "${clusters[@]}"
   fi
   cool
   mapfile -t lines < <(result)
   for side in "$@"; do
     read -ra pids <<<"${brokers[side]}"
-    report "$name" "${lines[line++]}"
+    for ((round = first_round; round < first_round + at_once; round++)); do report "$name" "${lines[line++]}"; done
     # A clean stop would sync thousands of logs that are deleted next.
     kill -KILL "${pids[@]}"
   done
@@ -180,10 +182,13 @@ run_together() {
 }
 
 printf 'figures\tbroker CPU s/GB\tthe same without the JIT compiler\tp50 ms\tp99 ms\tresident MB\trecords/s\twarm-up s\n' >"$results"
-for ((round = 1; round <= rounds; round++)); do
-  for name in $cases; do
-    choose_case "$name"
-    if [[ $together = yes && $name != million ]]; then
+for name in $cases; do
+  choose_case "$name"
+  at_once=$rounds
+  [[ ${FRESH:-no} = no && $name != million && $name != consume ]] || at_once=1
+  for ((first_round = 1; first_round <= rounds; first_round += at_once)); do
+    round=$first_round
+    if [[ $at_once -gt 1 || ($together = yes && $name != million) ]]; then
       run_together "$name" 0 1
     else
       for side in $(in_turn 0 1); do run_together "$name" "$side"; done

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -33,10 +34,13 @@ final class Flow {
   private final AtomicLong received = new AtomicLong();
   private final AtomicLong errors = new AtomicLong();
   private final AtomicLong lastReceipt = new AtomicLong(Long.MIN_VALUE);
+  private final Semaphore resumed = new Semaphore(0);
+  private volatile boolean paused;
+  private volatile int pausedAt = -1;
+  private volatile long firstDueNanos;
   private volatile boolean stopped;
   private volatile boolean writingStopped;
   private volatile int total;
-  private volatile int uncounted;
 
   /**
    * The records to send.
@@ -56,7 +60,6 @@ final class Flow {
     this.groups = groups;
     this.load = load;
     this.total = load.total();
-    this.uncounted = load.uncounted();
     this.ready = new CountDownLatch(groups);
   }
 
@@ -106,14 +109,43 @@ final class Flow {
     return total;
   }
 
-  /** Counts the latencies from this record on, which is due now. */
-  void countFrom(int record) {
-    uncounted = record;
+  /** Returns the latencies of what was received since the last call. */
+  Latencies takeLatencies() {
+    Latencies all = new Latencies();
+    latencies.forEach(ofGroup -> ofGroup.moveTo(all));
+    return all;
+  }
+
+  /** The age of the oldest record that is due and not received. */
+  double secondsBehind() {
+    return (System.nanoTime() - firstDueNanos) / 1e9 - (double) received() / groups / load.rate();
+  }
+
+  /** Holds the writer, and waits until all that it has sent is received. */
+  void pause() {
+    long begun = System.nanoTime();
+    paused = true;
+    while (received() != (long) pausedAt * groups) {
+      if (System.nanoTime() - begun > 3 * DRAIN_NANOS) {
+        throw new IllegalStateException(
+            bootstrap + " delivered " + received() + " records of " + pausedAt);
+      }
+      LockSupport.parkNanos(5_000_000);
+    }
+  }
+
+  /** Lets a held writer go on, with its next record due now. */
+  void resume() {
+    firstDueNanos = System.nanoTime() - (long) (pausedAt * (1e9 / load.rate()));
+    paused = false;
+    pausedAt = -1;
+    resumed.release();
   }
 
   /** Leaves out the records that a writer which has fallen behind has not sent yet. */
   void stopWriting() {
     writingStopped = true;
+    resumed.release();
   }
 
   /** Stops the readers once they have everything, or after 20 s; returns their latencies. */
@@ -126,9 +158,7 @@ final class Flow {
     for (Thread reader : readers) {
       reader.join();
     }
-    Latencies all = new Latencies();
-    latencies.forEach(all::addAll);
-    return all;
+    return takeLatencies();
   }
 
   private void read(String group, Latencies latencies) {
@@ -148,7 +178,7 @@ final class Flow {
           ByteBuffer value = ByteBuffer.wrap(record.value());
           long due = value.getLong();
           mine++;
-          if (value.getInt() >= uncounted) {
+          if (value.getInt() >= load.uncounted()) {
             latencies.add(now - due);
           }
         }
@@ -170,14 +200,19 @@ final class Flow {
 
   /** Sends all records; the first is due at this {@link System#nanoTime}. */
   void write(long begun) {
+    firstDueNanos = begun;
     byte[] padding = new byte[load.size()];
     try (KafkaProducer<byte[], byte[]> producer = Load.producer(bootstrap, 5)) {
       for (int i = 0; i < load.total(); i++) {
+        if (paused) {
+          pausedAt = i;
+          resumed.acquireUninterruptibly();
+        }
         if (writingStopped) {
           total = i;
           break;
         }
-        long due = begun + (long) (i * (1e9 / load.rate()));
+        long due = firstDueNanos + (long) (i * (1e9 / load.rate()));
         awaitDue(due);
         byte[] value = padding.clone();
         ByteBuffer.wrap(value).putLong(due).putInt(i);

@@ -2,12 +2,12 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;
 
-/** Times in nanoseconds, as many as are put in; one thread at a time. */
+/** Times in nanoseconds, as many as are put in; one thread adds while another moves them. */
 final class Latencies {
   private long[] nanos = new long[1 << 16];
   private int count;
 
-  void add(long value) {
+  synchronized void add(long value) {
     if (count == nanos.length) {
       nanos = Arrays.copyOf(nanos, 2 * count);
     }
@@ -18,6 +18,11 @@ final class Latencies {
     for (int i = 0; i < others.count; i++) {
       add(others.nanos[i]);
     }
+  }
+
+  synchronized void moveTo(Latencies target) {
+    target.addAll(this);
+    count = 0;
   }
 
   /** Those from one position up to another, in the order in which they were put in. */

@@ -2,6 +2,7 @@ import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -9,13 +10,16 @@ import java.util.concurrent.TimeUnit;
 /**
  * One cluster under a {@link Flow} of records to one group (1 KiB with keys, or {@code -Dsize} and {@code -Dkeys}), and what that costs its
  * brokers after a warm-up. Several clusters get their records from one process and are measured
- * over the same seconds, so that the noise of the machine falls on all alike.
+ * over the same seconds, so that the noise of the machine falls on all alike. With {@code
+ * -Dturns=true} they take turns instead, so that each has the machine to itself.
  */
 final class Paced {
   private static final int SIZE = Integer.getInteger("size", 1_024);
   private static final int KEYS = Integer.getInteger("keys", 100_000);
   private static final int LONGEST_WARM_UP_SECONDS = Integer.getInteger("warm.up.max", 0);
+  private static final int ROUNDS = Integer.getInteger("rounds", 1);
   private static final int WINDOW_SECONDS = 10;
+  private static final int SETTLING_SECONDS = 5;
 
   /** The share of the brokers' CPU time up to which their compilers count as quiet. */
   private static final double QUIET_SHARE = 0.05;
@@ -24,15 +28,19 @@ final class Paced {
   private final String bootstrap;
   private final List<String> pids;
   private final List<Sample> samples = new ArrayList<>();
+  private final List<String> results = new ArrayList<>();
+  private int warmedSeconds;
 
   /** The counters of a cluster at one time. */
-  private record Sample(long nanos, long records, long cpuNanos, long cpuNanosWithoutCompiler) {
+  private record Sample(
+      long nanos, long records, long cpuNanos, long cpuNanosWithoutCompiler, double secondsBehind) {
     Sample since(Sample earlier) {
       return new Sample(
           nanos - earlier.nanos,
           records - earlier.records,
           cpuNanos - earlier.cpuNanos,
-          cpuNanosWithoutCompiler - earlier.cpuNanosWithoutCompiler);
+          cpuNanosWithoutCompiler - earlier.cpuNanosWithoutCompiler,
+          Math.max(secondsBehind, earlier.secondsBehind));
     }
   }
 
@@ -44,7 +52,8 @@ final class Paced {
   }
 
   /**
-   * Prints for each cluster "RESULT CPU s/GB, the same without the JVM's compiler, records/s, p50
+   * Prints for each cluster and each of {@code -Drounds}
+   * "RESULT CPU s/GB, the same without the JVM's compiler, records/s, p50
    * p99 p99.9 ms, the share of the machine that was busy, seconds of warm-up, seconds by which the
    * consumer was behind". Ends the process if a record is not received.
    *
@@ -61,40 +70,79 @@ final class Paced {
           System.err.println(thread.getName() + ": " + cause);
           System.exit(1);
         });
-    int longest = Math.max(warmUpSeconds, LONGEST_WARM_UP_SECONDS);
-    int total = Math.multiplyExact(rate, longest + seconds);
-    Flow.Records load = new Flow.Records(rate, total, total, SIZE, KEYS);
+    Flow.Records load = new Flow.Records(rate, Integer.MAX_VALUE, 0, SIZE, KEYS);
     List<Paced> all = clusters.stream().map(cluster -> new Paced(cluster, topics, load)).toList();
     all.forEach(each -> each.flow.startReaders());
     for (Paced each : all) {
       each.flow.awaitReaders();
     }
-    long begun = System.nanoTime();
-    all.forEach(each -> new Thread(() -> each.flow.write(begun), each.bootstrap).start());
-    int warm = warmUpSeconds;
-    sampleAt(begun + TimeUnit.SECONDS.toNanos(Math.max(0, warm - WINDOW_SECONDS)), all);
-    sampleAt(begun + TimeUnit.SECONDS.toNanos(warm), all);
-    while (warm + WINDOW_SECONDS <= longest && !all.stream().allMatch(Paced::isCompilerQuiet)) {
-      warm += WINDOW_SECONDS;
-      sampleAt(begun + TimeUnit.SECONDS.toNanos(warm), all);
+    if (Boolean.getBoolean("turns")) {
+      takeTurns(all, warmUpSeconds, seconds);
+    } else {
+      warmUp(all, warmUpSeconds);
+      for (int round = 0; round < ROUNDS; round++) {
+        measure(all, seconds);
+      }
     }
-    for (Paced each : all) {
-      each.flow.countFrom(rate * warm);
-    }
-    double busy = sampleAt(begun + TimeUnit.SECONDS.toNanos(warm + seconds), all);
     all.forEach(each -> each.flow.stopWriting());
     for (Paced each : all) {
-      each.print(busy, warm, each.secondsBehind(begun, rate));
+      each.print();
     }
   }
 
-  /** The last two samples. */
-  private List<Sample> lastWindow() {
-    return samples.subList(samples.size() - 2, samples.size());
+  /** Each cluster goes first in every other round. */
+  private static void takeTurns(List<Paced> all, int warmUpSeconds, int seconds)
+      throws IOException, InterruptedException {
+    for (Paced each : all) {
+      warmUp(List.of(each), warmUpSeconds);
+      each.endTurn();
+    }
+    List<Paced> order = new ArrayList<>(all);
+    for (int round = 0; round < ROUNDS; round++) {
+      for (Paced each : order) {
+        each.flow.resume();
+        sampleAfter(SETTLING_SECONDS, List.of(each));
+        measure(List.of(each), seconds);
+        each.endTurn();
+      }
+      Collections.reverse(order);
+    }
+  }
+
+  /** Writes the page cache back, which would otherwise fall into the next cluster's turn. */
+  private void endTurn() throws IOException, InterruptedException {
+    flow.pause();
+    if (new ProcessBuilder("sync").inheritIO().start().waitFor() != 0) {
+      throw new IOException("sync failed");
+    }
+  }
+
+  private static void warmUp(List<Paced> all, int seconds)
+      throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    all.forEach(each -> new Thread(() -> each.flow.write(begun), each.bootstrap).start());
+    sampleAfter(Math.max(0, seconds - WINDOW_SECONDS), all);
+    sampleAfter(Math.min(seconds, WINDOW_SECONDS), all);
+    int warm = seconds;
+    while (warm + WINDOW_SECONDS <= LONGEST_WARM_UP_SECONDS
+        && !all.stream().allMatch(Paced::isCompilerQuiet)) {
+      warm += WINDOW_SECONDS;
+      sampleAfter(WINDOW_SECONDS, all);
+    }
+    for (Paced each : all) {
+      each.warmedSeconds = warm;
+    }
+  }
+
+  private static void measure(List<Paced> all, int seconds)
+      throws IOException, InterruptedException {
+    all.forEach(each -> each.flow.takeLatencies());
+    double busy = sampleAfter(seconds, all);
+    all.forEach(each -> each.results.add(each.result(busy)));
   }
 
   private Sample inLastWindow() {
-    return lastWindow().get(1).since(lastWindow().get(0));
+    return samples.get(samples.size() - 1).since(samples.get(samples.size() - 2));
   }
 
   private boolean isCompilerQuiet() {
@@ -102,20 +150,12 @@ final class Paced {
     return window.cpuNanos() - window.cpuNanosWithoutCompiler() <= QUIET_SHARE * window.cpuNanos();
   }
 
-  /** The age of the oldest record that was due and not received, at either end of the window. */
-  private double secondsBehind(long begun, int rate) {
-    return lastWindow().stream()
-        .mapToDouble(at -> (at.nanos() - begun) / 1e9 - (double) at.records() / rate)
-        .max()
-        .orElseThrow();
-  }
-
   /** Returns the share of the machine that was busy since the last call. */
-  private static double sampleAt(long nanos, List<Paced> all)
+  private static double sampleAfter(int seconds, List<Paced> all)
       throws IOException, InterruptedException {
     OperatingSystemMXBean machine =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-    TimeUnit.NANOSECONDS.sleep(nanos - System.nanoTime());
+    TimeUnit.SECONDS.sleep(seconds);
     for (Paced each : all) {
       each.sample();
     }
@@ -129,31 +169,36 @@ final class Paced {
       cpuNanos += CpuTime.withCompiler(pid);
       withoutCompiler += new CpuTime(pid, "").nanos();
     }
-    samples.add(new Sample(System.nanoTime(), flow.received(), cpuNanos, withoutCompiler));
+    samples.add(
+        new Sample(
+            System.nanoTime(), flow.received(), cpuNanos, withoutCompiler, flow.secondsBehind()));
   }
 
-  private void print(double busy, int warmUpSeconds, double secondsBehind)
-      throws InterruptedException {
-    Latencies latencies = flow.drain();
+  private void print() throws InterruptedException {
+    flow.drain();
     if (flow.received() != flow.total()) {
       throw new IllegalStateException(
           bootstrap + " delivered " + flow.received() + " records of " + flow.total());
     }
+    results.forEach(System.out::print);
+  }
+
+  private String result(double busy) {
     Sample measured = inLastWindow();
     double records = measured.records();
     if (records == 0) {
       throw new IllegalStateException(
           bootstrap + " delivered nothing in the measured seconds; warm up for longer");
     }
-    System.out.printf(
+    return String.format(
         Locale.ROOT,
         "RESULT %.2f %.2f %.0f %s %.2f %d %.1f%n",
         measured.cpuNanos() / (records * SIZE),
         measured.cpuNanosWithoutCompiler() / (records * SIZE),
         records / (measured.nanos() / 1e9),
-        latencies.percentiles(),
+        flow.takeLatencies().percentiles(),
         busy,
-        warmUpSeconds,
-        secondsBehind);
+        warmedSeconds,
+        measured.secondsBehind());
   }
 }
