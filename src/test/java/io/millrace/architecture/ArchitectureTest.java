@@ -1,8 +1,10 @@
 package io.millrace.architecture;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -79,6 +81,11 @@ class ArchitectureTest {
   @Test
   void shouldNotSleepOrPrintStackTraces() {
     code.avoidWhatIsUsedNowhere().check(MAIN);
+  }
+
+  @Test
+  void shouldShareThePoolOfBuffersWithVertx() {
+    noClasses().should().accessField(PooledByteBufAllocator.class, "DEFAULT").check(MAIN);
   }
 
   @Test

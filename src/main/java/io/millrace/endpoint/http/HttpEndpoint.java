@@ -20,7 +20,7 @@ import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StreamSettings;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpHeaders;
@@ -112,7 +112,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     timers.add(Ticks.every(vertx, SessionLoop.TICK_MS, incomingRequests::tick));
     RequestBodies bodies =
         new RequestBodies(
-            listener.memory().incoming(), incomingRequests, book, PooledByteBufAllocator.DEFAULT);
+            listener.memory().incoming(), incomingRequests, book, ByteBufAllocator.DEFAULT);
     makeRoutes(loop.services(), loop, bodies);
     Router router = router(loop, bodies);
     options.setWebSocketSubProtocols(

@@ -24,7 +24,7 @@ import io.millrace.model.transaction.TransactionState;
 import io.millrace.model.transaction.TransactionVersion;
 import io.millrace.record.BatchHeader;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -180,7 +180,7 @@ final class TransactionalProducer {
 
   private Future<BatchResult> append(PartitionBatches partition, ByteBuffer batch) {
     // A copy, since an earlier attempt may still be being read.
-    ByteBuf copy = PooledByteBufAllocator.DEFAULT.directBuffer(batch.remaining());
+    ByteBuf copy = ByteBufAllocator.DEFAULT.directBuffer(batch.remaining());
     ProduceRequest.Entry entry =
         new ProduceRequest.Entry(
             partition.id(),

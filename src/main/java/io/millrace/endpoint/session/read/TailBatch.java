@@ -10,7 +10,7 @@ import io.millrace.protocol.stream.RecordsRange;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -141,7 +141,7 @@ final class TailBatch {
   }
 
   private ByteBuf newBody(int capacity) {
-    ByteBuf body = PooledByteBufAllocator.DEFAULT.directBuffer(capacity);
+    ByteBuf body = ByteBufAllocator.DEFAULT.directBuffer(capacity);
     bodies.add(body);
     return body;
   }

@@ -16,7 +16,7 @@ import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -172,7 +172,7 @@ final class PlainBatch {
 
   /** A copy to send: an earlier attempt may still be being read. */
   OwnedBuffer copy() {
-    ByteBuf copy = PooledByteBufAllocator.DEFAULT.directBuffer(batch.remaining());
+    ByteBuf copy = ByteBufAllocator.DEFAULT.directBuffer(batch.remaining());
     return new OwnedBuffer(copy.writeBytes(batch.duplicate()));
   }
 
