@@ -130,16 +130,23 @@ public final class BusCodec implements MessageCodec<BusMessage, BusMessage> {
     out.appendBytes(envelope, 0, length);
   }
 
-  /**
-   * Appends bytes where they belong in the message, without a copy in between. In pieces, because
-   * the JDK reads a file into the heap through a buffer of the same size, which the thread keeps.
-   */
-  static void appendInPieces(Buffer out, int sizeBytes, PieceReader reader) {
+  /** Makes room for a whole frame, since a buffer that grows copies the records that it has. */
+  static void reserve(Buffer out, int envelopeBytes, int contentBytes) {
     ByteBuf frame = ((BufferInternal) out).unwrap();
+    int sizeBytes = HEADER_BYTES + envelopeBytes + contentBytes;
     if (frame.writableBytes() < sizeBytes) {
       // Netty would round up to a power of two, and a full reply is just above one.
       frame.capacity(Math.max(frame.writerIndex() + sizeBytes, 2 * frame.capacity()));
     }
+  }
+
+  /**
+   * Appends bytes to the room that was reserved for them, without a copy in between. In pieces,
+   * because the JDK reads a file into the heap through a buffer of the same size, which the thread
+   * keeps.
+   */
+  static void appendInPieces(Buffer out, int sizeBytes, PieceReader reader) {
+    ByteBuf frame = ((BufferInternal) out).unwrap();
     int copied = 0;
     while (copied < sizeBytes) {
       int length = Math.min(PIECE_BYTES, sizeBytes - copied);

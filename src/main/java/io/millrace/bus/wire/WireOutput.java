@@ -29,6 +29,7 @@ final class WireOutput {
   private final List<OwnedBuffer> taken = new ArrayList<>();
   private byte[] envelope = new byte[256];
   private int length;
+  private int contentBytes;
 
   WireOutput(RemainingTime time) {
     this.time = time;
@@ -97,7 +98,7 @@ final class WireOutput {
 
   /** Writes the size of bytes that follow the envelope. */
   void writeContent(ByteBuffer bytes) {
-    writeInt(bytes.remaining());
+    writeContentSize(bytes.remaining());
     contents.add(
         frame ->
             BusCodec.appendInPieces(
@@ -112,8 +113,13 @@ final class WireOutput {
 
   /** Writes the size of record batches that follow the envelope; their owner releases them. */
   void writeRecords(Optional<RecordSlice> slice) {
-    writeInt(slice.map(RecordSlice::sizeBytes).orElse(0));
+    writeContentSize(slice.map(RecordSlice::sizeBytes).orElse(0));
     slice.ifPresent(records -> contents.add(frame -> BusCodec.appendRecords(frame, records)));
+  }
+
+  private void writeContentSize(int sizeBytes) {
+    writeInt(sizeBytes);
+    contentBytes = Math.addExact(contentBytes, sizeBytes);
   }
 
   byte[] toByteArray() {
@@ -122,6 +128,7 @@ final class WireOutput {
 
   /** Appends the whole message as a frame of this kind. */
   void appendTo(Buffer frame, WireKind kind) {
+    BusCodec.reserve(frame, length, contentBytes);
     BusCodec.appendHeader(frame, kind, envelope, length);
     contents.forEach(content -> content.accept(frame));
   }

@@ -25,11 +25,13 @@ import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordSlice;
 import io.millrace.testing.MonotonicTime;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -136,6 +138,32 @@ class ReplicaWireTest {
     assertThat(bytes(read.results().get(2))).isEqualTo(batch("another"));
     assertThat(read.recordBytes()).isEqualTo(reply.recordBytes());
     read.discard();
+  }
+
+  @Test
+  void shouldReadAllRecordsIntoTheArrayThatIsSent() {
+    // given
+    List<byte[]> targets = new ArrayList<>();
+    List<ReplicaFetchReply.Result> results = new ArrayList<>();
+    for (int partition = 0; partition < 5; partition++) {
+      results.add(
+          result(
+              new HeldSlice(10_000) {
+                @Override
+                public int read(ByteBuffer target, long position) {
+                  targets.add(target.array());
+                  return target.remaining();
+                }
+              }));
+    }
+
+    // when
+    Buffer sent = WireFrames.encoded(codec, new ReplicaFetchReply(1, 0, results));
+
+    // then
+    byte[] array = ((BufferInternal) sent).unwrap().array();
+    assertThat(targets.stream().map(target -> target.length)).containsOnly(sent.length());
+    assertThat(targets).hasSize(5).allSatisfy(target -> assertThat(target).isSameAs(array));
   }
 
   @Test
