@@ -5,7 +5,6 @@ import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.ReplicaClient;
 import io.millrace.bus.request.Addresses;
-import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
@@ -139,21 +138,9 @@ public final class LogVerticle extends VerticleBase {
         LoopBus.open(vertx, environment.bus(), time, BusLimits.of(environment.settings()));
     replicaLoop = loop;
     ReplicaClient client = new ReplicaClient(loop);
-    return (leader, question, listener) -> {
-      ReplicaClient.Listener onShard =
-          new ReplicaClient.Listener() {
-            @Override
-            public void onPart(ReplicaFetchReply part) {
-              run(() -> listener.onPart(part));
-            }
-
-            @Override
-            public void onEnd() {
-              run(listener::onEnd);
-            }
-          };
-      context.runOnContext(v -> client.fetch(leader, question, onShard));
-    };
+    ArrivedReplies replies = new ArrivedReplies(event -> context.runOnContext(v -> run(event)));
+    return (leader, question, listener) ->
+        context.runOnContext(v -> client.fetch(leader, question, replies.passingTo(listener)));
   }
 
   /** Asks on the event loop, which the clients belong to. */

@@ -34,6 +34,9 @@ final class ReplicaFetcher implements ShardListener {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaFetcher.class);
   private static final long NANOS_PER_MS = 1_000_000;
 
+  /** Up to so many partitions cost another fetch less than a round trip of their own. */
+  private static final int FEW_PARTITIONS = 16;
+
   private final NodeId self;
   private final TimeSource time;
   private final ReplicaPeers peers;
@@ -184,6 +187,7 @@ final class ReplicaFetcher implements ShardListener {
     private final long number = ++lastCall;
     private final int maxBytes;
     private final long sentNanos;
+    private boolean isFilled;
 
     Call(NodeId leader, FetchLoop loop, FetchLoop.Fetch fetch, long sentNanos) {
       this.leader = leader;
@@ -202,6 +206,8 @@ final class ReplicaFetcher implements ShardListener {
     public void onPart(ReplicaFetchReply part) {
       long now = time.monotonicNanos();
       long recordBytes = part.recordBytes();
+      isFilled = 2 * recordBytes >= maxBytes;
+      keepApartIfLarge();
       if (recordBytes > 0) {
         loop.size().onRoundTrip(now - sentNanos - part.heldMs() * NANOS_PER_MS);
       }
@@ -212,13 +218,20 @@ final class ReplicaFetcher implements ShardListener {
         FollowedPartition partition = followed.get(result.partition());
         try {
           if (partition != null && partition.isIn(number)) {
-            take(partition, result, 2 * recordBytes >= maxBytes, now);
+            take(partition, result, isFilled, now);
           }
         } finally {
           result.discard();
         }
       }
-      run();
+      keepApartIfLarge();
+    }
+
+    /** Small fetches that return in one event go out again as one, at its end. */
+    private void keepApartIfLarge() {
+      if (isFilled || entries.size() > FEW_PARTITIONS) {
+        run();
+      }
     }
 
     private void take(
@@ -276,7 +289,7 @@ final class ReplicaFetcher implements ShardListener {
             unanswered,
             (now - sentNanos) / NANOS_PER_MS);
       }
-      run();
+      keepApartIfLarge();
     }
   }
 

@@ -98,6 +98,25 @@ class ReplicaFetcherTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 1, 1", "1, 10000, 2", "10000, 1, 2"})
+  void shouldJoinFetchesThatReturnTogetherUnlessOneIsFilled(int first, int second, int fetches) {
+    try (ShardPair shards = new ShardPair(2, Map.of())) {
+      // given
+      shards.deliverAll();
+      assertThat(shards.inFlight()).hasSize(2);
+      shards.produce(0, first);
+      shards.produce(1, second);
+
+      // when
+      shards.deliverTogether(2);
+
+      // then
+      assertThat(shards.inFlight()).hasSize(fetches);
+      assertThat(shards.inFlight().stream().flatMap(List::stream)).containsExactly(0, 1);
+    }
+  }
+
   @Test
   void shouldTakeAPartitionBackAmongTheQuietOnes() {
     try (ShardPair shards = new ShardPair(3, Map.of())) {

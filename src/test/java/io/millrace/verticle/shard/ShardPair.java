@@ -73,6 +73,8 @@ final class ShardPair implements AutoCloseable {
   private final InMemoryLogs followerLogs = new InMemoryLogs();
   private final ArrayDeque<Runnable> messages = new ArrayDeque<>();
   private final Map<Long, ReplicaClient.Listener> unanswered = new LinkedHashMap<>();
+  private final ArrayDeque<Runnable> followerEvents = new ArrayDeque<>();
+  private final ArrivedReplies arrived = new ArrivedReplies(followerEvents::add);
   private final Shard leader;
   private final Shard follower;
 
@@ -196,8 +198,8 @@ final class ShardPair implements AutoCloseable {
           () -> {
             replies.add(fetched);
             ReplicaClient.Listener listener = unanswered.remove(fetched.correlationId());
-            follower.run(() -> listener.onPart(fetched));
-            follower.run(listener::onEnd);
+            arrived.passingTo(listener).onPart(fetched);
+            arrived.passingTo(listener).onEnd();
           });
     }
   }
@@ -239,7 +241,17 @@ final class ShardPair implements AutoCloseable {
 
   /** Delivers the oldest message. */
   void deliverNext() {
-    messages.remove().run();
+    deliverTogether(1);
+  }
+
+  /** Delivers so many of the oldest messages before the follower's shard runs. */
+  void deliverTogether(int count) {
+    for (int i = 0; i < count; i++) {
+      messages.remove().run();
+    }
+    while (!followerEvents.isEmpty()) {
+      follower.run(followerEvents.remove());
+    }
   }
 
   /** Delivers messages until there are no more. */
