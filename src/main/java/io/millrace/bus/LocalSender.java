@@ -1,7 +1,9 @@
 package io.millrace.bus;
 
 import io.millrace.bus.request.BusMessage;
+import io.millrace.bus.request.ReplyBatch;
 import io.vertx.core.eventbus.MessageProducer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A sender to an address in this process; it passes messages by reference.
@@ -10,13 +12,21 @@ import io.vertx.core.eventbus.MessageProducer;
  */
 final class LocalSender<M extends BusMessage> implements Sender<M> {
   private final MessageProducer<Object> producer;
+  private final @Nullable HeldReplies held;
 
-  LocalSender(MessageProducer<Object> producer) {
+  /**
+   * @param held those of the loop that has the address; null for other addresses
+   */
+  LocalSender(MessageProducer<Object> producer, @Nullable HeldReplies held) {
+    this.held = held;
     this.producer = producer;
   }
 
   @Override
   public boolean send(M message) {
+    if (held != null && message instanceof ReplyBatch mail && held.hold(mail)) {
+      return true;
+    }
     return !producer.write(message).failed();
   }
 

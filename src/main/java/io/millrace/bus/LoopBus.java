@@ -36,6 +36,7 @@ public final class LoopBus implements AutoCloseable {
   private final Optional<TypedBus.Registration> nodeRegistration;
   private final LongObjectHashMap<Pending> pending = new LongObjectHashMap<>();
   private final List<Consumer<MetadataReply.ImageChanged>> imageListeners = new ArrayList<>();
+  private final HeldReplies held = new HeldReplies();
   private final Alarm alarm;
   private long nextId = UNASKED + 1;
   private boolean closed;
@@ -50,7 +51,7 @@ public final class LoopBus implements AutoCloseable {
     this.registration = bus.consume(address, this::onMail);
     this.nodeAddress = bus.selfKey().map(key -> Addresses.nodeLoop(key, number));
     this.nodeRegistration = nodeAddress.map(mine -> bus.consume(mine, this::onMail));
-    bus.openLoop(address);
+    bus.openLoop(address, held);
     this.alarm = new Alarm(vertx, time, limits.tickMs(), this::expire);
   }
 
@@ -108,6 +109,23 @@ public final class LoopBus implements AutoCloseable {
     return id;
   }
 
+  /**
+   * Lets a call's first reply wait for the others of its group, so that they wake the loop once.
+   *
+   * @param whenReplied runs on the replying thread before the loop gets the reply, and never after
+   *     {@link #leaveGroup}
+   */
+  public void joinGroup(long correlationId, HeldReplies.Group group, Runnable whenReplied) {
+    held.expect(correlationId, group, whenReplied);
+  }
+
+  /** Ends the wait of a call's group for its reply. */
+  public void leaveGroup(long correlationId) {
+    if (held.leave(correlationId)) {
+      context.runOnContext(ignored -> deliver(held.take()));
+    }
+  }
+
   /** Makes the loop check deadlines once this one has passed, or a tick later. */
   public void checkAt(long deadlineNanos) {
     if (!closed) {
@@ -125,7 +143,12 @@ public final class LoopBus implements AutoCloseable {
   }
 
   private void onMail(ReplyBatch mail) {
-    for (BusReply reply : mail.replies()) {
+    deliver(held.take());
+    deliver(mail.replies());
+  }
+
+  private void deliver(List<BusReply> replies) {
+    for (BusReply reply : replies) {
       if (reply.correlationId() == UNASKED) {
         onNews(reply);
         continue;
@@ -148,6 +171,7 @@ public final class LoopBus implements AutoCloseable {
   }
 
   private void expire() {
+    deliver(held.take());
     long now = time.monotonicNanos();
     List<Pending> due = new ArrayList<>();
     long leastLeftNanos = Long.MAX_VALUE;
@@ -176,6 +200,8 @@ public final class LoopBus implements AutoCloseable {
     }
     closed = true;
     alarm.cancel();
+    held.close();
+    deliver(held.take());
     List<Pending> open = new ArrayList<>(pending.values());
     open.stream().filter(Pending::expires).forEach(Pending::onDeadline);
     bus.closeLoop(address);

@@ -15,6 +15,7 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.MessageProducer;
 import io.vertx.core.tracing.TracingPolicy;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,7 +37,7 @@ public final class TypedBus {
   private final BusCodec codec;
   private final @Nullable PeerLinks links;
   private final Set<String> consumed = ConcurrentHashMap.newKeySet();
-  private final Set<Address<ReplyBatch>> loops = ConcurrentHashMap.newKeySet();
+  private final Map<Address<ReplyBatch>, HeldReplies> loops = new ConcurrentHashMap<>();
   private final AtomicInteger nextLoop = new AtomicInteger();
 
   /** Creates the bus of a single-node cluster. */
@@ -123,7 +124,7 @@ public final class TypedBus {
             .setTracingPolicy(TracingPolicy.IGNORE);
     MessageProducer<Object> producer = vertx.eventBus().sender(address.value(), options);
     if (address.scope() == Scope.LOCAL) {
-      return new LocalSender<>(producer);
+      return new LocalSender<>(producer, loops.get(address));
     }
     String key = Addresses.nodeKey(address.value());
     PeerLinks known = links;
@@ -140,7 +141,7 @@ public final class TypedBus {
 
   /** The addresses of all open loops, which receive every new image. */
   public Set<Address<ReplyBatch>> loops() {
-    return Set.copyOf(loops);
+    return Set.copyOf(loops.keySet());
   }
 
   /** A unique number for a new loop of this node. */
@@ -148,8 +149,8 @@ public final class TypedBus {
     return nextLoop.getAndIncrement();
   }
 
-  void openLoop(Address<ReplyBatch> address) {
-    loops.add(address);
+  void openLoop(Address<ReplyBatch> address, HeldReplies held) {
+    loops.put(address, held);
   }
 
   void closeLoop(Address<ReplyBatch> address) {

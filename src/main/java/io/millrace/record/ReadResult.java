@@ -81,6 +81,11 @@ public record ReadResult(
   /** Releases the records; returns the result without them. */
   public ReadResult releaseRecords() {
     slice.ifPresent(RecordSlice::release);
+    return withoutRecords();
+  }
+
+  /** The result without the records, which stay with their owner. */
+  public ReadResult withoutRecords() {
     return new ReadResult(
         error,
         reason,

@@ -24,6 +24,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -211,7 +212,8 @@ public class InMemoryPartitions implements PartitionClient {
       results.add(result);
     }
     lastFetch = request;
-    return new FetchReply(results, List.of(), claimsToWatch && request.session().isPresent());
+    return new FetchReply(
+        results, List.of(), claimsToWatch && request.session().isPresent(), new BitSet());
   }
 
   /** Answers as if it watched the partitions of sessions, but never has news of them. */

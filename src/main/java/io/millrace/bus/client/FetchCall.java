@@ -1,5 +1,6 @@
 package io.millrace.bus.client;
 
+import io.millrace.bus.HeldReplies;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
@@ -9,6 +10,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +44,7 @@ final class FetchCall implements PartitionClient.Waiting {
   private long splitVersion;
   private @Nullable Consumer<FetchReply> whenDone;
   private List<FetchPart> parts = List.of();
+  private HeldReplies.@Nullable Group group;
   private int missing;
   private boolean lastRound;
   private @Nullable Set<FetchCall> waitingFetches;
@@ -81,6 +84,10 @@ final class FetchCall implements PartitionClient.Waiting {
 
   boolean isDone() {
     return whenDone == null;
+  }
+
+  boolean hasImageOf(FetchCall other) {
+    return request.imageVersion() == other.request.imageVersion();
   }
 
   private void toDone() {
@@ -131,8 +138,9 @@ final class FetchCall implements PartitionClient.Waiting {
     // One more, so that the round ends only after all is sent, and also if there is nothing to
     // send.
     missing = unsent.size() + 1;
+    group = round.size() > 1 ? new HeldReplies.Group() : null;
     for (FetchPart part : unsent) {
-      part.read(request, waitFor);
+      part.read(request, waitFor, group);
     }
     onPart();
   }
@@ -205,6 +213,21 @@ final class FetchCall implements PartitionClient.Waiting {
     }
   }
 
+  /**
+   * Called when a shard reports new records. A quiet one joins the round that is under way, so that
+   * the records of one produce do not take a fetch for its first shard and one for the others.
+   */
+  void onWoken(FetchPart woken, boolean wasQuiet) {
+    if (whenDone == null || missing == 0 || !wasQuiet || deadlineNanos - loop.nowNanos() <= 0) {
+      onNews();
+      return;
+    }
+    FetchPart part = new FetchPart(loop, woken.port, this, woken.split(), hardDeadlineNanos());
+    parts.set(parts.indexOf(woken), part);
+    missing++;
+    part.read(request, waitFor(), group);
+  }
+
   /** Called for new records, or at the deadline of the wait. */
   void onNews() {
     if (whenDone != null && missing == 0) {
@@ -264,11 +287,12 @@ final class FetchCall implements PartitionClient.Waiting {
     toDone();
     boolean isInVain = minBytes > request.minBytes() && isOnlyPending();
     List<FetchRequest.Entry> news = new ArrayList<>();
+    BitSet unsent = new BitSet(0);
     boolean isWatched = request.session().isPresent();
     List<@Nullable ReadResult> results =
         new ArrayList<>(Collections.nCopies(request.entries().size(), null));
     for (FetchPart part : parts) {
-      part.handOver(results, news);
+      part.handOver(results, news, unsent);
       isWatched &= part.isSessionWatched();
     }
     if (session == null) {
@@ -278,7 +302,7 @@ final class FetchCall implements PartitionClient.Waiting {
     }
     parts = List.of();
     if (callback != null) {
-      callback.accept(new FetchReply(bounded(results, isInVain), news, isWatched));
+      callback.accept(new FetchReply(bounded(results, isInVain), news, isWatched, unsent));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.bus.client;
 
+import io.millrace.bus.HeldReplies;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.BusReply;
 import io.millrace.bus.request.FetchRequest;
@@ -8,18 +9,24 @@ import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The read from one shard in one round of a fetch, and in later rounds for as long as the shard is
- * quiet.
+ * quiet. A shard that has given a session all its records is quiet too: the part then knows the
+ * results of a fetch that continues behind them.
  */
 final class FetchPart extends ShardCall {
   private FetchCall fetch;
   private ShardSplit<FetchRequest.Entry> split;
   private List<ReadResult> results = List.of();
   private List<FetchRequest.Entry> sessionNews = List.of();
+  private Map<FetchRequest.Entry, ReadResult> atEnd = Map.of();
   private final long watchEndNanos;
   private boolean wakesOnAnyRecord;
   private boolean foundNothing;
@@ -41,10 +48,11 @@ final class FetchPart extends ShardCall {
     this.watchEndNanos = deadlineNanos;
   }
 
-  void read(FetchRequest request, ShardRequest.WaitFor waitFor) {
+  void read(FetchRequest request, ShardRequest.WaitFor waitFor, HeldReplies.@Nullable Group group) {
     wakesOnAnyRecord = !port.remote() && !waitFor.sole() && waitFor.wakeBytes() == 1;
     FetchRequest.Session session = port.remote() ? null : request.session().orElse(null);
     send(
+        group,
         id -> {
           ShardRequest.Read read =
               new ShardRequest.Read(
@@ -59,13 +67,22 @@ final class FetchPart extends ShardCall {
         });
   }
 
+  ShardSplit<FetchRequest.Entry> split() {
+    return split;
+  }
+
   int portNumber() {
     return split.port();
   }
 
-  /** Whether the shard had no records, and reports the first one that comes before this time. */
+  /**
+   * Whether the shard has no more records, and reports the first one that comes before this time.
+   */
   boolean isQuietUntil(long nanos) {
-    return watching && wakesOnAnyRecord && foundNothing && watchEndNanos - nanos > 0;
+    return watching
+        && wakesOnAnyRecord
+        && (foundNothing || !atEnd.isEmpty())
+        && watchEndNanos - nanos > 0;
   }
 
   /**
@@ -74,13 +91,45 @@ final class FetchPart extends ShardCall {
    * @return false if that round has something else to ask of the shard
    */
   boolean continueFor(FetchCall next, ShardSplit<FetchRequest.Entry> asked) {
-    if (next == fetch ? asked != split : !asked.entries().isEmpty()) {
+    if (next == fetch ? asked != split || !foundNothing : !continueAtEnd(next, asked.entries())) {
       return false;
     }
     fetch = next;
     split = asked;
     moveDeadline(watchEndNanos);
     return true;
+  }
+
+  /** Sets the results if these are just the partitions that had records, each at its end. */
+  private boolean continueAtEnd(FetchCall next, List<FetchRequest.Entry> asked) {
+    if (asked.size() != atEnd.size() || (!asked.isEmpty() && !next.hasImageOf(fetch))) {
+      return false;
+    }
+    List<ReadResult> known = new ArrayList<>(asked.size());
+    for (FetchRequest.Entry entry : asked) {
+      ReadResult result = atEnd.get(entry);
+      if (result == null) {
+        return false;
+      }
+      known.add(result);
+    }
+    results = known;
+    foundNothing = true;
+    return true;
+  }
+
+  /** The reads at the end of the partitions with records, and their results. */
+  private Map<FetchRequest.Entry, ReadResult> readsAtEnd() {
+    Map<FetchRequest.Entry, ReadResult> reads = new HashMap<>();
+    int listed = split.entries().size();
+    for (int i = 0; i < results.size(); i++) {
+      ReadResult result = results.get(i);
+      if (result.slice().isPresent()) {
+        FetchRequest.Entry read = i < listed ? split.entries().get(i) : sessionNews.get(i - listed);
+        reads.put(read.at(result.lastStableOffset()), result.withoutRecords());
+      }
+    }
+    return reads;
   }
 
   /** Whether the shard has answered for the session, and so keeps watching it. */
@@ -132,11 +181,12 @@ final class FetchPart extends ShardCall {
   }
 
   /** Moves the results into the fetch's reply: to their entry's position, or news to the end. */
-  void handOver(List<@Nullable ReadResult> all, List<FetchRequest.Entry> allNews) {
+  void handOver(List<@Nullable ReadResult> all, List<FetchRequest.Entry> allNews, BitSet unsent) {
     int listed = split.entries().size();
     for (int i = 0; i < results.size(); i++) {
       if (i < listed) {
         all.set(split.position(i), results.get(i));
+        unsent.set(split.position(i), foundNothing && !atEnd.isEmpty());
       } else {
         all.add(results.get(i));
         allNews.add(sessionNews.get(i - listed));
@@ -189,6 +239,8 @@ final class FetchPart extends ShardCall {
       foundNothing = watching && sizeBytes() == 0 && !isPending() && !isFailed();
       if (!watching) {
         end();
+      } else if (isSessionWatched && !foundNothing && !isPending()) {
+        atEnd = readsAtEnd();
       }
       if (gathered) {
         fetch.onRead();
@@ -200,7 +252,7 @@ final class FetchPart extends ShardCall {
       watching = false;
       news = true;
       end();
-      fetch.onNews();
+      fetch.onWoken(this, wakesOnAnyRecord && foundNothing);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.bus.client;
 
+import io.millrace.bus.HeldReplies;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.BusReply;
 import io.millrace.bus.request.ProduceReply;
@@ -47,12 +48,13 @@ final class ProduceCall {
       answer(List.of());
       return;
     }
+    HeldReplies.Group group = splits.size() > 1 ? new HeldReplies.Group() : null;
     for (ShardSplit<ProduceRequest.Entry> split : splits) {
       Part part = new Part(loop, ports.port(split.port()), split);
       if (part.port.remote()) {
         remote.add(part);
       }
-      part.send();
+      part.send(group);
     }
     if (whenDone != null && !remote.isEmpty()) {
       waiting.add(this);
@@ -106,8 +108,9 @@ final class ProduceCall {
       this.split = split;
     }
 
-    void send() {
+    void send(HeldReplies.@Nullable Group group) {
       send(
+          group,
           id ->
               new ShardRequest.Append(
                   id,

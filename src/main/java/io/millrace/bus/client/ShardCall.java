@@ -1,5 +1,6 @@
 package io.millrace.bus.client;
 
+import io.millrace.bus.HeldReplies;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.Address;
 import io.millrace.bus.request.BusReply;
@@ -7,12 +8,13 @@ import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.ErrorCode;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A pending request to one shard: admitted, sent, and ended by a reply or at its deadline. After
  * its deadline a call stays registered, so that the late reply ends its admission.
  *
- * <p>Threading: the loop that made it.
+ * <p>Threading: the loop that made it. In a group, the replying thread ends the admission.
  */
 abstract class ShardCall implements LoopBus.Pending {
   final LoopBus loop;
@@ -33,6 +35,11 @@ abstract class ShardCall implements LoopBus.Pending {
 
   /** Sends the request that is created for the call's correlation id, or calls {@link #refused}. */
   final void send(LongFunction<ShardRequest> request) {
+    send(null, request);
+  }
+
+  /** The same for a call whose reply, if it comes from this node, waits for those of a group. */
+  final void send(HeldReplies.@Nullable Group group, LongFunction<ShardRequest> request) {
     if (loop.isClosed()) {
       refuse(ErrorCode.SHUTTING_DOWN, "the server is shutting down");
       return;
@@ -47,8 +54,13 @@ abstract class ShardCall implements LoopBus.Pending {
     admitted = true;
     correlationId = loop.await(this);
     ShardRequest made = request.apply(correlationId);
+    if (group != null && !port.remote()) {
+      // A slow shard must not use up the admissions of the others.
+      loop.joinGroup(correlationId, group, this::releaseAdmission);
+    }
     sentNanos = port.remote() ? loop.nowNanos() : 0;
     if (port.remote() ? !port.sender().send(made, this::onLost) : !port.sender().send(made)) {
+      loop.leaveGroup(correlationId);
       end();
       refuse(port.closed(), port.reason());
     }
@@ -91,6 +103,7 @@ abstract class ShardCall implements LoopBus.Pending {
       end();
     } else {
       answered = true;
+      loop.leaveGroup(correlationId);
     }
   }
 

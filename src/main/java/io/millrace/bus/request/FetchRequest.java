@@ -73,5 +73,11 @@ public record FetchRequest(
         Isolation isolation) {
       this(partition, offset, currentLeaderEpoch, maxBytes, false, isolation);
     }
+
+    /** The same read from another offset. */
+    public Entry at(long otherOffset) {
+      return new Entry(
+          partition, otherOffset, currentLeaderEpoch, maxBytes, fromFollower, isolation);
+    }
   }
 }

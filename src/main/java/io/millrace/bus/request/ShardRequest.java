@@ -82,7 +82,8 @@ public sealed interface ShardRequest extends BusMessage {
 
   /**
    * A {@link Read} in a session; answered by {@link ShardReply.SessionReadDone} instead of {@link
-   * ShardReply.ReadDone}. It never leaves its node.
+   * ShardReply.ReadDone}. It never leaves its node. The shard may also keep watching after it has
+   * found enough, if that was all there is.
    */
   record SessionRead(Read read, FetchRequest.Session session) implements ShardRequest {
     @Override

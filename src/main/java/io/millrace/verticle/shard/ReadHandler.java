@@ -35,6 +35,9 @@ final class ReadHandler {
           ErrorCode.THROTTLED,
           "too many fetches are waiting at this log shard (shard.waiting.fetches); retry later");
 
+  /** The largest read that leaves a watch with its records: fetches list them until it ends. */
+  private static final int MAX_UNSENT_ENTRIES = 32;
+
   private final ShardPartitions partitions;
   private final Tasks tasks;
   private final Outbox outbox;
@@ -69,7 +72,11 @@ final class ReadHandler {
     ShardRequest.WaitFor waitFor = round.request.waitFor();
     boolean enough = pass.isFailed() || pass.sizeBytes() >= waitFor.minBytes() || pass.isFull();
     if (waitFor.minBytes() <= 0 || enough) {
-      round.answer(pass.results(), false);
+      boolean watching = watchesForNextFetch(round, pass);
+      if (watching) {
+        watch(round, pass);
+      }
+      round.answer(pass.results(), watching);
     } else if (pass.isStale() || round.isStale()) {
       // More records were committed during the disk read, which a watch would miss: read again.
       pass.release();
@@ -85,6 +92,21 @@ final class ReadHandler {
       }
       round.answer(pass.results(), true);
     }
+  }
+
+  /**
+   * Whether a session's next fetch would only come to start a watch, which then starts now. Such
+   * watches leave half of the limit to reads that have to wait.
+   */
+  private boolean watchesForNextFetch(Round round, ReadPass pass) {
+    ShardRequest.WaitFor waitFor = round.request.waitFor();
+    return round.session != null
+        && !waitFor.sole()
+        && waitFor.wakeBytes() == 1
+        && waiting.size() < maxWaiting / 2
+        && pass.results().size() <= MAX_UNSENT_ENTRIES
+        && pass.isAtEnd()
+        && !round.isStale();
   }
 
   private void watch(Round round, ReadPass pass) {

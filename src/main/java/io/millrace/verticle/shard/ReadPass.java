@@ -121,6 +121,18 @@ final class ReadPass {
     return false;
   }
 
+  /** Whether every entry was read to the end of its partition. */
+  boolean isAtEnd() {
+    for (int i = 0; i < results.size(); i++) {
+      ReadResult result = results.get(i);
+      long next = result.slice().map(RecordSlice::nextOffset).orElse(entries.get(i).offset());
+      if (next != result.lastStableOffset()) {
+        return false;
+      }
+    }
+    return !failed;
+  }
+
   boolean isFailed() {
     return failed;
   }

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -462,6 +463,73 @@ class BusPartitionClientIT {
     shards.get(1).next(ShardRequest.Forget.class);
     assertThat(shards.get(1).next(ShardRequest.SessionRead.class).read().entries())
         .hasSize(isListed ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldGetTheAnswersOfAllShardsWithOneMessage(boolean isFetch) {
+    // given
+    start(2);
+    AtomicInteger messages = new AtomicInteger();
+    List<PartitionId> both = List.of(on(0), on(1));
+    CompletableFuture<?> reply =
+        isFetch ? fetchInSession(both, List.of()) : produce(Acks.ALL, FAR_MS, both, 10);
+    vertx
+        .eventBus()
+        .addOutboundInterceptor(
+            sending -> {
+              messages.incrementAndGet();
+              sending.next();
+            });
+
+    // when
+    for (int shard = 0; shard < 2; shard++) {
+      if (isFetch) {
+        answerInSession(shard, new HeldSlice(5));
+      } else {
+        answerAppends(shard, 1);
+      }
+    }
+
+    // then
+    TestLoop.get(reply);
+    assertThat(messages).hasValue(1);
+    assertNothingPending();
+  }
+
+  @Test
+  void shouldNeitherThrottleNorFailAShardBecauseAnotherIsSilent() {
+    // given
+    start(2);
+    CompletableFuture<ProduceReply> reply = produce(Acks.ALL, FAR_MS, List.of(on(0), on(1)), 10);
+
+    // when
+    answerAppends(0, 1);
+
+    // then
+    assertThat(admissionsLeft()).containsExactly(0, 1);
+    loop.run(loopBus::close);
+    assertThat(TestLoop.get(reply).results())
+        .extracting(BatchResult::error)
+        .containsExactly(ErrorCode.NONE, ErrorCode.REQUEST_TIMED_OUT);
+  }
+
+  @Test
+  void shouldAddAShardThatGetsRecordsToTheRoundUnderWay() {
+    // given
+    start(1);
+    ShardRequest.SessionRead quiet = leaveWatchAtSecondShard();
+    CompletableFuture<FetchReply> reply = fetchInSession(List.of(on(0)), List.of());
+
+    // when
+    shards.get(1).reply(quiet, new ShardReply.Woken(quiet.correlationId()));
+    answerInSession(0, new HeldSlice(5));
+
+    // then
+    assertThat(admissionsLeft()).containsExactly(0, 1);
+    answerInSession(1, new HeldSlice(6));
+    assertThat(TestLoop.get(reply).results()).map(FetchCall::sizeBytes).containsExactly(5, 6);
+    assertNothingPending();
   }
 
   /** Runs a fetch of both shards that the first one wakes; returns the read at the second. */

@@ -7,6 +7,7 @@ import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +146,42 @@ final class LargeFetchSessionIT {
       // then
       assertThat(counts(receive())).isEqualTo(Map.of(partition, 1L));
       toAsk.put(partition, 1L);
+    }
+  }
+
+  @Test
+  void shouldAnswerEachWaitingFetchWithRecordsAtTheReadersPositions() throws Exception {
+    // given
+    start(3);
+    Random random = Seeds.random(3);
+    long[] ends = new long[12];
+    long[] positions = new long[ends.length];
+
+    for (int step = 0; step < Seeds.count(400); step++) {
+      // when
+      maxBytes = random.nextInt(8) == 0 ? 1 : 1 << 20;
+      send(LONGER_THAN_THE_TEST_MS);
+      int batches = Arrays.equals(positions, ends) ? 1 + random.nextInt(3) : 0;
+      for (int i = 0; i < batches; i++) {
+        int partition = random.nextInt(ends.length);
+        produce(partition);
+        ends[partition]++;
+      }
+      Map<Integer, PartitionData> told = receive();
+
+      // then
+      assertThat(counts(told).values()).as("step %d", step).anyMatch(count -> count > 0);
+      for (PartitionData one : told.values()) {
+        int partition = one.partitionIndex();
+        if (random.nextInt(8) == 0) {
+          continue; // A reader that drops records gets them again.
+        }
+        for (var batch : ((MemoryRecords) one.records()).batches()) {
+          assertThat(batch.baseOffset()).isEqualTo(positions[partition]);
+          positions[partition]++;
+          toAsk.put(partition, positions[partition]);
+        }
+      }
     }
   }
 

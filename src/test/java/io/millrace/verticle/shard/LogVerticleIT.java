@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.bus.request.FetchReply;
+import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.bus.request.ProduceReply;
+import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
@@ -21,9 +23,12 @@ import io.millrace.record.RecordSlice;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +72,57 @@ class LogVerticleIT {
     assertThat(fetched.results())
         .hasSize(6)
         .allSatisfy(result -> assertThat(next(result)).isEqualTo(3));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, false, 0", "2, false, 2", "3, true, 2"})
+  void shouldAskNoShardForAFetchThatContinuesAtTheEnd(long offset, boolean isNewImage, int asked) {
+    // given
+    start(2, 2, "event-loop");
+    TopicImage topic = TestNode.topic("flights", 1, 6, Map.of());
+    TestNode.get(node.publish(topic));
+    PartitionId[] all = partitions(topic);
+    TestNode.get(node.produce(Acks.ALL, TestNode.FAR_MS, node.version(), all, TestBatches.of(3)));
+    long deadlineNanos = TestNode.inMs(TestNode.FAR_MS);
+    TestNode.get(fetchInSession(all, 0, deadlineNanos))
+        .results()
+        .forEach(ReadResult::releaseRecords);
+    if (isNewImage) {
+      TestNode.get(node.publish(topic));
+    }
+    AtomicInteger reads = new AtomicInteger();
+    node.vertx
+        .eventBus()
+        .addOutboundInterceptor(
+            sending -> {
+              reads.addAndGet(sending.body() instanceof ShardRequest.SessionRead ? 1 : 0);
+              sending.next();
+            });
+
+    // when
+    CompletableFuture<FetchReply> reply = fetchInSession(all, offset, deadlineNanos);
+
+    // then
+    assertThat(reads).hasValue(asked);
+    node.produce(all[0], TestBatches.of(1));
+    List<ReadResult> results = TestNode.get(reply).results();
+    assertThat(results.get(0).slice().orElseThrow().nextOffset()).isEqualTo(offset + 1);
+    results.forEach(ReadResult::releaseRecords);
+  }
+
+  private CompletableFuture<FetchReply> fetchInSession(
+      PartitionId[] all, long offset, long deadlineNanos) {
+    FetchRequest request =
+        new FetchRequest(
+            Stream.of(all).map(id -> new FetchRequest.Entry(id, offset, -1, 10_000)).toList(),
+            1,
+            100_000,
+            node.version(),
+            deadlineNanos,
+            Optional.of(new FetchRequest.Session(1, List.of())));
+    CompletableFuture<FetchReply> reply = new CompletableFuture<>();
+    node.call(() -> node.client.fetch(request, reply::complete));
+    return reply;
   }
 
   @Test

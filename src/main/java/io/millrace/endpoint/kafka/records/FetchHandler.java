@@ -163,6 +163,6 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
     List<ReadResult> results = new ArrayList<>(reply.results());
     toConvert.stream()
         .forEach(i -> results.set(i, ConvertedRecords.of(results.get(i), loop.offsetsFormat())));
-    return new FetchReply(results, reply.news(), reply.isWatched());
+    return new FetchReply(results, reply.news(), reply.isWatched(), reply.unsent());
   }
 }

@@ -129,7 +129,7 @@ final class FetchResponseBuilder {
       }
       ReadResult result = results.get(next);
       addIfAllowed(partition, result);
-      if (session != null && reply.isWatched()) {
+      if (session != null && reply.isWatched() && !reply.unsent().get(next)) {
         session.onWatched(partition, entries.get(next), result);
       }
       next++;
