@@ -3,7 +3,7 @@ package io.millrace.endpoint.session.read;
 import io.millrace.record.BufferSlice;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ final class TailBacklog {
   }
 
   private static void join(List<Read> parts, int sizeBytes, Receiver receiver) throws IOException {
-    ByteBuf memory = PooledByteBufAllocator.DEFAULT.directBuffer(sizeBytes);
+    ByteBuf memory = ByteBufAllocator.DEFAULT.directBuffer(sizeBytes);
     try {
       ByteBuffer bytes = memory.nioBuffer(0, sizeBytes);
       long offsetCount = 0;
