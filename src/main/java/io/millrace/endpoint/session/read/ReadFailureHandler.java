@@ -82,8 +82,7 @@ final class ReadFailureHandler {
           ErrorCode.OFFSET_OUT_OF_RANGE,
           "the log was truncated; the records read before are unchanged"
               + " only up to offset "
-              + commonEndOffset
-              + " only");
+              + commonEndOffset);
       stream.toEnded(cursor);
     } else {
       stream.gap(cursor, commonEndOffset, "truncation");
