@@ -72,6 +72,9 @@ final class DataDirectoryStep implements StartStep {
     directory.useJournal(journalBytes, new SecureRandom().nextLong(), TimeSource.SYSTEM);
     NativeCodecs.load(disk(), directory.path());
     LOG.info("data.dir={} previousStop={}", directory.path(), directory.previousStop());
+    if (directory.replay().restoredBytes() > 0) {
+      LOG.info("restored records from the journal: bytes={}", directory.replay().restoredBytes());
+    }
   }
 
   /** The directory; available once this step is started. */

@@ -81,7 +81,7 @@ final class NodeTrash implements NodeReportVerticle.Source {
     Predicate<TrashEntry> isWanted = entry -> question.isAbout(entry.origin().name());
     List<TrashEntry> entries =
         question.purges()
-            ? directory.trash().purge(isWanted)
+            ? directory.purge(isWanted)
             : directory.trash().settledEntries().stream().filter(isWanted).toList();
     if (question.purges()) {
       new PurgedOffsets(directory).raiseToLogStarts(question::isAbout);

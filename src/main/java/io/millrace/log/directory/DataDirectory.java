@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,7 +84,9 @@ public final class DataDirectory implements Closeable {
     this.kept = new KeptDirectories(disk, path, partitions, checkpoints);
     Optional<PreviousStop> marked = RunningMarker.read(disk, path, machine.bootId());
     Optional<CheckpointFile.State> state = checkpoints.stateAtStart();
-    boolean wasInUse = state.filter(CheckpointFile.State::isInUse).isPresent();
+    this.replay = new JournalReplay(disk, path, new VersionMark(disk, path));
+    boolean wasInUse =
+        state.filter(CheckpointFile.State::isInUse).isPresent() || replay.showsCrash();
     this.previousStop = marked.orElseGet(() -> withoutMarker(wasInUse));
     // A marker without content counts as this release's: a false alarm is better than a missed
     // loss.
@@ -94,7 +97,6 @@ public final class DataDirectory implements Closeable {
       LOGGER.warn(
           "the disk is full: starting with the space of {}", path.resolve(ReserveFile.NAME));
     }
-    this.replay = new JournalReplay(disk, path, new VersionMark(disk, path));
     if (previousStop.needsRecovery() && replay.isNeeded()) {
       replay.run(partitions.paths(), previousStop == PreviousStop.MACHINE_LOST);
     }
@@ -357,6 +359,15 @@ public final class DataDirectory implements Closeable {
 
   public Trash trash() {
     return trash;
+  }
+
+  /** As {@link Trash#purge}, and deletes the copies of records in this process's journal. */
+  public List<TrashEntry> purge(Predicate<TrashEntry> isWanted) throws IOException {
+    List<TrashEntry> purged = trash.purge(isWanted);
+    if (journal != null) {
+      journal.purge();
+    }
+    return purged;
   }
 
   /** The disk for all writes to this directory: if it is full, the trash gives up its space. */

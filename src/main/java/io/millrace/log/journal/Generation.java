@@ -154,6 +154,7 @@ final class Generation implements Closeable {
   /** Keeps an older copy of the journal's state from making void entries count again. */
   void eraseHeader() throws IOException {
     file.write(JournalFormat.fileHeader(number + 2, sizeBytes), 0);
+    sync();
   }
 
   private synchronized void closeSegments() throws IOException {

@@ -43,6 +43,15 @@ final class JournalFormat {
     void visit(Entry entry) throws IOException;
   }
 
+  /** A file that is whole, but does not fit the state. Nothing tells which of them is right. */
+  static final class OtherGenerationException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    OtherGenerationException() {
+      super("it or " + JournalState.FILE + " is an older copy");
+    }
+  }
+
   private JournalFormat() {}
 
   static Path file(Path directory, long generation) {
@@ -134,7 +143,7 @@ final class JournalFormat {
     file.read(found, 0);
     ByteBuffer payload = CheckedFile.unframe(MAGIC, VERSION, found.flip());
     if (found.limit() < FILE_HEADER_BYTES || payload.getLong() != generation) {
-      throw new IOException("it or " + JournalState.FILE + " is an older copy");
+      throw new OtherGenerationException();
     }
     return payload.getInt();
   }

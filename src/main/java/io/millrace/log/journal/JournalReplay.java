@@ -37,6 +37,9 @@ public final class JournalReplay {
   private final Map<Path, PartitionId> written = new LinkedHashMap<>();
   private JournalState state = new JournalState(0, 0, Stage.IN_USE, Set.of());
   private @Nullable String damage;
+  private boolean mayLack;
+  private boolean isStateInDoubt;
+  private long restoredBytes;
 
   /**
    * The finding that a partition may lack acknowledged records.
@@ -56,6 +59,11 @@ public final class JournalReplay {
     return mark.isSet() || disk.exists(directory.resolve(JournalState.FILE));
   }
 
+  /** Whether both the mark and the state say that the last process did not stop cleanly. */
+  public boolean showsCrash() throws IOException {
+    return mark.isSet() && disk.exists(directory.resolve(JournalState.FILE));
+  }
+
   /**
    * Completes and syncs the segments, and changes no other file.
    *
@@ -64,7 +72,7 @@ public final class JournalReplay {
    */
   public synchronized void run(Map<PartitionId, Path> folders, boolean isCacheLost)
       throws IOException {
-    boolean mayLack = isCacheLost;
+    mayLack = isCacheLost;
     Path statePath = directory.resolve(JournalState.FILE);
     try {
       state = JournalState.read(disk, directory);
@@ -76,6 +84,12 @@ public final class JournalReplay {
     }
     for (int i = 0; i < state.generations(); i++) {
       replay(state.first() + i, folders);
+    }
+    if (state.stage() == Stage.IN_USE) {
+      // An older copy of the state lacks the partitions that have come since.
+      Set<PartitionId> all = new LinkedHashSet<>(state.partitions());
+      all.addAll(isStateInDoubt ? folders.keySet() : ends.keySet());
+      state = new JournalState(state.first(), state.generations(), Stage.IN_USE, all);
     }
     if (damage != null && !mayLack) {
       LOG.warn("{}; nothing is lost, since the machine has kept running", damage);
@@ -113,12 +127,13 @@ public final class JournalReplay {
       JournalFormat.read(file, generation, entry -> apply(entry, folders.get(entry.partition())));
     } catch (IOException e) {
       damage = describe(path, e);
+      isStateInDoubt |= e instanceof JournalFormat.OtherGenerationException;
     }
   }
 
   private void apply(Entry entry, @Nullable Path folder) throws TransientDiskException {
     PartitionId id = entry.partition();
-    if (!state.partitions().contains(id)) {
+    if (state.stage() != Stage.IN_USE && !state.partitions().contains(id)) {
       return;
     }
     ends.merge(id, entry.endOffset(), Math::max);
@@ -132,9 +147,11 @@ public final class JournalReplay {
         throw new NoSuchFileException(path.toString());
       }
       try (DiskFile file = disk.open(path, true)) {
-        if (file.size() < entry.position()) {
+        long size = file.size();
+        if (size < entry.position()) {
           throw new IOException("it is cut short or an older copy");
         }
+        restoredBytes += Math.max(0, entry.position() - size + entry.batches().remaining());
         file.write(entry.batches(), entry.position());
         written.put(path, id);
       }
@@ -158,6 +175,27 @@ public final class JournalReplay {
     }
   }
 
+  /**
+   * Keeps the journal for a log that lacks records which it may have had. The loss of its last
+   * blocks looks like a torn write, and only the log's checkpoint shows it.
+   *
+   * @param what the finding in the log's own files
+   * @param toOffset the end of the missing records
+   */
+  public synchronized void onRecordsMissing(PartitionId id, String what, long toOffset) {
+    if (mayLack && state.partitions().contains(id) && ends.getOrDefault(id, 0L) < toOffset) {
+      noteGap(
+          id,
+          "%s (or %s or %s has lost its last entries)"
+              .formatted(what, JournalFormat.file(directory, 0), JournalFormat.file(directory, 1)));
+    }
+  }
+
+  /** The number of bytes by which segments have grown. */
+  public synchronized long restoredBytes() {
+    return restoredBytes;
+  }
+
   /** The partitions that may lack records; a copy. */
   public synchronized Map<PartitionId, Gap> gaps() {
     return new LinkedHashMap<>(gaps);
@@ -171,7 +209,7 @@ public final class JournalReplay {
   /** Durably gives up the entries of a partition whose loss is accepted or repaired. */
   public synchronized void settle(PartitionId id) throws IOException {
     if (gaps.containsKey(id)) {
-      if (state.stage() == Stage.LOST) {
+      if (state.stage() == Stage.LOST || isStateInDoubt) {
         JournalState.deleteEntries(disk, directory); // The lost file may yet be put back.
       }
       Set<PartitionId> rest = new LinkedHashSet<>(gaps.keySet());
@@ -187,9 +225,7 @@ public final class JournalReplay {
       new JournalState(state.first(), state.generations(), stage, partitions)
           .write(disk, directory);
       mark.set(true);
-    } else if (isNeeded()
-        || disk.exists(JournalFormat.file(directory, 0))
-        || disk.exists(JournalFormat.file(directory, 1))) {
+    } else if (mark.isSet() || JournalState.hasFiles(disk, directory)) {
       JournalState.remove(disk, directory, mark);
     }
   }

@@ -11,9 +11,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The file that says which entries of the journal count: those of these generations and partitions.
- * All others are void. Payload of a {@link CheckedFile} with magic {@code MRWS}, version 1: 8 bytes
- * first generation, 1 number of generations, 1 stage, then 20 for each partition.
+ * The file that says which entries of the journal count: those of these generations and, after a
+ * replay, of these partitions. All others are void. Payload of a {@link CheckedFile} with magic
+ * {@code MRWS}, version 1: 8 bytes first generation, 1 number of generations, 1 stage, then 20 for
+ * each partition.
  */
 record JournalState(long first, int generations, Stage stage, Set<PartitionId> partitions) {
   static final String FILE = "write-journal.state";
@@ -63,6 +64,12 @@ record JournalState(long first, int generations, Stage stage, Set<PartitionId> p
     partitions.forEach(id -> JournalFormat.putPartition(payload, id));
     AtomicFile.replace(
         disk, directory.resolve(FILE), CheckedFile.frame(MAGIC, VERSION, payload.flip()).array());
+  }
+
+  static boolean hasFiles(Disk disk, Path directory) throws IOException {
+    return disk.exists(directory.resolve(FILE))
+        || disk.exists(JournalFormat.file(directory, 0))
+        || disk.exists(JournalFormat.file(directory, 1));
   }
 
   /** Deletes a journal whose entries are not needed. Any step may be the last. */

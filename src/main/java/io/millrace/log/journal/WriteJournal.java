@@ -367,6 +367,22 @@ public final class WriteJournal implements Journal, Closeable {
     return live.stream().anyMatch(generation -> generation.covers(path, fromPosition));
   }
 
+  /** Deletes the files, whose void entries may hold removed records. It goes on with new ones. */
+  public void purge() throws IOException {
+    synchronized (releasing) {
+      while (!live.isEmpty()) {
+        releaseOldest();
+      }
+      synchronized (writing) {
+        isMarked = false;
+        stored = null;
+        if (JournalState.hasFiles(disk, directory)) {
+          JournalState.remove(disk, directory, mark);
+        }
+      }
+    }
+  }
+
   /** Syncs all segments, and deletes the journal. */
   public void remove() throws IOException {
     isStopped = true;

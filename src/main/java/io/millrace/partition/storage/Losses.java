@@ -118,6 +118,15 @@ final class Losses {
     }
   }
 
+  /** Combines the findings of the journal's replay with those in the logs. */
+  void compareWith(JournalReplay replay) {
+    found.forEach(
+        (id, loss) ->
+            loss.what()
+                .ifPresent(what -> replay.onRecordsMissing(id, what, loss.records().toOffset())));
+    replay.gaps().forEach(this::onJournalGap);
+  }
+
   /** Adds that the journal could not complete a partition to what its files have shown. */
   void onJournalGap(PartitionId id, JournalReplay.Gap gap) {
     PartitionCheckpoint known = directory.checkpointOf(id);

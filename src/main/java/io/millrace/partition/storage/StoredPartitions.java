@@ -118,7 +118,7 @@ public final class StoredPartitions {
         losses.onMissing(id, lastStop);
       }
     }
-    directory.replay().gaps().forEach(losses::onJournalGap);
+    losses.compareWith(directory.replay());
     directory.replay().finish();
     if (losses.areCheckpointsOlder()) {
       LOG.warn(

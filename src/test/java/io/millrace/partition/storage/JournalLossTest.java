@@ -9,6 +9,7 @@ import static io.millrace.partition.storage.StorageNode.ROOT;
 import static io.millrace.partition.storage.StorageNode.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.log.AlsoAsWindows;
 import io.millrace.log.Batches;
@@ -19,6 +20,7 @@ import io.millrace.log.directory.OfflineReplay;
 import io.millrace.model.Removal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,12 +36,14 @@ final class JournalLossTest {
   private static final Path STATE = ROOT.resolve("write-journal.state");
 
   private StorageNode node;
+  private byte[] stateWithoutPartitions;
 
   @BeforeEach
   void start() throws IOException {
     node = StorageNode.withRecords();
     node.directory.useJournal(64 << 10, 0, node.time);
     node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+    stateWithoutPartitions = node.disk.bytes(STATE);
     for (int i = 0; i < 3; i++) {
       write();
     }
@@ -113,6 +117,112 @@ final class JournalLossTest {
 
     // then
     assertThat(node.start(ALONE).endOffset()).isEqualTo(36);
+  }
+
+  @Test
+  void shouldNotLetAnOlderStateOverwriteNewRecordsAfterAPowerLoss() throws IOException {
+    // given
+    byte[] state = node.disk.bytes(STATE);
+    node.log(ID).truncateTo(36, Removal.Cut.DIVERGED).run();
+    node.log(ID).append(Batches.of(System.currentTimeMillis(), "new"), EPOCH);
+    Batches.flush(node.log(ID));
+    node.losePower();
+
+    // when
+    node.write(STATE, state);
+    node.check();
+
+    // then
+    assertThat(node.valuesBelow(FOLDER)).hasSize(37).endsWith("new");
+  }
+
+  @Test
+  void shouldReplayAPartitionThatAnOlderStateLacks() throws IOException {
+    // given
+    node.losePower();
+
+    // when
+    node.write(STATE, stateWithoutPartitions);
+
+    // then
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
+  }
+
+  @Test
+  void shouldDoubtAllPartitionsIfTheStateIsOfOtherGenerations() throws IOException {
+    // given
+    for (int end : List.of(37, 36)) {
+      node.log(ID).truncateTo(end, Removal.Cut.DIVERGED).run();
+      node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+      write();
+      write();
+    }
+    node.losePower();
+    byte[] state = node.disk.bytes(STATE);
+
+    // when
+    node.write(STATE, stateWithoutPartitions);
+
+    // then
+    assertThatThrownBy(() -> node.start(ALONE)).hasMessageContaining("state is an older copy");
+    node.stop();
+    node.write(STATE, state);
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
+  }
+
+  @Test
+  void shouldKeepAJournalWhoseLastBlockTheCheckpointMisses() throws IOException {
+    // given
+    node.checkpoint();
+    node.losePower();
+    byte[] entries = node.disk.bytes(ENTRIES);
+    node.disk.flipByte(ENTRIES, 3 * 4096 + 100);
+
+    // when
+    Throwable refusal = catchThrowable(() -> node.start(ALONE));
+    node.stop();
+    node.write(ENTRIES, entries);
+
+    // then
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
+    assertThat(refusal).hasMessageContaining(ENTRIES.toString());
+  }
+
+  @Test
+  void shouldReplayIfOnlyTheJournalTellsOfTheCrash() throws IOException {
+    // given
+    node.losePower();
+
+    // when
+    node.delete(ROOT.resolve("running"));
+    node.delete(ROOT.resolve("checkpoints"));
+
+    // then
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
+  }
+
+  @Test
+  void shouldLeaveNoCopyOfPurgedRecordsAndGoOn() throws IOException {
+    // given
+    node.log(ID).truncateTo(36, Removal.Cut.DIVERGED).run();
+
+    // when
+    node.directory.purge(entry -> true);
+
+    // then
+    assertThat(node.files(ROOT).values())
+        .noneMatch(
+            bytes ->
+                StandardCharsets.ISO_8859_1
+                    .decode(bytes)
+                    .toString()
+                    .contains(values(37, 38).get(0)));
+    node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+    write();
+    write();
+    node.losePower();
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
+    assertThat(node.directory.replay().restoredBytes()).isPositive();
   }
 
   @Test
