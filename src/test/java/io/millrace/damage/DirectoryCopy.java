@@ -1,5 +1,6 @@
 package io.millrace.damage;
 
+import io.millrace.log.simulation.StoredJournal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -84,6 +86,27 @@ record DirectoryCopy(NavigableMap<String, ByteBuffer> entries) {
     DirectoryCopy mixed = without(name -> name.startsWith(prefix));
     mixed.entries.putAll(other.without(name -> !name.startsWith(prefix)).entries);
     return mixed;
+  }
+
+  /** This copy without the ends of segments that only the journal of writes has made durable. */
+  DirectoryCopy withoutUnsynced() {
+    return withSegments(StoredJournal::synced);
+  }
+
+  /** This copy with the journal's entries in their segments. */
+  DirectoryCopy replayed() {
+    return withSegments(StoredJournal::completed);
+  }
+
+  private DirectoryCopy withSegments(BiFunction<StoredJournal, String, byte[]> content) {
+    StoredJournal journal = new StoredJournal(entries.keySet(), name -> entries.get(name).array());
+    NavigableMap<String, ByteBuffer> changed = new TreeMap<>(entries);
+    changed.replaceAll((name, bytes) -> ByteBuffer.wrap(content.apply(journal, name)));
+    return new DirectoryCopy(changed);
+  }
+
+  boolean reliesOnJournal() {
+    return !equals(withoutUnsynced());
   }
 
   /** The files with records or metadata whose bytes no file of a later copy begins with. */

@@ -21,6 +21,8 @@ enum FileKind {
   CLUSTER_PROPERTIES("cluster\\.properties", Position.ANY, Where.CLUSTER),
   NODE_ADDRESSES("nodes\\.properties", Position.ANY, Where.CLUSTER),
   RESERVE("reserve"),
+  WRITE_JOURNAL("write-journal\\.[01]"),
+  WRITE_JOURNAL_STATE("write-journal\\.state"),
   STRAY_FOLDER("stray/"),
   STRAY_CHECKPOINT("stray/[^/]+/checkpoints"),
   STRAY_PARTITION("stray/[^/]+/(@.*)?"),

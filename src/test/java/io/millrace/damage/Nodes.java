@@ -59,6 +59,8 @@ final class Nodes {
           "0",
           "log.reserve.bytes",
           "4096",
+          "log.write.journal.bytes",
+          "32768",
           "problem.delay.ms",
           "0",
           "request.timeout.ms",

@@ -94,6 +94,9 @@ final class Sample implements AutoCloseable {
     workload.write(2);
     workload.finish();
     killed.putAll(copiesAtRest());
+    assertThat(killed.get(1).reliesOnJournal())
+        .as("only the journal has synced some records")
+        .isTrue();
     for (int node : STOP_ORDER) {
       nodes.stop(List.of(node));
     }
@@ -172,7 +175,7 @@ final class Sample implements AutoCloseable {
     return switch (stop) {
       case CLEAN -> clean.get(node);
       case KILLED -> killed.get(node);
-      case POWER_LOSS -> ofAnotherBoot(killed.get(node));
+      case POWER_LOSS -> ofAnotherBoot(killed.get(node).withoutUnsynced());
     };
   }
 

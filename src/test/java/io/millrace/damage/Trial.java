@@ -129,7 +129,7 @@ final class Trial {
     String target = damage.target();
     String files =
         damage.damage() == Damage.REMOVED_WITH_INDEXES ? target.replaceAll("log$", "") : target;
-    DirectoryCopy.of(data).taking(files, damage.whole()).writeTo(data);
+    DirectoryCopy.of(data).taking(files, damage.whole().replayed()).writeTo(data);
     nodes.begin(victim);
     nodes.awaitReady(victim);
     List<String> offline = offlineTopics();
@@ -244,6 +244,8 @@ final class Trial {
   private void requireNothingDeleted(String folder) {
     DirectoryCopy now = Await.until(() -> DirectoryCopy.of(data));
     List<String> lost = damage.damaged().without(name -> !name.startsWith(folder)).lostIn(now);
+    // A replay may write the right bytes over damaged ones.
+    lost = lost.stream().filter(damage.damaged().replayed().lostIn(now)::contains).toList();
     if (!lost.isEmpty()) {
       throw new AssertionError("the node has deleted or cut " + lost);
     }

@@ -15,11 +15,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -34,6 +40,7 @@ final class Workload {
   static final String QUIET = "quiet";
 
   private static final String PLAIN = "plain";
+  private static final String DURABLE = "durable";
   private static final String TRIMMED = "trimmed";
   private static final String TRANSACTIONAL = "transactional";
   private static final String NEWEST = "newest";
@@ -44,6 +51,7 @@ final class Workload {
   static final List<String> TOPICS =
       List.of(
           PLAIN,
+          DURABLE,
           TRIMMED,
           COMPACTED,
           TRANSACTIONAL,
@@ -54,6 +62,9 @@ final class Workload {
           OFFSETS,
           TRANSACTIONS,
           SCHEMAS);
+
+  /** The topics with {@code flush.mode=ack}. */
+  private static final List<String> JOURNALED = List.of(PLAIN, DURABLE);
 
   private static final int KEYS = 3;
 
@@ -79,12 +90,15 @@ final class Workload {
   }
 
   void createTopics() {
-    for (String topic : List.of(PLAIN, TRIMMED, COMPACTED, TRANSACTIONAL, QUIET)) {
+    for (String topic : List.of(PLAIN, DURABLE, TRIMMED, COMPACTED, TRANSACTIONAL, QUIET)) {
       create(http, topic);
     }
     create(Nodes.http(source, 1), MIRROR);
     create(Nodes.http(source, 1), PROMOTED);
     link.create();
+    for (String topic : JOURNALED) {
+      change("PATCH", "/v1/topics/" + topic, "{'settings':{'flush.mode':'ack'}}");
+    }
     change("PATCH", "/v1/topics/" + TRIMMED, "{'settings':{'file.delete.delay.ms':'36000000'}}");
     change(
         "PATCH",
@@ -122,6 +136,7 @@ final class Workload {
         send(ofPromoted, PROMOTED, true);
       }
     }
+    writeToJournal();
     transact(nodes, TRANSACTIONAL, batches);
     transact(source, MIRROR, batches);
     link.awaitCopied(isPromoted ? List.of(MIRROR) : List.of(MIRROR, PROMOTED));
@@ -136,6 +151,42 @@ final class Workload {
         });
     change("POST", "/registry/subjects/s" + rounds + "/versions", schema(rounds));
     change("PATCH", "/v1/topics/" + QUIET, "{'settings':{'retention.ms':'" + retentionMs() + "'}}");
+  }
+
+  /** Writes to two topics in one request, until only node 1's journal has synced the newest. */
+  private void writeToJournal() {
+    if (nodes.isCluster()) {
+      try (Admin admin = Nodes.admin(nodes, 1)) {
+        JOURNALED.forEach(topic -> Await.until(() -> leadOnFirstNode(admin, topic)));
+      }
+    }
+    try (KafkaProducer<String, String> producer = producer(nodes, Map.of("linger.ms", "20"))) {
+      Await.until(
+          () -> {
+            String value = "together " + committed.get(DURABLE).size();
+            List<Future<RecordMetadata>> sent =
+                JOURNALED.stream()
+                    .map(topic -> producer.send(new ProducerRecord<>(topic, value)))
+                    .toList();
+            for (Future<RecordMetadata> each : sent) {
+              acknowledge(each.get().topic(), each.get().offset(), value);
+            }
+            require(DirectoryCopy.of(nodes.data(1)).reliesOnJournal(), "the journal is not used");
+            return value;
+          });
+    }
+  }
+
+  private String leadOnFirstNode(Admin admin, String topic) throws Exception {
+    TopicPartition partition = new TopicPartition(topic, 0);
+    admin
+        .alterPartitionReassignments(
+            Map.of(partition, Optional.of(new NewPartitionReassignment(nodes.ids()))))
+        .all()
+        .get();
+    admin.electLeaders(ElectionType.PREFERRED, Set.of(partition)).partitions().get();
+    require(http.partition(topic).get("leader").asInt() == 1, "node 1 does not lead " + topic);
+    return topic;
   }
 
   /** Aborts and commits so many transactions, in turn. */
@@ -207,7 +258,7 @@ final class Workload {
   private static KafkaProducer<String, String> producer(TestNodes at, Map<String, String> more) {
     Map<String, Object> settings = new HashMap<>(more);
     settings.put("bootstrap.servers", Nodes.kafka(at, 1));
-    settings.put("linger.ms", 0);
+    settings.putIfAbsent("linger.ms", 0);
     settings.put("retry.backoff.ms", 10);
     return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
   }

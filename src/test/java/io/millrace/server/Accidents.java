@@ -1,7 +1,9 @@
 package io.millrace.server;
 
+import io.millrace.log.AtomicFile;
 import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.log.simulation.StoredJournal;
 import io.millrace.metadata.MemberId;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -12,11 +14,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -51,6 +56,7 @@ final class Accidents {
       case LOSE_MAJORITY -> loseMajority(survivor -> {}, () -> {});
       case LOSE_FOLDER, LOSE_SEGMENT, LOSE_CHECKPOINTS ->
           strike(node -> damagePartition(node, accident));
+      case LOSE_JOURNAL -> loseJournal();
       case ROT -> operator.somePartition().forEach(this::rot);
       case CUT_METADATA, LOSE_METADATA -> strike(node -> damageMetadata(node, accident));
       default -> throw new IllegalArgumentException(accident + " is no accident");
@@ -361,6 +367,113 @@ final class Accidents {
     if (!batches.isEmpty()) {
       int position = world.pick(batches) + BatchHeader.SIZE_BYTES + 1;
       world.ledger().harm(node, Ledger.Cause.EVIDENT, () -> flip(node, segment, position));
+    }
+  }
+
+  /** Lets records that are in a journal meet a truncation, a power loss, and damage. */
+  private void loseJournal() {
+    Map<String, String> settings = new TreeMap<>();
+    settings.put("flush.mode", "ack");
+    settings.put("segment.bytes", world.pick(List.of("2048", "65536", "65536")));
+    world.topics().forEach(topic -> operator.alter(topic.name(), settings));
+    if (!operator.isAlone()) {
+      OperatedNode deposed = busiestLeader();
+      writeToJournal(deposed);
+      world.outages().cut(deposed, world.others(deposed), 5_000);
+      writeTogether(deposed);
+      world.pass(8_000);
+    }
+    for (boolean isHarmed : List.of(false, true)) {
+      OperatedNode node = busiestLeader();
+      writeToJournal(node);
+      SimulatedDisk older = copy(node.disk());
+      for (int i = random.nextInt(4); i >= 0; i--) {
+        writeToJournal(node);
+      }
+      world.pass(world.pick(List.of(0, 0, 1_000)));
+      node.disable();
+      world.outages().kill(node);
+      if (!isHarmed) {
+        world.outages().losePower(node);
+      } else if (node.undamaged().isEmpty()) {
+        damageJournal(node, older);
+      }
+      node.enable();
+    }
+  }
+
+  private OperatedNode busiestLeader() {
+    world.await(() -> operator.serving().size() == world.nodes().size(), 5_000);
+    return Collections.max(world.nodes(), Comparator.comparingInt(node -> ledBy(node).size()));
+  }
+
+  /** Writes until only the node's journal has made some record durable, but not for ever. */
+  private void writeToJournal(OperatedNode node) {
+    for (int i = 0; i < 8; i++) {
+      writeTogether(node);
+      SimulatedDisk left = node.disk().afterPowerLoss(Loss.ALL_DROPPED, 0);
+      if (!new StoredRecords(left).inLogs().equals(StoredRecords.inSegments(left).inLogs())) {
+        return;
+      }
+    }
+  }
+
+  private List<PartitionId> ledBy(OperatedNode node) {
+    return world.partitions().stream()
+        .filter(id -> world.clients().leaders(id).contains(node))
+        .toList();
+  }
+
+  /** Writes twice to each of its partitions, since the first record finds no company. */
+  private void writeTogether(OperatedNode node) {
+    for (int i = 0; i < 2; i++) {
+      for (PartitionId id : ledBy(node).size() > 1 ? ledBy(node) : world.partitions()) {
+        world
+            .clients()
+            .leaders(id)
+            .forEach(leader -> world.clients().produce(leader, id, () -> {}));
+      }
+    }
+    world.pass(20);
+  }
+
+  private void damageJournal(OperatedNode node, SimulatedDisk older) {
+    if (random.nextInt(4) > 0) {
+      world.note("node %s loses its power", node.id());
+      world.ledger().losePower(node, Loss.ALL_DROPPED);
+    }
+    node.mount(copy(node.disk()));
+    SimulatedDisk whole = copy(node.disk());
+    List<StoredJournal.Entry> entries = StoredRecords.journal(whole).entries();
+    if (entries.isEmpty()) {
+      return;
+    }
+    StoredJournal.Entry hit = world.pick(entries);
+    boolean isState = random.nextInt(3) == 0;
+    boolean isFollowed =
+        entries.stream()
+            .anyMatch(next -> next.file().equals(hit.file()) && next.block() > hit.block());
+    Path file = OperatedNode.DATA.resolve(isState ? StoredJournal.STATE : hit.file());
+    int position = (isState ? 0 : hit.block()) + random.nextInt(26);
+    switch (random.nextInt(4)) {
+      case 0 -> world.ledger().harmJournal(node, true, () -> remove(node, file));
+      case 1 -> world.ledger().harmJournal(node, true, () -> cut(node, file));
+      case 2 ->
+          world.ledger().harmJournal(node, isState || isFollowed, () -> flip(node, file, position));
+      default -> putBack(node, file, older);
+    }
+    if (random.nextBoolean()) {
+      node.enable();
+      world.pass(random.nextInt(4_000));
+      operator.stop(node);
+      putBack(node, file, whole);
+    }
+  }
+
+  private void putBack(OperatedNode node, Path file, SimulatedDisk from) {
+    if (from.files(OperatedNode.DATA).contains(file)) {
+      Change copying = disk -> AtomicFile.replace(disk, file, from.bytes(file));
+      world.ledger().harmJournal(node, false, () -> change(node, "gets back", file, copying));
     }
   }
 

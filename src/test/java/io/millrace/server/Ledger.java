@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -304,6 +305,27 @@ final class Ledger {
           if (account != null && node.startsAsAfterPowerLoss()) {
             tearBehindGap(node, account, before, knownEndOffset);
           }
+        });
+    node.removals().onHarmed();
+  }
+
+  /**
+   * The same for the journal of writes.
+   *
+   * @param isEvident false if it may look like a torn write, which only checkpoints can refute
+   */
+  void harmJournal(OperatedNode node, boolean isEvident, Runnable change) {
+    ToLongFunction<PartitionId> knownEnd =
+        id -> isEvident ? Long.MAX_VALUE : node.checkpointOf(id).recoveryPoint();
+    harm(
+        node,
+        (id, lost) ->
+            lost.get(0).offset() < knownEnd.applyAsLong(id) ? Cause.EVIDENT : Cause.POSSIBLE,
+        () -> {
+          StoredRecords before = node.stored();
+          change.run();
+          accounts.forEach(
+              (id, account) -> tearBehindGap(node, account, before, knownEnd.applyAsLong(id)));
         });
     node.removals().onHarmed();
   }

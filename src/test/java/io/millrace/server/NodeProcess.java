@@ -52,6 +52,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicRestoreReport;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.ClusterSettings;
+import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.BrokerRegistration;
@@ -317,6 +318,9 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         NodeFiles.open(
             DiskMetadataDirectory.nodeDisk(directory.disk(), OperatedNode.DATA), directory);
     stored = StoredPartitions.check(directory, directory.disk(), RESERVE_BYTES);
+    directory.useJournal(
+        settings.get(LogSettings.LOG_WRITE_JOURNAL_BYTES), world.random().nextLong(), node);
+    world.journals().onReplayed(directory.replay().restoredBytes());
     return Future.succeededFuture();
   }
 

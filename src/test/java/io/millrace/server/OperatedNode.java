@@ -103,6 +103,11 @@ final class OperatedNode implements HostMachine, TimeSource {
     if (StoredRecords.areChangedBy(operation)) {
       stored = null;
     }
+    if (process != null
+        && operation.kind() == DiskOperation.Kind.TRUNCATE
+        && StoredRecords.isSegment(operation.path())) {
+      world.after(0, () -> world.journals().requireNothingToReplay(this));
+    }
     if (process != null && operationsToCrash > 0 && --operationsToCrash == 0) {
       world.note("node %s crashes before %s", id, operation);
       kill();
@@ -118,7 +123,10 @@ final class OperatedNode implements HostMachine, TimeSource {
 
   StoredRecords stored() {
     if (stored == null) {
-      stored = new StoredRecords(disk);
+      stored =
+          process != null && process.directory() != null
+              ? StoredRecords.inSegments(disk)
+              : new StoredRecords(disk);
     }
     return stored;
   }

@@ -40,7 +40,8 @@ enum OperatorAction {
   UNDO,
   RECOVER_BEHIND_STORE,
   ROT_AND_LOWER_FACTOR,
-  RESTORE_UNNOTICED;
+  RESTORE_UNNOTICED,
+  LOSE_JOURNAL;
 
   static OperatorAction favouredBy(long seed) {
     return values()[Math.floorMod(seed, values().length)];
@@ -66,7 +67,7 @@ enum OperatorAction {
     if (this == RESTORE_UNNOTICED || this == TIER_OFF || this == ROT_AND_LOWER_FACTOR) {
       return List.of(3);
     }
-    return this == CUT_METADATA || this == LOSE_METADATA
+    return this == CUT_METADATA || this == LOSE_METADATA || this == LOSE_JOURNAL
         ? List.of(1, 1, 1, 2, 3, 3, 4)
         : List.of(1, 2, 3, 3, 3, 4, 4, 5);
   }

@@ -5,6 +5,7 @@ import static io.millrace.server.OperatorAction.DRAIN;
 import static io.millrace.server.OperatorAction.FILL_DISK;
 import static io.millrace.server.OperatorAction.LOSE_CHECKPOINTS;
 import static io.millrace.server.OperatorAction.LOSE_FOLDER;
+import static io.millrace.server.OperatorAction.LOSE_JOURNAL;
 import static io.millrace.server.OperatorAction.LOSE_MACHINE;
 import static io.millrace.server.OperatorAction.LOSE_MAJORITY;
 import static io.millrace.server.OperatorAction.LOSE_METADATA;
@@ -80,7 +81,8 @@ class OperatorMutationSimulationTest {
   }
 
   static Stream<Mistake> mistakes() {
-    return Stream.of(atStarts(), inPartitions(), inTheController(), inClaims(), inRemovals())
+    return Stream.of(
+            atStarts(), inPartitions(), inTheController(), inClaims(), inRemovals(), inTheJournal())
         .flatMap(some -> some)
         .filter(mistake -> NAMES.matcher(mistake.name()).find());
   }
@@ -357,6 +359,25 @@ class OperatorMutationSimulationTest {
                 "partition/storage/Disposal",
                 "if (fate == Fate.TRASH) {",
                 "if (reason instanceof Trim) { report(records, false); return; } else if (fate == Fate.TRASH) {")));
+  }
+
+  private static Stream<Mistake> inTheJournal() {
+    return Stream.of(
+        mistake(
+            "the journal of writes is not synced",
+            LOSE_JOURNAL,
+            32,
+            piece("log/journal/WriteJournal", "block.generation.sync();", "")),
+        mistake(
+            "the journal of writes is replayed past a truncation",
+            LOSE_JOURNAL,
+            461,
+            piece("log/journal/JournaledDisk", "release(path, sizeBytes);", "")),
+        mistake(
+            "damage to the journal of writes goes unnoticed",
+            LOSE_JOURNAL,
+            494,
+            piece("log/journal/JournalReplay", "damage != null && mayLack", "false")));
   }
 
   @ParameterizedTest

@@ -33,24 +33,33 @@ class OperatorSimulationTest {
     // given
     long beganNanos = System.nanoTime();
     long acknowledged = 0;
+    int journaled = 0;
+    int replays = 0;
     List<AssertionError> failures = new ArrayList<>();
     int seeds = 0;
 
     // when
     for (; seeds < SEEDS && hasTime(beganNanos) && failures.size() < MAX_FAILURES; seeds++) {
       try {
-        acknowledged += run(FIRST + (long) STEP * seeds).ledger().acknowledged();
+        OperatorWorld world = run(FIRST + (long) STEP * seeds);
+        acknowledged += world.ledger().acknowledged();
+        journaled += world.journals().acknowledged();
+        replays += world.journals().replays();
       } catch (AssertionError e) {
         System.out.println(e.getMessage());
         failures.add(e);
       }
     }
     System.out.printf(
-        "seeds %s to %s: %s failed%n", FIRST, FIRST + STEP * (seeds - 1L), failures.size());
+        "seeds %s to %s: %s failed; %s of %s records relied on a journal, %s replays restored some%n",
+        FIRST, FIRST + STEP * (seeds - 1L), failures.size(), journaled, acknowledged, replays);
 
     // then
     assertThat(failures).isEmpty();
     assertThat(acknowledged).as("acknowledged records").isGreaterThan(20L * seeds);
+    if (seeds >= OperatorAction.values().length) {
+      assertThat(journaled).as("records that relied on a journal").isGreaterThan(seeds / 4);
+    }
   }
 
   @Test

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * OffsetsAreKept ({@link Ledger}); OneHistory, ProducerIdsOnce, VotersKeepAMajority and
  * SafetyFallsOnRequest ({@link MetadataHistory}); ClaimsAreTrue ({@link Claims});
  * DeletedStaysDeleted ({@link Deletions}); TrashKeeps and RemovalsAreReported ({@link Removals});
- * TrashCostsNoWrite; RestoreIsTrue ({@link Undo}); NoUnexpectedError. At the end it Heals ({@link
- * Remedies}).
+ * AckIsDurable and CutStaysCut ({@link Journals}); TrashCostsNoWrite; RestoreIsTrue ({@link Undo});
+ * NoUnexpectedError. At the end it Heals ({@link Remedies}).
  */
 final class OperatorWorld {
   static final int MAX_NODES = 5;
@@ -50,6 +50,7 @@ final class OperatorWorld {
   private final MetadataHistory history = new MetadataHistory(this);
   private final Ledger ledger = new Ledger(this);
   private final Claims claims = new Claims(this);
+  private final Journals journals = new Journals(this);
   private final OperatedStore store = new OperatedStore(this);
   private final Deletions deletions;
   private final SimulatedClients clients;
@@ -83,6 +84,7 @@ final class OperatorWorld {
     settings.put("log.cleaner.backoff.ms", "1000");
     settings.put("log.cleaner.dedupe.buffer.size", "4096");
     settings.put("log.hot.bytes", pick(List.of("0", "1000000")));
+    settings.put("log.write.journal.bytes", pick(List.of("32768", "65536")));
     settings.put("replica.lag.time.max.ms", pick(List.of("2000", "10000")));
     settings.put("replication.throttle.bytes.per.sec", pick(List.of("16384", "52428800")));
     settings.put("metadata.snapshot.records", pick(List.of("10", "2000")));
@@ -143,6 +145,10 @@ final class OperatorWorld {
 
   Ledger ledger() {
     return ledger;
+  }
+
+  Journals journals() {
+    return journals;
   }
 
   OperatedStore store() {

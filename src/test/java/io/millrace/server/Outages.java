@@ -119,7 +119,7 @@ final class Outages {
   }
 
   /** Cuts the links to these nodes, both ways or one. */
-  private void cut(OperatedNode node, List<OperatedNode> others, long ms) {
+  void cut(OperatedNode node, List<OperatedNode> others, long ms) {
     calmFromMs = Math.max(calmFromMs, world.elapsedMs() + ms + AFTERMATH_MS);
     int ways = 1 + random.nextInt(4);
     world.note("node %s is cut off from %s for %s ms, ways=%s", node.id(), others, ms, ways);

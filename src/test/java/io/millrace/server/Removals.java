@@ -120,7 +120,7 @@ final class Removals implements RemovalListener {
     check();
     release();
     try {
-      process.directory().trash().purge(entry -> true);
+      process.directory().purge(entry -> true);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -8,6 +8,8 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressionType;
@@ -93,6 +95,7 @@ final class SimulatedClients {
     world.deletions().onSent(id, number);
     compactable.set(number, isCompacted(topic));
     RecordBatchBuilder batch = batch(id, number, isCompacted(topic));
+    boolean isDurable = syncsBeforeAck(process.image(), id) && syncsBeforeAck(world.image(), id);
     ProduceRequest request =
         new ProduceRequest(
             List.of(
@@ -123,9 +126,20 @@ final class SimulatedClients {
                                 name,
                                 new Ledger.Entry(
                                     number, result.baseOffset(), result.leaderEpoch()));
+                        if (isDurable && syncsBeforeAck(world.image(), id)) {
+                          world.journals().requireDurable(leader, number);
+                        }
                         onAcknowledged.run();
                       }
                     }));
+  }
+
+  private static boolean syncsBeforeAck(ClusterImage image, PartitionId id) {
+    return image
+        .topic(id.topicId())
+        .filter(
+            topic -> topic.settings().get(TopicSettings.FLUSH_MODE) == TopicSettings.FlushMode.ACK)
+        .isPresent();
   }
 
   /** The records that were sent to compacted topics. */

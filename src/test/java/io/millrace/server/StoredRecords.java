@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.log.simulation.DiskOperation;
 import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.log.simulation.StoredJournal;
 import io.millrace.model.TopicPartition;
 import io.millrace.record.BatchHeader;
 import java.nio.ByteBuffer;
@@ -12,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The records on a simulated disk, read without the program's help. Each batch has one record,
@@ -35,14 +38,38 @@ final class StoredRecords {
   /** The place of a record in a log. */
   record Place(Path folder, long offset) {}
 
+  /** The records that a start would find, in the segments and the journal of writes. */
   StoredRecords(SimulatedDisk disk) {
+    this(disk, completedBy(journal(disk)));
+  }
+
+  private StoredRecords(SimulatedDisk disk, Function<Path, byte[]> segments) {
     for (Path file : disk.files(OperatedNode.DATA)) {
       if (isSegment(file)
           && !file.getParent().toString().endsWith(".deleted")
           && !file.toString().contains("/" + Undo.SAVED + "-")) {
-        read(file.getParent(), ByteBuffer.wrap(OperatedNode.bytes(disk, file)));
+        read(file.getParent(), ByteBuffer.wrap(segments.apply(file)));
       }
     }
+  }
+
+  /** The records that a running process can read. */
+  static StoredRecords inSegments(SimulatedDisk disk) {
+    return new StoredRecords(disk, file -> OperatedNode.bytes(disk, file));
+  }
+
+  static StoredJournal journal(SimulatedDisk disk) {
+    return new StoredJournal(
+        disk.files(OperatedNode.DATA).stream().map(StoredRecords::name).collect(Collectors.toSet()),
+        name -> OperatedNode.bytes(disk, OperatedNode.DATA.resolve(name)));
+  }
+
+  private static Function<Path, byte[]> completedBy(StoredJournal journal) {
+    return file -> journal.completed(name(file));
+  }
+
+  private static String name(Path file) {
+    return file.toString().substring(OperatedNode.DATA.toString().length() + 1).replace('\\', '/');
   }
 
   static boolean isSegment(Path file) {
