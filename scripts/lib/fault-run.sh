@@ -208,6 +208,7 @@ result() {
 # run_scenario NAME: prints its row and counts it in counts. Not to be called in a condition: an error in a scenario is to end it.
 run_scenario() {
   local name=$1 code=0
+  local SIZE=$SIZE RATE=$RATE NODES_ALONE=${NODES_ALONE:-no} # A scenario may change these for itself.
   declare -F "fault_$name" >/dev/null || fail "there is no scenario '$name'; --list names them"
   echo "-- $name: $(about "$name")" >&2
   reset_scenario "$name"

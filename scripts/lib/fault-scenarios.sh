@@ -26,6 +26,7 @@ about() {
     majority_lost) echo 'kill -9 of two nodes of three, started again after 12 s' ;;
     power_cut_one) echo 'a node that leads loses its power, and what it had not synced (flush.mode=async)' ;;
     power_cut_all) echo 'all nodes lose their power, and what they had not synced (flush.mode=ack)' ;;
+    power_cut_alone) echo 'a single node without a cluster loses its power, and what it had not synced (flush.mode=ack)' ;;
     disk_wiped) echo 'kill -9 of a node that leads; it comes back with an empty disk' ;;
     disk_full) echo 'the disk of a node is full for 12 s' ;;
     fsync_error) echo 'fsync of a partition fails with EIO on the node that leads it' ;;
@@ -353,10 +354,13 @@ prepare_power_cut_all() {
   SETTINGS=(topic.defaults.flush.mode=ack)
   RUN_OPTIONS=(--topic-config flush.mode=ack)
   local i
-  for i in $(seq 1 "$SIZE"); do loop_disk "$i" 512; done
+  # A file of the journal is created only while 512 MiB are free.
+  for i in $(seq 1 "$SIZE"); do loop_disk "$i" 1024; done
   without_writeback
 }
-fault_power_cut_all() {
+
+# cut_all_power: cuts the power of all nodes at once, and starts them again.
+cut_all_power() {
   local i
   # Beside it, a file that nobody syncs: it shows whether the power cut was one.
   for i in $(seq 1 "$SIZE"); do head -c 100000 /dev/zero >"$(node_data "$i")/not-synced"; done
@@ -364,12 +368,37 @@ fault_power_cut_all() {
   for i in $(seq 1 "$SIZE"); do power_cut "$i"; done
   for i in $(seq 1 "$SIZE"); do
     power_on "$i"
-    [[ $(stat -c %s "$(node_data "$i")/not-synced" 2>/dev/null || echo 0) -eq 100000 ]] || EVIDENCE="${EVIDENCE:+$EVIDENCE, }node $i lost what was not synced"
+    [[ $(stat -c %s "$(node_data "$i")/not-synced" 2>/dev/null || echo 0) -ne 100000 ]] || NOT_RUN="node $i kept what was not synced"
     rm -f "$(node_data "$i")/not-synced"
   done
-  restore_writeback
   start_cluster
 }
+
+# A cut may come just after each partition has synced its own segment. Then it is repeated.
+fault_power_cut_all() {
+  local cut i bytes
+  for cut in 1 2 3 4 5; do
+    cut_all_power
+    [[ -z $NOT_RUN ]] || return 0
+    for i in $(seq 1 "$SIZE"); do
+      bytes=$(sed -n 's/.*restored records from the journal: bytes=\([0-9]*\).*/\1/p' "$NODES_DIR/$i.log")
+      [[ -z $bytes ]] || EVIDENCE="${EVIDENCE:-cut $cut took what was not synced}, the journal of node $i restored $bytes bytes"
+    done
+    [[ -z $EVIDENCE ]] || break
+    await_in_sync
+    sleep 5
+  done
+  restore_writeback
+  [[ -n $EVIDENCE ]] || NOT_RUN='no journal had anything to restore'
+}
+
+prepare_power_cut_alone() {
+  SIZE=1
+  NODES_ALONE=yes
+  RATE=$((4 * RATE)) # Only partitions that wait at once use the journal.
+  prepare_power_cut_all
+}
+fault_power_cut_alone() { fault_power_cut_all; }
 
 prepare_disk_wiped() { LIMIT_MS=5000; }
 fault_disk_wiped() {
