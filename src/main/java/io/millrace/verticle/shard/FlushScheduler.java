@@ -32,6 +32,11 @@ import org.slf4j.LoggerFactory;
 final class FlushScheduler {
   private static final Logger LOGGER = LoggerFactory.getLogger(FlushScheduler.class);
 
+  /** The time of a task that runs several background fsyncs; a slow disk gets a thread for each. */
+  private static final long GROUP_NANOS = 8_000_000;
+
+  private static final int MAX_GROUP = 32;
+
   private final TimeSource time;
   private final int maxInFlight;
   private final Metrics.Timer delay;
@@ -47,6 +52,8 @@ final class FlushScheduler {
 
   private @Nullable JointFlushes joint;
   private int inFlight;
+  private int flushingFiles;
+  private long groupLimit = 1;
   private int countedFiles;
   private long lastNumber;
 
@@ -81,7 +88,7 @@ final class FlushScheduler {
 
   /** Starts one fsync for the partitions that the last events have written to. */
   void afterEvent() {
-    List<HostedPartition> alone = joint == null ? List.of() : joint.start(this::beginJointly);
+    List<HostedPartition> alone = joint == null ? List.of() : joint.start(this::beginIn);
     for (HostedPartition hosted : alone) {
       if (hosted.partition().isDirty() && !hosted.isClosing()) {
         beginOrSchedule(hosted);
@@ -149,7 +156,7 @@ final class FlushScheduler {
 
   private int tooManyOpen() {
     int before = countedFiles;
-    countedFiles = dirty.size() + inFlight + clean.size() + (joint == null ? 0 : joint.size());
+    countedFiles = dirty.size() + flushingFiles + clean.size() + (joint == null ? 0 : joint.size());
     return files.update(before, countedFiles);
   }
 
@@ -208,24 +215,38 @@ final class FlushScheduler {
     return hosted.partition().isDirty() && hosted.partition().offline().isEmpty();
   }
 
-  private void begin(HostedPartition hosted) {
-    unschedule(hosted);
+  /** Small background fsyncs that are due go along, which spares waking a thread for each. */
+  private void begin(HostedPartition first) {
+    FlushGroup group = new FlushGroup();
+    boolean isShared = mayShareTask(first);
+    beginIn(first, group, Journal.TailSink.NONE);
+    while (isShared && group.size() < groupLimit) {
+      HostedPartition next = longestDue();
+      if (next == null || !mayShareTask(next)) {
+        break;
+      }
+      beginIn(next, group, Journal.TailSink.NONE);
+    }
     inFlight++;
-    long writtenNanos = hosted.partition().dirtySinceNanos();
-    hosted.flush(
-        durableEndOffset -> {
+    flushingFiles += group.size();
+    long beganNanos = time.monotonicNanos();
+    group.start(
+        first.flushPool(),
+        () -> {},
+        () -> {
           inFlight--;
-          flushed(hosted, writtenNanos, durableEndOffset);
-          run();
-        },
-        failure -> {
-          inFlight--;
-          failed(hosted, failure);
+          flushingFiles -= group.size();
+          long nanosEach = (time.monotonicNanos() - beganNanos) / group.size();
+          groupLimit = Math.min(MAX_GROUP, GROUP_NANOS / Math.max(1, nanosEach));
           run();
         });
   }
 
-  private void beginJointly(HostedPartition hosted, Workers group, Journal.TailSink sink) {
+  private static boolean mayShareTask(HostedPartition hosted) {
+    return !hosted.partition().countsDurable() && hosted.partition().log().hasOnlySmallTail();
+  }
+
+  private void beginIn(HostedPartition hosted, Workers group, Journal.TailSink sink) {
     unschedule(hosted);
     long writtenNanos = hosted.partition().dirtySinceNanos();
     hosted.flush(

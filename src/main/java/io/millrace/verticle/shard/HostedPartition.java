@@ -44,12 +44,11 @@ final class HostedPartition {
     return closing;
   }
 
-  /** Runs an fsync; the caller has checked that one is due. */
-  void flush(Consumer<Long> whenDone, Consumer<IOException> whenFailed) {
-    flush(tasks.on(Tasks.Pool.FLUSH), Journal.TailSink.NONE, whenDone, whenFailed);
+  Workers flushPool() {
+    return tasks.on(Tasks.Pool.FLUSH);
   }
 
-  /** The same on workers that sync the sink before they report the flush as done. */
+  /** Runs a flush that is due, on workers that sync the sink before they report it as done. */
   void flush(
       Workers workers,
       Journal.TailSink sink,

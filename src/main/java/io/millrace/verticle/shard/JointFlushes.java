@@ -4,14 +4,11 @@ import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.Workers;
 import io.millrace.partition.Partition;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,20 +71,25 @@ final class JointFlushes {
     }
     boolean isLone = waiting.size() + runningOnNode.get() == 1;
     boolean mayJoin = waiting.size() == 1 || journal.isReady();
-    Group group = new Group(journal.begin());
+    Journal.Commit commit = journal.begin();
+    FlushGroup group = new FlushGroup();
     List<HostedPartition> others = new ArrayList<>();
     for (HostedPartition hosted : waiting) {
       if (mayJoin && fits(hosted)) {
         starter.begin(
             hosted,
             group,
-            isLone ? Journal.TailSink.NONE : group.commit.sinkFor(hosted.partition().id()));
+            isLone ? Journal.TailSink.NONE : commit.sinkFor(hosted.partition().id()));
       } else {
         others.add(hosted);
       }
     }
     waiting.clear();
-    group.start();
+    running = group.size();
+    if (running > 0) {
+      runningOnNode.addAndGet(running);
+      group.start(workers, commit::sync, this::onEnded);
+    }
     if (!isLone) {
       journal.maintenance().ifPresent(this::maintain);
     }
@@ -101,53 +103,8 @@ final class JointFlushes {
         failure -> LOG.warn("cannot make room in the journal", failure));
   }
 
-  /** Flushes that run as one task. None is done before the journal is synced. */
-  private final class Group implements Workers {
-    private final Journal.Commit commit;
-    private final List<Member<?>> members = new ArrayList<>();
-
-    Group(Journal.Commit commit) {
-      this.commit = commit;
-    }
-
-    @Override
-    public <T extends @Nullable Object> void run(
-        LogTask<T> task, Consumer<T> whenDone, Consumer<IOException> whenFailed) {
-      members.add(new Member<T>(task, whenDone, whenFailed));
-    }
-
-    void start() {
-      if (members.isEmpty()) {
-        return;
-      }
-      running = members.size();
-      runningOnNode.addAndGet(running);
-      workers.run(
-          () -> {
-            List<Runnable> outcomes = new ArrayList<>(members.size());
-            members.forEach(member -> outcomes.add(member.attempt()));
-            commit.sync();
-            return outcomes;
-          },
-          this::end,
-          failure -> end(members.stream().map(member -> member.failing(failure)).toList()));
-    }
-
-    private void end(List<Runnable> outcomes) {
-      runningOnNode.addAndGet(-running);
-      running = 0;
-      outcomes.forEach(Shard::guard);
-    }
-  }
-
-  private record Member<T extends @Nullable Object>(
-      LogTask<T> task, Consumer<T> whenDone, Consumer<IOException> whenFailed) {
-    Runnable attempt() {
-      return WorkerTasks.attempt(task, whenDone, whenFailed);
-    }
-
-    Runnable failing(IOException failure) {
-      return () -> whenFailed.accept(failure);
-    }
+  private void onEnded() {
+    runningOnNode.addAndGet(-running);
+    running = 0;
   }
 }

@@ -36,6 +36,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The fsyncs and answers of writes to three partitions with flush.mode=ack. */
 final class JointFlushesTest {
@@ -126,6 +128,38 @@ final class JointFlushesTest {
     assertThat(partitions).allMatch(hosted -> hosted.partition().offline().isPresent());
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 1", "100, 2"})
+  void shouldRunBackgroundFsyncsAsOneTaskUnlessTheDiskIsSlow(int lastTaskMs, int expectedTasks) {
+    // given
+    for (HostedPartition hosted : partitions) {
+      hosted
+          .partition()
+          .follow(led(hosted.partition().id().partition()), TopicSettings.of(Map.of()));
+    }
+    writeAndWait(1);
+    time.advanceMs(lastTaskMs);
+    finish();
+
+    // when
+    writeAndWait(3);
+
+    // then
+    assertThat(tasks.waiting()).isEqualTo(expectedTasks);
+    finish();
+    assertThat(events).endsWith("orders-0", "orders-1", "orders-2");
+  }
+
+  private void writeAndWait(int count) {
+    write(count, 10);
+    time.advanceMs(1_000);
+    flushes.run();
+  }
+
+  private static PartitionImage led(int number) {
+    return new PartitionImage(number, Optional.of(SELF), 1, 0, List.of(SELF), List.of(SELF));
+  }
+
   private void write(int count, int valueBytes) {
     for (HostedPartition hosted : partitions.subList(0, count)) {
       hosted
@@ -173,9 +207,7 @@ final class JointFlushesTest {
             PartitionEnvironment.alone(SELF, time, 100),
             new PartitionLogs.OpenedLog(log, 0),
             settings);
-    partition.follow(
-        new PartitionImage(number, Optional.of(SELF), 1, 0, List.of(SELF), List.of(SELF)),
-        settings);
+    partition.follow(led(number), settings);
     return new HostedPartition(
         partition, new TopicMeters(Metrics.NONE).acquire(name.topic()), tasks);
   }
