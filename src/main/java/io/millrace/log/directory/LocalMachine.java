@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The local machine: Linux's boot id, and an advisory file lock of the operating system. The lock
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalMachine implements HostMachine {
   public static final String LOCK_FILE = ".lock";
+  private static final Logger LOG = LoggerFactory.getLogger(LocalMachine.class);
   private static final Path LINUX_BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
   /** The lock lies behind the process id, because Windows lets nobody else read locked bytes. */
@@ -48,19 +51,30 @@ public final class LocalMachine implements HostMachine {
 
   @Override
   public Closeable lock(Path directory) throws IOException {
+    Path file = directory.resolve(LOCK_FILE);
+    if (Files.isReadable(file) && !Files.isWritable(file)) {
+      // Another user can still learn that the node runs.
+      try (FileChannel readable = FileChannel.open(file)) {
+        if (tryLock(readable, true) == null) {
+          throw inUse(directory, readable);
+        }
+      }
+    }
     FileChannel channel =
         FileChannel.open(
-            directory.resolve(LOCK_FILE),
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.CREATE);
+            file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
     try {
-      if (tryLock(channel) == null) {
+      if (tryLock(channel, false) == null) {
         throw inUse(directory, channel);
       }
       channel.truncate(0);
       byte[] owner = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.UTF_8);
-      channel.write(ByteBuffer.wrap(owner), 0);
+      try {
+        channel.write(ByteBuffer.wrap(owner), 0);
+      } catch (IOException e) {
+        // The lock holds without it, and a start must succeed on a full disk.
+        LOG.warn("cannot write the process id to {}: {}", LOCK_FILE, e.getMessage());
+      }
       return channel;
     } catch (IOException | RuntimeException e) {
       channel.close();
@@ -68,9 +82,10 @@ public final class LocalMachine implements HostMachine {
     }
   }
 
-  private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
+  private static @Nullable FileLock tryLock(FileChannel channel, boolean shared)
+      throws IOException {
     try {
-      return channel.tryLock(OWNER_BYTES, 1, false);
+      return channel.tryLock(OWNER_BYTES, 1, shared);
     } catch (OverlappingFileLockException heldByThisProcess) {
       return null;
     }

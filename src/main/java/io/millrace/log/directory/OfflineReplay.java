@@ -5,6 +5,7 @@ import io.millrace.log.journal.JournalReplay;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,16 +26,22 @@ public final class OfflineReplay {
    */
   public static List<String> before(Disk disk, Path path, HostMachine machine) throws IOException {
     Path wanted = path.toAbsolutePath().normalize();
-    Path directory = isFile(disk, wanted) ? wanted.getParent() : wanted;
+    Optional<Path> directory = withJournal(disk, wanted);
+    if (directory.isEmpty() && Files.exists(path)) {
+      wanted = path.toRealPath();
+      directory = withJournal(disk, wanted);
+    }
+    return directory.isEmpty() ? List.of() : replay(disk, directory.get(), wanted, machine);
+  }
+
+  private static Optional<Path> withJournal(Disk disk, Path inside) throws IOException {
+    Path directory = isFile(disk, inside) ? inside.getParent() : inside;
     for (int up = 0; up <= 1 && directory != null; up++, directory = directory.getParent()) {
       if (new JournalReplay(disk, directory, new VersionMark(disk, directory)).isNeeded()) {
-        boolean isCached =
-            RunningMarker.read(disk, directory, machine.bootId())
-                .equals(Optional.of(PreviousStop.PROCESS_KILLED));
-        return isCached ? List.of() : replay(disk, directory, wanted, machine);
+        return Optional.of(directory);
       }
     }
-    return List.of();
+    return Optional.empty();
   }
 
   private static boolean isFile(Disk disk, Path path) throws IOException {

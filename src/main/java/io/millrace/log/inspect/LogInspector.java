@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 /**
  * The inspector of log files, for {@code log dump} and {@code log verify}: reports their content
  * and any damage. A path may be a single file, a partition's directory or a data directory. It
- * writes only to replay the journal after a power loss.
+ * writes only to replay the journal after a crash.
  *
  * <p>Threading: one thread; blocking.
  */

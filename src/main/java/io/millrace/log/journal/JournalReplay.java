@@ -1,7 +1,9 @@
 package io.millrace.log.journal;
 
+import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
+import io.millrace.log.DiskFullException;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.journal.JournalFormat.Entry;
 import io.millrace.log.journal.JournalState.Stage;
@@ -92,7 +94,7 @@ public final class JournalReplay {
       state = new JournalState(state.first(), state.generations(), Stage.IN_USE, all);
     }
     if (damage != null && !mayLack) {
-      LOG.warn("{}; nothing is lost, since the machine has kept running", damage);
+      LOG.warn("{}; relying on the segments, since the machine has not restarted", damage);
       noteAllSegments(folders);
     }
     for (Map.Entry<Path, PartitionId> segment : written.entrySet()) {
@@ -125,6 +127,11 @@ public final class JournalReplay {
     Path path = JournalFormat.file(directory, generation);
     try (DiskFile file = disk.open(path, false)) {
       JournalFormat.read(file, generation, entry -> apply(entry, folders.get(entry.partition())));
+    } catch (DiskFullException e) {
+      throw new DiskFullException(
+          "the disk is too full to replay the journal; free up to %d MiB, but keep write-journal.*, which has acknowledged records"
+              .formatted(((2 * AtomicFile.sizeBytes(disk, path)) >> 20) + 1),
+          e);
     } catch (IOException e) {
       damage = describe(path, e);
       isStateInDoubt |= e instanceof JournalFormat.OtherGenerationException;

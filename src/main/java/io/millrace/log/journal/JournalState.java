@@ -68,6 +68,7 @@ record JournalState(long first, int generations, Stage stage, Set<PartitionId> p
 
   static boolean hasFiles(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(FILE))
+        || disk.exists(directory.resolve(FILE + AtomicFile.TEMPORARY_SUFFIX))
         || disk.exists(JournalFormat.file(directory, 0))
         || disk.exists(JournalFormat.file(directory, 1));
   }
@@ -78,6 +79,8 @@ record JournalState(long first, int generations, Stage stage, Set<PartitionId> p
     disk.delete(directory.resolve(FILE));
     disk.syncDirectory(directory);
     deleteEntries(disk, directory);
+    disk.delete(directory.resolve(FILE + AtomicFile.TEMPORARY_SUFFIX));
+    disk.syncDirectory(directory); // Purged records must not return.
   }
 
   static void deleteEntries(Disk disk, Path directory) throws IOException {

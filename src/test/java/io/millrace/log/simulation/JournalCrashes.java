@@ -161,6 +161,8 @@ final class JournalCrashes {
 
   private void restart(SimulatedDisk found, String boot) throws IOException {
     found.ignoreSyncs(ignoredSyncs);
+    boolean hadJournal =
+        found.list(ROOT).stream().anyMatch(name -> name.startsWith("write-journal"));
     long before = segmentBytes(found);
     DataDirectory replayed = DataDirectory.open(found, ROOT, new SimulatedMachine(boot));
     assertThat(replayed.replay().gaps()).isEmpty();
@@ -171,6 +173,9 @@ final class JournalCrashes {
     replayed.replay().finish();
     noteSites(found);
     SimulatedDisk second = found.afterPowerLoss(Loss.TORN, disk.operations().size());
+    if (hadJournal) {
+      assertThat(second.list(ROOT)).noneMatch(name -> name.startsWith("write-journal"));
+    }
     DataDirectory last = DataDirectory.open(second, ROOT, new SimulatedMachine("third"));
     assertThat(last.replay().gaps()).isEmpty();
     for (Expected each : logs) {

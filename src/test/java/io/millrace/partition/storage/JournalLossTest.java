@@ -15,17 +15,22 @@ import io.millrace.log.AlsoAsWindows;
 import io.millrace.log.Batches;
 import io.millrace.log.Journal;
 import io.millrace.log.LostRecordsException;
+import io.millrace.log.NioDisk;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.directory.OfflineReplay;
+import io.millrace.log.segment.LogSurvey;
+import io.millrace.log.simulation.Loss;
 import io.millrace.model.Removal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -271,6 +276,54 @@ final class JournalLossTest {
     inflict("missing");
     assertThat(OfflineReplay.before(node.disk, FOLDER, node.machine()))
         .containsExactly("the newest records may be missing: " + ENTRIES + " is missing");
+  }
+
+  @Test
+  void shouldCompleteTheSegmentsOfAVolumeThatWasMountedAgain() throws IOException {
+    // given
+    node.disk = node.disk.afterPowerLoss(Loss.ALL_DROPPED, 0);
+    node.write(
+        ROOT.resolve("running"),
+        node.machine().bootId().orElseThrow().getBytes(StandardCharsets.UTF_8));
+
+    // when
+    OfflineReplay.before(node.disk, FOLDER, node.machine());
+
+    // then
+    assertThat(node.valuesBelow(FOLDER)).isEqualTo(values(0, 38));
+  }
+
+  @Test
+  void shouldCompleteTheSegmentsBehindALink(@TempDir Path folder) throws IOException {
+    // given
+    node.losePower();
+    for (Path file : node.disk.files(ROOT)) {
+      Path copy = folder.resolve(ROOT.getRoot().relativize(file));
+      Files.createDirectories(copy.getParent());
+      Files.write(copy, node.disk.bytes(file));
+    }
+    Path link = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("data/orders-0"));
+
+    // when
+    OfflineReplay.before(new NioDisk(), link, node.machine());
+
+    // then
+    assertThat(LogSurvey.of(new NioDisk(), link).endOffset()).isEqualTo(38);
+  }
+
+  @Test
+  void shouldSayWhatToKeepIfTheDiskIsTooFullForTheReplay() throws IOException {
+    // given
+    node.losePower();
+    node.disk.setCapacityBytes(0);
+
+    // when
+    assertThatThrownBy(node::check)
+        .hasMessageContaining("free up to 1 MiB, but keep write-journal");
+    node.disk.setCapacityBytes(Long.MAX_VALUE);
+
+    // then
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
   }
 
   private void write() throws IOException {
