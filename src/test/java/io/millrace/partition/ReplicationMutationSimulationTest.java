@@ -40,8 +40,8 @@ class ReplicationMutationSimulationTest {
         new Mutant(
             "the fsync is left out",
             "partition/Partition",
-            "    return log.beginFlush();",
-            "    log.beginFlush();\n    return log::endOffset;"),
+            "    return log.beginFlush(sink);",
+            "    log.beginFlush(sink);\n    return log::endOffset;"),
         new Mutant(
             "a follower calls durable what it has written",
             "replication/FollowerReplica",

@@ -100,8 +100,8 @@ class ClusterMutationSimulationTest {
         known(
             "the fsync is left out",
             "partition/Partition",
-            "    return log.beginFlush();",
-            "    log.beginFlush();\n    return log::endOffset;",
+            "    return log.beginFlush(sink);",
+            "    log.beginFlush(sink);\n    return log::endOffset;",
             1),
         known(
             "a pending change of the in-sync replicas is reverted after a while",
