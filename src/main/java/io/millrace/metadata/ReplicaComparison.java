@@ -159,8 +159,12 @@ final class ReplicaComparison {
     return loss.logEndOffset() - (loss.toOffset() - loss.fromOffset());
   }
 
+  /** Of equal logs, one that was in sync last: the others may have missed a deletion of records. */
   private Optional<NodeId> longestWhole() {
-    return best(this::isWhole, Comparator.comparing(this::position));
+    return best(
+        this::isWhole,
+        Comparator.comparing(this::position)
+            .thenComparing(node -> draft.lastKnownInSync().contains(node) && !isEmptied(node)));
   }
 
   /** The first of the best active replicas. */

@@ -167,6 +167,25 @@ class ReplicaComparisonTest {
   }
 
   @Test
+  void shouldPreferOfEqualLogsTheOneThatKnowsOfAllDeletions() {
+    // given
+    rules.brokers(ONE, TWO);
+    rules.topic(List.of(ONE, TWO));
+    rules.take(rules.controller.alterTopic(TOPIC, Map.of("min.insync.replicas", "1")));
+    rules.fence(ONE);
+    rules.fence(TWO);
+    start(ONE, true);
+    start(TWO, true);
+
+    // when
+    report(ONE, 80, 80);
+    report(TWO, 80, 80);
+
+    // then
+    assertThat(rules.partition().leader()).contains(TWO);
+  }
+
+  @Test
   void shouldElectAnEmptyLogAfterAPowerLossOnlyWhenAllReplicasHaveReported() {
     // given
     stopFollowerThenLeader(rules);
