@@ -539,7 +539,8 @@ final class Ledger {
     for (Account account : accounts.values()) {
       account.witnessed.forEach(
           (node, had) -> {
-            BitSet silent = without(only(had, account.orphaned), reported, expired);
+            BitSet silent =
+                without(only(had, account.orphaned), reported, account.history, expired);
             world.check(
                 silent.isEmpty(),
                 "OrphansAreReported: node %s had %s, and no node reports them",
