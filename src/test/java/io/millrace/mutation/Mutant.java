@@ -75,8 +75,15 @@ public record Mutant(String name, String source, String original, String mutated
   /** These mistakes together, for a simulation that runs the whole program. */
   public static ClassLoader loadEverything(List<Mutant> mistakes) throws IOException {
     Map<String, byte[]> all = new HashMap<>();
+    Map<String, String> texts = new HashMap<>();
     for (Mutant mistake : mistakes) {
-      all.putAll(mistake.compile());
+      // Several pieces of one file are made in the same text.
+      String text =
+          texts.merge(
+              mistake.source,
+              mistake.mutatedSource(),
+              (earlier, alone) -> earlier.replace(mistake.original, mistake.mutated));
+      all.putAll(mistake.compile(text));
     }
     return new Loader(all, List.of("io.millrace."));
   }
