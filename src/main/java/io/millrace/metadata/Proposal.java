@@ -26,6 +26,11 @@ public record Proposal(
     this(controllerTerm, previousProposal, MetadataState.SUPPORTED_VERSION, records);
   }
 
+  /** Whether its term has not begun in this state; a controller decides nothing before that. */
+  public boolean isOfOtherHistoryThan(MetadataState state) {
+    return !beginsTerm() && controllerTerm > state.controllerTerm();
+  }
+
   /** Whether it begins a term. */
   boolean beginsTerm() {
     return records.get(0) instanceof MetadataRecord.ControllerElected;

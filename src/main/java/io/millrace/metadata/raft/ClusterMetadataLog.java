@@ -70,7 +70,7 @@ public final class ClusterMetadataLog implements MetadataLog {
   private MetadataState state = MetadataState.empty();
   private boolean opening;
   private boolean wasMember;
-  private boolean awaitsMatch;
+  private volatile boolean awaitsMatch;
   private @Nullable MetadataState heldBack;
   private @Nullable StreamException ended;
   private @Nullable Listener listener;
@@ -134,11 +134,14 @@ public final class ClusterMetadataLog implements MetadataLog {
             observed, owner, () -> followsLeader() ? MEMBER_INTERVAL_MS : OBSERVER_INTERVAL_MS);
   }
 
-  /** The committed entries of this node as a member, for observers. Thread-safe. */
+  /**
+   * The committed entries of this node as a member, for observers. Until a leader has matched them,
+   * they may be of a history that the others have lost. Thread-safe.
+   */
   public MetadataSource source() {
     return request -> {
       RaftMetadataLog current = member;
-      return current == null
+      return current == null || awaitsMatch
           ? CompletableFuture.failedFuture(LogErrors.notLeader())
           : current.source().fetch(request);
     };

@@ -152,11 +152,20 @@ public final class ObserverMetadataLog implements MetadataLog {
     long index = entries.firstIndex();
     for (byte[] proposal : entries.proposals()) {
       if (index == applied.state().index() + 1) {
-        applied.apply(bytes.decodeProposal(ByteBuffer.wrap(proposal)));
+        apply(bytes.decodeProposal(ByteBuffer.wrap(proposal)));
       }
       index++;
     }
     return !entries.proposals().isEmpty();
+  }
+
+  /** Dropping every entry of another history would leave an old image with the newest version. */
+  private void apply(Proposal proposal) throws IOException {
+    if (proposal.isOfOtherHistoryThan(applied.state())) {
+      throw new IOException(
+          "the cluster has lost metadata that this node has read: a voter was put back from an older copy of its disk. Start this node again to go on without it");
+    }
+    applied.apply(proposal);
   }
 
   private boolean keep(MetadataSource.SnapshotPart part) throws IOException {

@@ -43,6 +43,48 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
   }
 
   @Test
+  void shouldEndAnObserverThatGetsTheEntriesOfAnotherHistory() {
+    // given
+    Node founder = founder();
+    SimulatedDirectory older = founder.directory.afterKill();
+    Node observer = new Node(1);
+    founder.propose();
+    assertThat(time.runUntil(() -> observer.state.nextProducerId() == 510, DEADLINE_MS)).isTrue();
+    founder.kill();
+    histories.remove(founder.id);
+
+    // when
+    Node restored = new Node(founder.id, older);
+    assertThat(time.runUntil(() -> restored.leads, DEADLINE_MS)).isTrue();
+    observer.dead = true; // Lets it fail.
+    restored.propose();
+    time.runMs(1_000);
+
+    // then
+    assertThat(observer.failed).isTrue();
+  }
+
+  @Test
+  void shouldGiveObserversNothingUntilALeaderHasMatchedItsEntries() {
+    // given
+    Node founder = founder();
+    Node second = new Node(1);
+    LogMembers two = new LogMembers(Set.of(founder.id, second.id), Set.of());
+    founder.log.changeMembers(two);
+    assertThat(time.runUntil(() -> second.members.equals(two), DEADLINE_MS)).isTrue();
+    second.kill();
+    Node alone = founder.restarted();
+    time.runMs(1_000);
+
+    // when
+    var fetched = alone.log.source().fetch(new MetadataSource.Request(1, 0, 0));
+    time.runMs(100);
+
+    // then
+    assertThat(fetched).isCompletedExceptionally();
+  }
+
+  @Test
   void shouldRefuseToDecideAsAnObserver() {
     // given
     founder();
