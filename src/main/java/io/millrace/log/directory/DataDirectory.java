@@ -125,7 +125,9 @@ public final class DataDirectory implements Closeable {
     Path path = directory.toAbsolutePath().normalize();
     try {
       createIfMissing(disk, path);
-      disk.list(path);
+      if (disk.list(path).isEmpty()) {
+        syncName(disk, path);
+      }
       Closeable lock = machine.lock(path);
       try {
         return new DataDirectory(disk, path, machine, lock);
@@ -149,7 +151,19 @@ public final class DataDirectory implements Closeable {
               .formatted(parent));
     }
     disk.createDirectories(path);
-    disk.syncDirectory(parent);
+  }
+
+  /** Whoever created the directory may not have synced its parent, which may be unreadable. */
+  private static void syncName(Disk disk, Path path) {
+    Path parent = path.getParent();
+    try {
+      if (parent != null) {
+        disk.syncDirectory(parent);
+      }
+    } catch (IOException e) {
+      LOGGER.warn(
+          "cannot sync {}; run 'sync' if the data directory is new: {}", parent, e.toString());
+    }
   }
 
   /**

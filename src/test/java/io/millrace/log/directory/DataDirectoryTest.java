@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.AlsoAsWindows;
 import io.millrace.log.TestDisks;
+import io.millrace.log.simulation.Loss;
+import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.log.simulation.SimulatedMachine;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -44,6 +47,21 @@ final class DataDirectoryTest {
   @AfterEach
   void close() throws IOException {
     directory.close();
+  }
+
+  @Test
+  void shouldSurviveAPowerLossIfItsCreatorDidNotSyncIt() throws IOException {
+    // given
+    SimulatedDisk disk = new SimulatedDisk();
+    Path root = Path.of("/data");
+    disk.createDirectories(root);
+
+    // when
+    DataDirectory.open(disk, root, new SimulatedMachine("boot")).establish(IDENTITY);
+
+    // then
+    assertThat(DirectoryIdentity.read(disk.afterPowerLoss(Loss.ALL_DROPPED, 0), root))
+        .contains(IDENTITY);
   }
 
   @Test
