@@ -23,6 +23,7 @@ enum FileKind {
   RESERVE("reserve"),
   WRITE_JOURNAL("write-journal\\.[01]"),
   WRITE_JOURNAL_STATE("write-journal\\.state"),
+  REPLAY_LIMIT("replay-limit"),
   STRAY_FOLDER("stray/"),
   STRAY_CHECKPOINT("stray/[^/]+/checkpoints"),
   STRAY_PARTITION("stray/[^/]+/(@.*)?"),

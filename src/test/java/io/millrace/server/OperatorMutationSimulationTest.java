@@ -377,7 +377,7 @@ class OperatorMutationSimulationTest {
             "damage to the journal of writes goes unnoticed",
             LOSE_JOURNAL,
             494,
-            piece("log/journal/JournalReplay", "damage != null && mayLack", "false")));
+            piece("log/journal/JournalReplay", "if (damage != null) {", "if (false) {")));
   }
 
   @ParameterizedTest

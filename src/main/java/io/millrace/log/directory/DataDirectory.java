@@ -98,7 +98,7 @@ public final class DataDirectory implements Closeable {
           "the disk is full: starting with the space of {}", path.resolve(ReserveFile.NAME));
     }
     if (previousStop.needsRecovery() && replay.isNeeded()) {
-      replay.run(partitions.paths(), previousStop == PreviousStop.MACHINE_LOST);
+      replay.run(partitions.paths());
     }
   }
 
@@ -373,6 +373,18 @@ public final class DataDirectory implements Closeable {
 
   public Trash trash() {
     return trash;
+  }
+
+  /** See {@link WriteJournal#isErasureDue}. */
+  public boolean isErasureDue() {
+    return journal != null && journal.isErasureDue();
+  }
+
+  /** See {@link WriteJournal#eraseVoidEntries}. */
+  public void eraseVoidEntries() throws IOException {
+    if (journal != null) {
+      journal.eraseVoidEntries();
+    }
   }
 
   /** As {@link Trash#purge}, and deletes the copies of records in this process's journal. */

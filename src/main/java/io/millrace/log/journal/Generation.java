@@ -76,6 +76,11 @@ final class Generation implements Closeable {
     return number;
   }
 
+  /** The position of the next block. */
+  int position() {
+    return position;
+  }
+
   Set<PartitionId> partitions() {
     return partitions;
   }
@@ -149,12 +154,6 @@ final class Generation implements Closeable {
   void cutEntries() throws IOException {
     file.truncate(JournalFormat.FILE_HEADER_BYTES);
     file.sync();
-  }
-
-  /** Keeps an older copy of the journal's state from making void entries count again. */
-  void eraseHeader() throws IOException {
-    file.write(JournalFormat.fileHeader(number + 2, sizeBytes), 0);
-    sync();
   }
 
   private synchronized void closeSegments() throws IOException {

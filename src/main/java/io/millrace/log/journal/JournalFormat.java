@@ -8,6 +8,8 @@ import io.millrace.model.TopicId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -30,6 +32,7 @@ final class JournalFormat {
   static final int FILE_HEADER_BYTES = 28;
   static final int BLOCK_HEADER_BYTES = 16;
   static final int ENTRY_HEADER_BYTES = 44;
+  static final int PARTITION_BYTES = 20;
 
   private static final int MAGIC = 0x4d52574a;
   private static final int VERSION = 1;
@@ -68,7 +71,15 @@ final class JournalFormat {
     target.putInt(id.partition());
   }
 
-  static PartitionId getPartition(ByteBuffer source) throws IOException {
+  static Set<PartitionId> getPartitions(ByteBuffer source) throws IOException {
+    Set<PartitionId> partitions = new LinkedHashSet<>();
+    while (source.hasRemaining()) {
+      partitions.add(getPartition(source));
+    }
+    return partitions;
+  }
+
+  private static PartitionId getPartition(ByteBuffer source) throws IOException {
     TopicId topic = new TopicId(source.getLong(), source.getLong());
     int number = source.getInt();
     if (number < 0) {

@@ -17,8 +17,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The replay of the journal that an earlier process left: writes its entries into their segments
@@ -29,7 +27,6 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: safe from any thread; blocking.
  */
 public final class JournalReplay {
-  private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
 
   private final Disk disk;
   private final Path directory;
@@ -39,7 +36,7 @@ public final class JournalReplay {
   private final Map<Path, PartitionId> written = new LinkedHashMap<>();
   private JournalState state = new JournalState(0, 0, Stage.IN_USE, Set.of());
   private @Nullable String damage;
-  private boolean mayLack;
+  private ReplayLimit limit = ReplayLimit.NONE;
   private boolean isStateInDoubt;
   private long restoredBytes;
 
@@ -56,9 +53,14 @@ public final class JournalReplay {
     this.mark = mark;
   }
 
-  /** Whether the directory has a journal, or should have one. */
+  /**
+   * Whether the directory has a journal, or should have one. Files without both its mark and its
+   * limit are copies of a former one.
+   */
   public boolean isNeeded() throws IOException {
-    return mark.isSet() || disk.exists(directory.resolve(JournalState.FILE));
+    return mark.isSet()
+        || (disk.exists(directory.resolve(JournalState.FILE))
+            && disk.exists(directory.resolve(ReplayLimit.FILE)));
   }
 
   /** Whether both the mark and the state say that the last process did not stop cleanly. */
@@ -67,22 +69,31 @@ public final class JournalReplay {
   }
 
   /**
-   * Completes and syncs the segments, and changes no other file.
+   * Completes and syncs the segments, and changes no other file. It never relies on the page cache,
+   * which a volume can lose while its machine runs on.
    *
    * @param folders the directories of the partitions
-   * @param isCacheLost whether the machine may have stopped; if not, segments lack nothing
    */
-  public synchronized void run(Map<PartitionId, Path> folders, boolean isCacheLost)
-      throws IOException {
-    mayLack = isCacheLost;
+  public synchronized void run(Map<PartitionId, Path> folders) throws IOException {
+    limit = ReplayLimit.read(disk, directory);
     Path statePath = directory.resolve(JournalState.FILE);
     try {
       state = JournalState.read(disk, directory);
-      mayLack |= state.stage() != Stage.IN_USE;
       damage = state.stage() == Stage.LOST ? statePath + " was lost" : null;
     } catch (IOException e) {
       state = new JournalState(0, 0, Stage.LOST, folders.keySet());
       damage = describe(statePath, e);
+    }
+    if (!limit.partitions().isEmpty()) {
+      // The other partitions have been in use since an earlier replay.
+      Set<PartitionId> kept = new LinkedHashSet<>(limit.partitions());
+      if (state.stage() == Stage.INCOMPLETE && limit.allows(state.first())) {
+        kept.retainAll(state.partitions());
+      }
+      state = keptFor(kept);
+    }
+    if (damage == null && !limit.allows(state.first() + state.generations())) {
+      onOlderCopy();
     }
     for (int i = 0; i < state.generations(); i++) {
       replay(state.first() + i, folders);
@@ -93,10 +104,6 @@ public final class JournalReplay {
       all.addAll(isStateInDoubt ? folders.keySet() : ends.keySet());
       state = new JournalState(state.first(), state.generations(), Stage.IN_USE, all);
     }
-    if (damage != null && !mayLack) {
-      LOG.warn("{}; relying on the segments, since the machine has not restarted", damage);
-      noteAllSegments(folders);
-    }
     for (Map.Entry<Path, PartitionId> segment : written.entrySet()) {
       try (DiskFile file = disk.open(segment.getKey(), true)) {
         file.sync();
@@ -104,7 +111,7 @@ public final class JournalReplay {
         noteGap(segment.getValue(), describe(segment.getKey(), e));
       }
     }
-    if (damage != null && mayLack) {
+    if (damage != null) {
       for (PartitionId id : state.partitions()) {
         if (folders.containsKey(id)) {
           gaps.put(id, new Gap(damage, 0));
@@ -126,7 +133,11 @@ public final class JournalReplay {
   private void replay(long generation, Map<PartitionId, Path> folders) throws IOException {
     Path path = JournalFormat.file(directory, generation);
     try (DiskFile file = disk.open(path, false)) {
-      JournalFormat.read(file, generation, entry -> apply(entry, folders.get(entry.partition())));
+      if (limit.allows(generation)) {
+        JournalFormat.read(file, generation, entry -> apply(entry, folders.get(entry.partition())));
+      } else if (file.size() != JournalFormat.FILE_HEADER_BYTES) {
+        onOlderCopy();
+      }
     } catch (DiskFullException e) {
       throw new DiskFullException(
           "the disk is too full to replay the journal; free up to %d MiB, but keep write-journal.*, which has acknowledged records"
@@ -134,8 +145,16 @@ public final class JournalReplay {
           e);
     } catch (IOException e) {
       damage = describe(path, e);
-      isStateInDoubt |= e instanceof JournalFormat.OtherGenerationException;
+      isStateInDoubt |=
+          !limit.allows(generation) || e instanceof JournalFormat.OtherGenerationException;
     }
+  }
+
+  private void onOlderCopy() {
+    damage =
+        "%s is an older copy, or else %s is"
+            .formatted(directory.resolve(JournalState.FILE), directory.resolve(ReplayLimit.FILE));
+    isStateInDoubt = true;
   }
 
   private void apply(Entry entry, @Nullable Path folder) throws TransientDiskException {
@@ -171,17 +190,6 @@ public final class JournalReplay {
     gaps.putIfAbsent(id, new Gap(what, 0));
   }
 
-  private void noteAllSegments(Map<PartitionId, Path> folders) throws IOException {
-    for (PartitionId id : state.partitions()) {
-      Path folder = folders.get(id);
-      if (folder != null) {
-        disk.list(folder).stream()
-            .filter(name -> name.endsWith(SegmentFiles.LOG_SUFFIX))
-            .forEach(name -> written.put(folder.resolve(name), id));
-      }
-    }
-  }
-
   /**
    * Keeps the journal for a log that lacks records which it may have had. The loss of its last
    * blocks looks like a torn write, and only the log's checkpoint shows it.
@@ -190,7 +198,7 @@ public final class JournalReplay {
    * @param toOffset the end of the missing records
    */
   public synchronized void onRecordsMissing(PartitionId id, String what, long toOffset) {
-    if (mayLack && state.partitions().contains(id) && ends.getOrDefault(id, 0L) < toOffset) {
+    if (state.partitions().contains(id) && ends.getOrDefault(id, 0L) < toOffset) {
       noteGap(
           id,
           "%s (or %s or %s has lost its last entries)"
@@ -216,9 +224,6 @@ public final class JournalReplay {
   /** Durably gives up the entries of a partition whose loss is accepted or repaired. */
   public synchronized void settle(PartitionId id) throws IOException {
     if (gaps.containsKey(id)) {
-      if (state.stage() == Stage.LOST || isStateInDoubt) {
-        JournalState.deleteEntries(disk, directory); // The lost file may yet be put back.
-      }
       Set<PartitionId> rest = new LinkedHashSet<>(gaps.keySet());
       rest.remove(id);
       keepFor(rest);
@@ -226,11 +231,15 @@ public final class JournalReplay {
     }
   }
 
+  private JournalState keptFor(Set<PartitionId> partitions) {
+    Stage stage = state.stage() == Stage.LOST ? Stage.LOST : Stage.INCOMPLETE;
+    return new JournalState(state.first(), state.generations(), stage, partitions);
+  }
+
   private void keepFor(Set<PartitionId> partitions) throws IOException {
     if (!partitions.isEmpty()) {
-      Stage stage = state.stage() == Stage.LOST ? Stage.LOST : Stage.INCOMPLETE;
-      new JournalState(state.first(), state.generations(), stage, partitions)
-          .write(disk, directory);
+      new ReplayLimit(limit.first(), partitions).write(disk, directory);
+      keptFor(partitions).write(disk, directory);
       mark.set(true);
     } else if (mark.isSet() || JournalState.hasFiles(disk, directory)) {
       JournalState.remove(disk, directory, mark);

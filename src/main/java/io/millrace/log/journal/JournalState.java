@@ -1,5 +1,7 @@
 package io.millrace.log.journal;
 
+import static io.millrace.log.journal.JournalFormat.PARTITION_BYTES;
+
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
 import io.millrace.log.segment.CheckedFile;
@@ -7,7 +9,7 @@ import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -18,16 +20,15 @@ import java.util.Set;
  */
 record JournalState(long first, int generations, Stage stage, Set<PartitionId> partitions) {
   static final String FILE = "write-journal.state";
+  static final int MAX_BYTES = 64 << 20;
 
   private static final int MAGIC = 0x4d525753;
   private static final int VERSION = 1;
   private static final int HEAD_BYTES = 10;
-  private static final int PARTITION_BYTES = 20;
-  private static final int MAX_BYTES = 64 << 20;
 
   /** Stored by ordinal. */
   enum Stage {
-    /** The page cache has all that the journal has, unless the machine has stopped. */
+    /** The entries of all partitions count. */
     IN_USE,
     /** A replay could not complete these partitions. */
     INCOMPLETE,
@@ -50,11 +51,8 @@ record JournalState(long first, int generations, Stage stage, Set<PartitionId> p
     if (generations > 2 || stage >= Stage.values().length) {
       throw new IOException("it has " + generations + " generations in stage " + stage);
     }
-    Set<PartitionId> partitions = new LinkedHashSet<>();
-    while (payload.hasRemaining()) {
-      partitions.add(JournalFormat.getPartition(payload));
-    }
-    return new JournalState(first, generations, Stage.values()[stage], partitions);
+    return new JournalState(
+        first, generations, Stage.values()[stage], JournalFormat.getPartitions(payload));
   }
 
   @SuppressWarnings("EnumOrdinal")
@@ -67,10 +65,21 @@ record JournalState(long first, int generations, Stage stage, Set<PartitionId> p
   }
 
   static boolean hasFiles(Disk disk, Path directory) throws IOException {
-    return disk.exists(directory.resolve(FILE))
-        || disk.exists(directory.resolve(FILE + AtomicFile.TEMPORARY_SUFFIX))
-        || disk.exists(JournalFormat.file(directory, 0))
-        || disk.exists(JournalFormat.file(directory, 1));
+    for (Path file : otherFiles(directory)) {
+      if (disk.exists(file)) {
+        return true;
+      }
+    }
+    return disk.exists(directory.resolve(FILE));
+  }
+
+  private static List<Path> otherFiles(Path directory) {
+    return List.of(
+        JournalFormat.file(directory, 0),
+        JournalFormat.file(directory, 1),
+        directory.resolve(FILE + AtomicFile.TEMPORARY_SUFFIX),
+        directory.resolve(ReplayLimit.FILE),
+        directory.resolve(ReplayLimit.FILE + AtomicFile.TEMPORARY_SUFFIX));
   }
 
   /** Deletes a journal whose entries are not needed. Any step may be the last. */
@@ -78,8 +87,9 @@ record JournalState(long first, int generations, Stage stage, Set<PartitionId> p
     mark.set(false);
     disk.delete(directory.resolve(FILE));
     disk.syncDirectory(directory);
-    deleteEntries(disk, directory);
-    disk.delete(directory.resolve(FILE + AtomicFile.TEMPORARY_SUFFIX));
+    for (Path file : otherFiles(directory)) {
+      disk.delete(file);
+    }
     disk.syncDirectory(directory); // Purged records must not return.
   }
 

@@ -6,6 +6,7 @@ import static io.millrace.log.journal.JournalFormat.MAX_BLOCK_BYTES;
 import static io.millrace.log.journal.JournalFormat.PAGE_BYTES;
 
 import io.millrace.log.Disk;
+import io.millrace.log.DiskFile;
 import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.TransientDiskException;
@@ -60,6 +61,9 @@ public final class WriteJournal implements Journal, Closeable {
 
   /** The generations whose entries count, oldest first; at most two. */
   private final List<Generation> live = new CopyOnWriteArrayList<>();
+
+  /** By the number of the file. */
+  private final List<VoidEntries> voided = List.of(new VoidEntries(), new VoidEntries());
 
   private volatile boolean isStopped;
   private volatile long retryAtNanos;
@@ -243,7 +247,7 @@ public final class WriteJournal implements Journal, Closeable {
   private void store(List<Generation> generations, Set<PartitionId> expected) throws IOException {
     Set<PartitionId> partitions = livePartitions();
     partitions.addAll(expected);
-    long first = generations.isEmpty() ? 0 : generations.get(0).number();
+    long first = generations.isEmpty() ? nextNumber : generations.get(0).number();
     JournalState next =
         new JournalState(first, generations.size(), JournalState.Stage.IN_USE, partitions);
     if (!next.equals(stored)) {
@@ -290,6 +294,8 @@ public final class WriteJournal implements Journal, Closeable {
     boolean hasSpace = disk.space(directory).usableBytes() / SPARE_FILES >= fileBytes;
     if (!hasSpace && !isMarked) {
       return false;
+    } else if (!isMarked) {
+      ReplayLimit.raise(disk, directory, nextNumber);
     }
     synchronized (writing) {
       storeLive();
@@ -304,7 +310,9 @@ public final class WriteJournal implements Journal, Closeable {
     if (!isMarked) {
       mark.set(true);
       synchronized (this) {
-        buffer = ByteBuffer.allocateDirect(Math.min(MAX_BLOCK_BYTES, fileBytes - PAGE_BYTES));
+        if (!buffer.isDirect()) {
+          buffer = ByteBuffer.allocateDirect(Math.min(MAX_BLOCK_BYTES, fileBytes - PAGE_BYTES));
+        }
         dropOpenBlock();
       }
       isMarked = true;
@@ -333,16 +341,59 @@ public final class WriteJournal implements Journal, Closeable {
     synchronized (writing) {
       try {
         store(live.subList(1, live.size()), Set.of());
-        oldest.eraseHeader();
       } catch (TransientDiskException e) {
         oldest.cutEntries();
       } catch (IOException e) {
         isStopped = true;
         throw e;
       }
+      raiseLimit(oldest.number() + 1);
       live.remove(0);
     }
+    voided.get((int) (oldest.number() & 1)).add(oldest.position(), time.monotonicNanos());
     oldest.close();
+  }
+
+  /** A shortage must not stop the removals that end it; the next release tries again. */
+  private void raiseLimit(long first) throws IOException {
+    try {
+      ReplayLimit.raise(disk, directory, first);
+    } catch (TransientDiskException e) {
+      LOG.warn("cannot write {}: {}", ReplayLimit.FILE, e.toString());
+    } catch (IOException e) {
+      isStopped = true;
+      throw e;
+    }
+  }
+
+  /** Whether {@link #eraseVoidEntries} has work. Does not block. */
+  public boolean isErasureDue() {
+    return voided.stream().anyMatch(entries -> entries.isDue(time.monotonicNanos()));
+  }
+
+  /** Overwrites the entries that have been void for a minute. */
+  public void eraseVoidEntries() throws IOException {
+    for (int number = 0; number < voided.size(); number++) {
+      if (voided.get(number).isDue(time.monotonicNanos())) {
+        erase(number);
+      }
+    }
+  }
+
+  private void erase(int number) throws IOException {
+    synchronized (releasing) {
+      Path path = JournalFormat.file(directory, number);
+      Optional<Generation> user =
+          live.stream().filter(one -> (one.number() & 1) == number).findAny();
+      if (disk.exists(path)) {
+        try (DiskFile file = disk.open(path, true)) {
+          voided
+              .get(number)
+              .erase(file, writing, () -> user.map(Generation::position).orElse(PAGE_BYTES));
+        }
+      }
+      voided.get(number).forget();
+    }
   }
 
   /** Makes all entries void for a segment from this position on, or for a partition's directory. */
@@ -395,7 +446,7 @@ public final class WriteJournal implements Journal, Closeable {
       }
       synchronized (writing) {
         close();
-        if (disk.exists(directory.resolve(JournalState.FILE)) || isMarked) {
+        if (isMarked || JournalState.hasFiles(disk, directory)) {
           JournalState.remove(disk, directory, mark);
         }
         live.clear();
@@ -408,6 +459,7 @@ public final class WriteJournal implements Journal, Closeable {
   public void close() throws IOException {
     isStopped = true;
     synchronized (releasing) {
+      voided.forEach(VoidEntries::forget);
       for (Generation generation : live) {
         generation.close();
       }

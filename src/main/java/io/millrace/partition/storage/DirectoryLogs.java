@@ -181,10 +181,18 @@ public final class DirectoryLogs implements PartitionLogs {
   public Optional<LogTask<Boolean>> maintainTrash() {
     LogTask<Boolean> task =
         () -> {
-          stored.disposal().maintainTrash();
+          try {
+            if (directory.trash().needsMaintenance()) {
+              stored.disposal().maintainTrash();
+            }
+          } finally {
+            directory.eraseVoidEntries();
+          }
           return true;
         };
-    return directory.trash().needsMaintenance() ? Optional.of(task) : Optional.empty();
+    return directory.trash().needsMaintenance() || directory.isErasureDue()
+        ? Optional.of(task)
+        : Optional.empty();
   }
 
   @Override

@@ -39,6 +39,7 @@ final class Losses {
   private final Disk disk;
   private final Map<PartitionId, Loss> found = new ConcurrentHashMap<>();
   private final Map<PartitionId, Long> endsAfterPowerLoss = new ConcurrentHashMap<>();
+  private final Map<PartitionId, Long> ends = new ConcurrentHashMap<>();
   private volatile boolean areCheckpointsOlder;
 
   Losses(DataDirectory directory, Disk disk) {
@@ -75,6 +76,7 @@ final class Losses {
     }
     if (gaps.isEmpty()) {
       found.remove(id);
+      ends.put(id, survey.endOffset());
       if (lastStop == LastStop.MACHINE_DIED && survey.endOffset() >= 0) {
         endsAfterPowerLoss.put(id, survey.endOffset());
       }
@@ -130,7 +132,7 @@ final class Losses {
   /** Adds that the journal could not complete a partition to what its files have shown. */
   void onJournalGap(PartitionId id, JournalReplay.Gap gap) {
     PartitionCheckpoint known = directory.checkpointOf(id);
-    long logEnd = endsAfterPowerLoss.getOrDefault(id, known.recoveryPoint());
+    long logEnd = Math.max(ends.getOrDefault(id, 0L), known.recoveryPoint());
     long from = of(id).map(RecordLoss::fromOffset).orElse(logEnd);
     long end = Math.max(gap.endOffset(), of(id).map(RecordLoss::logEndOffset).orElse(logEnd));
     found.put(
@@ -184,6 +186,7 @@ final class Losses {
 
   /** Forgets all findings, which are settled or concern a log that is open now. */
   void forget(PartitionId id) {
+    ends.remove(id);
     endsAfterPowerLoss.remove(id);
     found.remove(id);
   }

@@ -35,5 +35,11 @@ class JournalFuzzTest {
     } catch (IOException e) {
       assertThat(e).hasMessageMatching(".*(payload|generations|names partition).*");
     }
+    try {
+      assertThat(ReplayLimit.decode(ByteBuffer.wrap(data)).partitions())
+          .hasSizeLessThanOrEqualTo(data.length / JournalFormat.PARTITION_BYTES);
+    } catch (IOException e) {
+      assertThat(e).hasMessageMatching(".*(payload|names partition).*");
+    }
   }
 }

@@ -145,7 +145,7 @@ final class CrashPointSimulationTest {
 
     // then
     assertThat(journal.savedByReplay).isGreaterThan(100);
-    assertThat(own).hasSize(9);
+    assertThat(own).hasSize(11);
     for (String site : own) {
       JournalCrashes without = new JournalCrashes(one -> one.site().equals(site));
       assertThatThrownBy(without::run, site).isInstanceOf(AssertionError.class);

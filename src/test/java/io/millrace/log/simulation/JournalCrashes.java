@@ -2,6 +2,7 @@ package io.millrace.log.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.AtomicFile;
 import io.millrace.log.Batches;
 import io.millrace.log.Disk;
 import io.millrace.log.Journal;
@@ -19,6 +20,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.testing.Seeds;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,6 +92,7 @@ final class JournalCrashes {
     truncate(logs.get(0));
     write(3);
     replace(logs.get(1));
+    erase();
     write(3);
     long usedBytes = 0;
     for (Path file : disk.files(ROOT)) {
@@ -130,9 +133,21 @@ final class JournalCrashes {
   }
 
   private void truncate(Expected one) throws IOException {
+    SimulatedDisk older = disk.afterKill();
     one.acknowledged -= 2;
     one.log.truncateTo(one.acknowledged, Removal.Cut.DIVERGED).run();
     one.written.subList(one.acknowledged, one.written.size()).clear();
+    SimulatedDisk found = disk.afterPowerLoss(Loss.ALL_DROPPED, 0);
+    for (Path file : older.files(ROOT)) {
+      if (file.getFileName().toString().startsWith("write-journal")) {
+        found.setCapacityBytes(Long.MAX_VALUE);
+        AtomicFile.replace(found, file, older.bytes(file));
+      }
+    }
+    DataDirectory replayed = DataDirectory.open(found, ROOT, new SimulatedMachine("second"));
+    assertThat(Batches.valuesFrom(open(replayed, one.id), 0))
+        .as("with an older journal")
+        .isEqualTo(one.written);
   }
 
   /** Removes a replica, and adds it again without records. */
@@ -143,6 +158,23 @@ final class JournalCrashes {
     one.written.clear();
     data.removeDeleted();
     one.log = open(data, one.id);
+  }
+
+  /** Erases the void entries behind some that count; no power loss may bring them back. */
+  private void erase() throws IOException {
+    write(1);
+    List<ByteBuffer> before = entryFiles(disk);
+    machine.pass(60_000);
+    data.eraseVoidEntries();
+    assertThat(entryFiles(disk.afterPowerLoss(Loss.ALL_DROPPED, 0)))
+        .isEqualTo(entryFiles(disk))
+        .isNotEqualTo(before);
+  }
+
+  private static List<ByteBuffer> entryFiles(SimulatedDisk on) throws IOException {
+    return List.of(
+        ByteBuffer.wrap(on.bytes(ROOT.resolve("write-journal.0"))),
+        ByteBuffer.wrap(on.bytes(ROOT.resolve("write-journal.1"))));
   }
 
   private void stopInEachWay(int seeds) {

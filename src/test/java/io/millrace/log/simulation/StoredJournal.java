@@ -3,6 +3,7 @@ package io.millrace.log.simulation;
 import io.millrace.log.segment.CheckedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -94,8 +95,26 @@ public final class StoredJournal {
     while (state.hasRemaining()) {
       partitions.add(take(state, PARTITION_BYTES));
     }
+    long floor = first;
+    ByteBuffer limit = payload("replay-limit", 0x4d52574c, Integer.MAX_VALUE).orElse(null);
+    if (limit != null) {
+      floor = limit.get(0) == 0 ? first : limit.getLong(1);
+      if (limit.position(9).hasRemaining()) {
+        isInUse = false;
+        partitions.clear();
+      }
+      while (limit.hasRemaining()) {
+        partitions.add(take(limit, PARTITION_BYTES));
+      }
+    } else if (!names.contains("meta.properties")
+        || !new String(files.apply("meta.properties"), StandardCharsets.UTF_8)
+            .contains("version=2")) {
+      return;
+    }
     for (int i = 0; i < generations; i++) {
-      readGeneration(first + i);
+      if ((first + i - floor) >>> 32 == 0) {
+        readGeneration(first + i);
+      }
     }
   }
 

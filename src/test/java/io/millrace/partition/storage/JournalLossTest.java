@@ -15,12 +15,15 @@ import io.millrace.log.AlsoAsWindows;
 import io.millrace.log.Batches;
 import io.millrace.log.Journal;
 import io.millrace.log.LostRecordsException;
+import io.millrace.log.ManualTime;
 import io.millrace.log.NioDisk;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.directory.OfflineReplay;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.simulation.Loss;
+import io.millrace.model.PartitionId;
 import io.millrace.model.Removal;
+import io.millrace.model.TopicPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -40,13 +43,14 @@ final class JournalLossTest {
   private static final Path ENTRIES = ROOT.resolve("write-journal.0");
   private static final Path STATE = ROOT.resolve("write-journal.state");
 
+  private final ManualTime time = new ManualTime();
   private StorageNode node;
   private byte[] stateWithoutPartitions;
 
   @BeforeEach
   void start() throws IOException {
     node = StorageNode.withRecords();
-    node.directory.useJournal(64 << 10, 0, node.time);
+    node.directory.useJournal(64 << 10, 0, time);
     node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
     stateWithoutPartitions = node.disk.bytes(STATE);
     for (int i = 0; i < 3; i++) {
@@ -78,17 +82,115 @@ final class JournalLossTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"missing", "cut", "flipped", "no state"})
-  void shouldNotNeedTheJournalAfterAKill(String damage) throws IOException {
+  void shouldLoseNothingIfALossIsAcceptedAfterAKill(String damage) throws IOException {
     // given
     node.kill();
     inflict(damage);
+    assertThatThrownBy(() -> node.start(ALONE)).isInstanceOf(LostRecordsException.class);
+    assertThat(node.logs.loss(ID).orElseThrow().fromOffset())
+        .as("what an election counts")
+        .isEqualTo(38);
 
     // when
-    node.check();
+    node.logs.acceptLoss(ID, NAME, EPOCH).run();
+    node.open(ID, ALONE);
     node.losePower();
 
     // then
     assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
+  }
+
+  @Test
+  void shouldMissTheJournalOfAVolumeThatWasMountedAgain() throws IOException {
+    // given
+    byte[] marker = node.disk.bytes(ROOT.resolve("running"));
+    node.kill();
+    node.disk = node.disk.afterPowerLoss(Loss.ALL_DROPPED, 0);
+    node.write(ROOT.resolve("running"), marker);
+
+    // when
+    inflict("missing");
+
+    // then
+    assertThatThrownBy(() -> node.start(ALONE)).hasMessageContaining(ENTRIES + " is missing");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"the same journal", "a later journal", "no journal"})
+  void shouldNotReplayAnOlderCopyOfAllItsFiles(String since) throws IOException {
+    // given
+    Map<Path, ByteBuffer> older = node.files(ROOT);
+    older.keySet().removeIf(file -> !file.getFileName().toString().startsWith("write-journal"));
+    if (!since.equals("the same journal")) {
+      node.kill();
+      node.start(ALONE);
+    }
+    if (since.equals("a later journal")) {
+      node.directory.useJournal(64 << 10, -1L << 50, time);
+      node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+    }
+    node.log(ID).truncateTo(36, Removal.Cut.DIVERGED).run();
+    node.log(ID).append(Batches.of(System.currentTimeMillis(), "new"), EPOCH);
+    Batches.flush(node.log(ID));
+    node.losePower();
+
+    // when
+    node.restore(older);
+    node.check();
+
+    // then
+    assertThat(node.valuesBelow(FOLDER)).hasSize(37).endsWith("new");
+    assertThat(node.directory.replay().gaps().isEmpty()).isEqualTo(since.equals("no journal"));
+  }
+
+  @Test
+  void shouldReplayFilesThatComeBackOnlyForPartitionsThatStillWait() throws IOException {
+    // given
+    PartitionId other = new PartitionId(ID.topicId(), 1);
+    node.directory.createPartition(other, new TopicPartition(NAME.topic(), 1));
+    node.losePower();
+    byte[] state = node.disk.bytes(STATE);
+    byte[] entries = node.disk.bytes(ENTRIES);
+    inflict("no state");
+    node.check().inUseBeforeRecovery();
+    assertThatThrownBy(() -> node.open(ID, ALONE)).isInstanceOf(LostRecordsException.class);
+    node.logs.acceptLoss(ID, NAME, EPOCH).run();
+    node.open(ID, ALONE).append(Batches.of(System.currentTimeMillis(), "new"), EPOCH);
+    Batches.flush(node.log(ID));
+    assertThat(node.directory.replay().gaps()).containsOnlyKeys(other);
+    node.losePower();
+
+    // when
+    node.write(STATE, state);
+    node.write(ENTRIES, entries);
+
+    // then
+    assertThat(Batches.valuesFrom(node.start(ALONE), 35)).containsExactly("new");
+    assertThat(node.directory.replay().gaps()).isEmpty();
+  }
+
+  @Test
+  void shouldEraseVoidEntriesAfterAMinuteButNoneThatCount() throws IOException {
+    // given
+    for (int round = 0; round < 2; round++) {
+      node.log(ID).truncateTo(35, Removal.Cut.DIVERGED).run();
+      node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+      write();
+      write();
+    }
+    String removed = values(37, 38).get(0);
+    assertThat(new String(node.disk.bytes(ENTRIES), StandardCharsets.ISO_8859_1)).contains(removed);
+
+    // when
+    time.advanceMs(60_000);
+    node.logs.maintainTrash().ifPresent(Batches::run);
+    node.losePower();
+
+    // then
+    assertThat(new String(node.disk.bytes(ENTRIES), StandardCharsets.ISO_8859_1))
+        .doesNotContain(removed);
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 37));
+    assertThat(node.directory.replay().restoredBytes()).isPositive();
   }
 
   @Test
@@ -121,7 +223,8 @@ final class JournalLossTest {
     node.write(STATE, state);
 
     // then
-    assertThat(node.start(ALONE).endOffset()).isEqualTo(36);
+    assertThatThrownBy(() -> node.start(ALONE)).hasMessageContaining("state is an older copy");
+    assertThat(node.valuesBelow(FOLDER)).isEqualTo(values(0, 36));
   }
 
   @Test

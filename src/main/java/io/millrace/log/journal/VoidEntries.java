@@ -1,0 +1,62 @@
+package io.millrace.log.journal;
+
+import io.millrace.log.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+
+/**
+ * The part of a journal's file that may still have entries of earlier generations. They may be the
+ * last copies of removed records, so they are erased unless new blocks overwrite them soon.
+ *
+ * <p>Threading: under the lock for releases of {@link WriteJournal}; {@link #isDue} from any
+ * thread.
+ */
+final class VoidEntries {
+  private static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** Each step is synced, or the journal's next fsync would wait for all of them. */
+  private static final int STEP_BYTES = 256 << 10;
+
+  private volatile int end;
+  private volatile long dueNanos;
+
+  /** Notes that a generation whose blocks end at this position is void. */
+  void add(int position, long nowNanos) {
+    if (position >= end && position > JournalFormat.PAGE_BYTES) {
+      dueNanos = nowNanos + KEEP_NANOS;
+      end = position;
+    }
+  }
+
+  boolean isDue(long nowNanos) {
+    return end > 0 && nowNanos - dueNanos >= 0;
+  }
+
+  void forget() {
+    end = 0;
+  }
+
+  /**
+   * Overwrites them with zeros, from their end back to the blocks that count.
+   *
+   * @param writing the lock under which blocks are added
+   * @param liveEnd the position of the next block
+   */
+  void erase(DiskFile file, Object writing, IntSupplier liveEnd) throws IOException {
+    ByteBuffer zeros = ByteBuffer.allocate(STEP_BYTES);
+    int to = (int) Math.min(end, file.size());
+    while (true) {
+      synchronized (writing) {
+        int from = Math.max(liveEnd.getAsInt(), to - STEP_BYTES);
+        if (from >= to) {
+          return;
+        }
+        file.write(zeros.clear().limit(to - from), from);
+        to = from;
+      }
+      file.sync();
+    }
+  }
+}
