@@ -41,6 +41,8 @@ final class FlushScheduler {
   private final int maxInFlight;
   private final Metrics.Timer delay;
   private final AppendFiles files;
+  private final Workers pool;
+  private final @Nullable JointFlushes joint;
 
   /** The partitions with unflushed writes, oldest write first. */
   private final Map<HostedPartition, Due> dirty = new LinkedHashMap<>();
@@ -50,7 +52,6 @@ final class FlushScheduler {
   /** Partitions that are flushed and still have an open file, longest clean first. */
   private final Set<HostedPartition> clean = new LinkedHashSet<>();
 
-  private @Nullable JointFlushes joint;
   private int inFlight;
   private int flushingFiles;
   private long groupLimit = 1;
@@ -70,8 +71,17 @@ final class FlushScheduler {
   /**
    * @param maxInFlight the most concurrent fsyncs
    * @param files the node's count of partitions with a file open for appends
+   * @param joint null without a journal; otherwise {@link #afterEvent} must follow each event
    */
-  FlushScheduler(TimeSource time, Metrics metrics, int maxInFlight, AppendFiles files) {
+  FlushScheduler(
+      TimeSource time,
+      Metrics metrics,
+      int maxInFlight,
+      AppendFiles files,
+      Tasks tasks,
+      @Nullable JointFlushes joint) {
+    this.pool = tasks.on(Tasks.Pool.FLUSH);
+    this.joint = joint;
     this.time = time;
     this.files = files;
     this.maxInFlight = maxInFlight;
@@ -79,11 +89,6 @@ final class FlushScheduler {
         metrics.timer(
             "millrace.log.flush.delay",
             "Time from a write to the end of the fsync that covers it.");
-  }
-
-  /** Lets partitions share fsyncs; {@link #afterEvent} must then follow each event. */
-  void share(JointFlushes flushes) {
-    joint = flushes;
   }
 
   /** Starts one fsync for the partitions that the last events have written to. */
@@ -231,7 +236,7 @@ final class FlushScheduler {
     flushingFiles += group.size();
     long beganNanos = time.monotonicNanos();
     group.start(
-        first.flushPool(),
+        pool,
         () -> {},
         () -> {
           inFlight--;

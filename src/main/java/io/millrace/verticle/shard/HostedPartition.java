@@ -44,10 +44,6 @@ final class HostedPartition {
     return closing;
   }
 
-  Workers flushPool() {
-    return tasks.on(Tasks.Pool.FLUSH);
-  }
-
   /** Runs a flush that is due, on workers that sync the sink before they report it as done. */
   void flush(
       Workers workers,

@@ -122,25 +122,24 @@ final class Shard {
     parts.add(new ReplicaMoves(environment, tasks, partitions::latestImage));
     parts.add(shares);
     if (!environment.isAlone()) {
-      parts.add(new InSyncReplicaCheck(environment, partitions, handBack));
+      parts.add(new InSyncReplicaCheck(environment, partitions, replies, handBack));
     }
     partitions.reportTo(parts);
   }
 
   private static FlushScheduler flushScheduler(ShardEnvironment environment, Tasks tasks) {
-    FlushScheduler scheduler =
-        new FlushScheduler(
-            environment.time(),
-            environment.metrics(),
-            environment.settings().get(ServerSettings.BACKGROUND_THREADS),
-            environment.limits().appendFiles());
     AtomicInteger running = environment.limits().jointFlushes();
-    environment
-        .logs()
-        .journal()
-        .map(journal -> new JointFlushes(journal, tasks.on(Tasks.Pool.FLUSH), running))
-        .ifPresent(scheduler::share);
-    return scheduler;
+    return new FlushScheduler(
+        environment.time(),
+        environment.metrics(),
+        environment.settings().get(ServerSettings.BACKGROUND_THREADS),
+        environment.limits().appendFiles(),
+        tasks,
+        environment
+            .logs()
+            .journal()
+            .map(journal -> new JointFlushes(journal, tasks.on(Tasks.Pool.FLUSH), running))
+            .orElse(null));
   }
 
   /** By the new protocol, the first batch of a transaction adds the partition to it. */

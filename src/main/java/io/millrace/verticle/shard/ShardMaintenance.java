@@ -58,6 +58,7 @@ final class ShardMaintenance implements ShardListener {
   private final ArrayDeque<Runnable> afterCheckpoint = new ArrayDeque<>();
   private final Set<HostedPartition> retentionAfterFlush = new LinkedHashSet<>();
   private Consumer<Collection<HostedPartition>> afterRetention = all -> {};
+  private boolean hasNewLog;
   private boolean checkpointing;
   private boolean checkpointWaits;
   private long lastCheckpointNanos;
@@ -136,6 +137,7 @@ final class ShardMaintenance implements ShardListener {
     upkeepRound.add(opened);
     checkpointRound.add(opened);
     retention.add(opened);
+    hasNewLog |= opened.partition().log().endOffset() == 0;
   }
 
   @Override
@@ -347,6 +349,10 @@ final class ShardMaintenance implements ShardListener {
   /** Runs the next step of scrubbing and compaction, which limit their own rates. */
   @Override
   public void onTick() {
+    if (hasNewLog && !checkpointing) {
+      hasNewLog = false;
+      checkpoint(); // Only its checkpoint shows that a log's directory is missing.
+    }
     compaction.run();
     scrub();
   }

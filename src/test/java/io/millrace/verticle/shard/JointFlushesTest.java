@@ -48,8 +48,7 @@ final class JointFlushesTest {
   private final QueuedTasks tasks = new QueuedTasks();
   private final ManualTime time = new ManualTime();
   private final AtomicInteger runningOnNode = new AtomicInteger();
-  private final FlushScheduler flushes =
-      new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1));
+  private FlushScheduler flushes;
   private final List<HostedPartition> partitions = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
 
@@ -59,8 +58,15 @@ final class JointFlushesTest {
     DataDirectory data = DataDirectory.open(disk, ROOT, new SimulatedMachine("boot"));
     data.establish(new DirectoryIdentity("c", SELF, "d"));
     data.useJournal(2 << 20, 0, time);
-    flushes.share(
-        new JointFlushes(data.journal().orElseThrow(), tasks.on(Tasks.Pool.FLUSH), runningOnNode));
+    flushes =
+        new FlushScheduler(
+            time,
+            Metrics.NONE,
+            2,
+            new AppendFiles(100, 1),
+            tasks,
+            new JointFlushes(
+                data.journal().orElseThrow(), tasks.on(Tasks.Pool.FLUSH), runningOnNode));
     for (int number = 0; number < 3; number++) {
       partitions.add(host(data, number));
     }

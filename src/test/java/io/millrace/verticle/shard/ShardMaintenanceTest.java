@@ -85,7 +85,9 @@ class ShardMaintenanceTest {
             new NodeLimits(BrokerSettings.of(Map.of()), 1, time));
     upkeep =
         new ShardMaintenance(
-            environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1)));
+            environment,
+            tasks,
+            new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1), tasks, null));
     hosted = hosted(log);
     upkeep.onOpened(hosted);
   }
@@ -93,6 +95,16 @@ class ShardMaintenanceTest {
   @AfterEach
   void stop() throws Exception {
     vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void shouldCheckpointANewLogBeforeTheInterval() {
+    // when
+    upkeep.onTick();
+    tasks.runAll();
+
+    // then
+    assertThat(logs.checkpoints).containsKey(hosted.partition().id());
   }
 
   @Test
@@ -230,6 +242,9 @@ class ShardMaintenanceTest {
   @Test
   void shouldScrubWhatIsColdAndRestWhenNothingIs() throws IOException {
     // given
+    upkeep.onTick();
+    tasks.runAll();
+    tasks.pools.clear();
     append();
     LogTask<Long> flush = hosted.partition().beginFlush(TailSink.NONE);
     hosted.partition().onFlushed(flush.run());
@@ -285,7 +300,9 @@ class ShardMaintenanceTest {
     records.setCold(true);
     ShardMaintenance shard =
         new ShardMaintenance(
-            environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1)));
+            environment,
+            tasks,
+            new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1), tasks, null));
     shard.onOpened(hosted);
     shard.onUpkeepTick();
     return shard;

@@ -114,7 +114,7 @@ final class ShardStorageTest {
             NoQueues.environment(),
             NoTiers.environment(),
             new NodeLimits(settings, 1, time));
-    flushes = new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1));
+    flushes = new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1), tasks, null);
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     replies = new FollowerReplyHandler(logs, flushes, upkeep);
     ReplicaFetcher idle =
