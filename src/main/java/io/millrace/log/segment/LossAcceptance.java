@@ -107,7 +107,9 @@ public final class LossAcceptance {
   private void cutAt(Segment segment, BatchPosition from) throws IOException {
     deleteDerivedFiles();
     Path path = segment.log().path();
-    long cutEnd = Math.max(from.offset() + 1, segment.nextOffset());
+    boolean isLast = segment.nextOffset() == segment.baseOffset(); // No name tells where it ends.
+    long next = isLast ? LogSurvey.of(disk, directory).endOffset() : segment.nextOffset();
+    long cutEnd = Math.max(from.offset() + 1, next);
     Path place =
         cut.createDirectory(from.offset(), cutEnd, (long) segment.sizeBytes() - from.position());
     Path kept = SegmentFiles.log(place, from.offset());

@@ -91,9 +91,13 @@ final class Disposal {
       PartitionDirectory place, Removal reason, Departure departure, PartitionCheckpoint known)
       throws IOException {
     long size = departure.sizeBytes();
+    long end = departure.endOffset();
+    if (reason == Cut.DAMAGED) {
+      // A log that was opened with damage in its last segment does not know what follows it.
+      end = Math.max(end, read(place, reason, known, false).origin().endOffset());
+    }
     Records records =
-        new Records(
-            place.id(), place.name(), reason, departure.fromOffset(), departure.endOffset(), size);
+        new Records(place.id(), place.name(), reason, departure.fromOffset(), end, size);
     Fate fate = reason instanceof Cut cut ? placeOf(cut) : Fate.TRASH;
     // Also without records, the checkpoint in repair/ tells what a damaged replica had.
     if (size == 0 && fate != Fate.REPAIR) {
