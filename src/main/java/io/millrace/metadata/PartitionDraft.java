@@ -38,6 +38,7 @@ final class PartitionDraft {
   private List<NodeId> lastKnownInSync;
   private final Set<NodeId> replaced;
   private int lossAcceptedEpoch;
+  private long leaderStartOffset;
   private boolean unclean;
   private boolean newHistory;
   private final Set<NodeId> lost = new HashSet<>();
@@ -61,6 +62,7 @@ final class PartitionDraft {
     this.lastKnownInSync = before.lastKnownInSync();
     this.replaced = new HashSet<>(before.replacedReplicas());
     this.lossAcceptedEpoch = before.lossAcceptedEpoch();
+    this.leaderStartOffset = before.leaderStartOffset();
     this.unclean = before.leaderUnclean();
   }
 
@@ -126,6 +128,12 @@ final class PartitionDraft {
     lastKnownInSync = List.of();
     unclean |= !cleanly;
     newHistory |= !cleanly;
+    leaderStartOffset = cleanly ? leaderStartOffset : 0;
+  }
+
+  /** Has the leader that was just elected delete its records below this offset. */
+  void setLeaderStart(long offset) {
+    leaderStartOffset = offset;
   }
 
   /** Begins a leader epoch of at least this number, under the same leader. */
@@ -230,7 +238,8 @@ final class PartitionDraft {
             stillUnclean,
             newEligible,
             newReplaced,
-            lossAcceptedEpoch);
+            lossAcceptedEpoch,
+            stillUnclean ? leaderStartOffset : 0);
   }
 
   /**

@@ -69,7 +69,8 @@ final class PartitionRules {
         change.leaderUnclean(),
         change.eligibleLeaderReplicas(),
         change.replacedReplicas(),
-        change.lossAcceptedEpoch());
+        change.lossAcceptedEpoch(),
+        change.leaderStartOffset());
   }
 
   private static void checkReplicas(PartitionImage partition) {

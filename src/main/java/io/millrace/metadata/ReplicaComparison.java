@@ -66,7 +66,7 @@ final class ReplicaComparison {
     Optional<NodeId> inSync =
         election.first(draft, node -> draft.inSync().contains(node) && isLongestComplete(node));
     if (inSync.isPresent()) {
-      draft.setLeader(inSync.get(), true);
+      lead(inSync.get(), true);
       draft.setInSync(
           draft.inSync().stream()
               .filter(node -> election.isActive(node) && isWhole(node))
@@ -161,10 +161,22 @@ final class ReplicaComparison {
 
   /** Of equal logs, one that was in sync last: the others may have missed a deletion of records. */
   private Optional<NodeId> longestWhole() {
-    return best(
-        this::isWhole,
-        Comparator.comparing(this::position)
-            .thenComparing(node -> draft.lastKnownInSync().contains(node) && !isEmptied(node)));
+    Optional<NodeId> byEpoch =
+        best(
+            this::isWhole,
+            Comparator.comparing(this::position)
+                .thenComparing(node -> draft.lastKnownInSync().contains(node) && !isEmptied(node)));
+    long end = byEpoch.map(node -> position(node).endOffset()).orElse(0L);
+    return best(node -> hasDeletedBeyond(node, end), Comparator.comparing(this::position))
+        .or(() -> byEpoch);
+  }
+
+  /** A log that has deleted all its records has no epoch by which it could be compared. */
+  private boolean hasDeletedBeyond(NodeId node, long offset) {
+    return draft.lastKnownInSync().contains(node)
+        && isWhole(node)
+        && position(node).lastEpoch() < 0
+        && position(node).endOffset() > offset;
   }
 
   /** The first of the best active replicas. */
@@ -177,8 +189,26 @@ final class ReplicaComparison {
   }
 
   private void leadAlone(NodeId replica, boolean cleanly) {
-    draft.setLeader(replica, cleanly);
+    lead(replica, cleanly);
     draft.setInSync(List.of(replica));
+  }
+
+  /** The start never passes the leader's end, since later offsets are given to new records. */
+  private void lead(NodeId replica, boolean cleanly) {
+    long start = Math.max(before.leaderStartOffset(), cleanly ? 0 : missedStart(replica));
+    draft.setLeader(replica, cleanly);
+    draft.setLeaderStart(Math.min(start, position(replica).endOffset()));
+  }
+
+  /** The offset below which all last known in-sync replicas have deleted; 0 if this one has too. */
+  private long missedStart(NodeId replica) {
+    long start =
+        draft.lastKnownInSync().stream()
+            .filter(node -> isWhole(node) && !isEmptied(node))
+            .mapToLong(node -> position(node).startOffset())
+            .min()
+            .orElse(0);
+    return start > position(replica).startOffset() ? start : 0;
   }
 
   /** Whether the replica has told what it has, or what it has lost. */

@@ -121,6 +121,7 @@ public final class SurvivorState {
         false,
         List.of(),
         lastKnown.stream().filter(old.replacedReplicas()::contains).toList(),
-        old.lossAcceptedEpoch());
+        old.lossAcceptedEpoch(),
+        0);
   }
 }

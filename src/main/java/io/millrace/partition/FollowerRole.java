@@ -6,6 +6,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.Removal.Cut;
 import io.millrace.model.Removal.Trim;
+import io.millrace.record.BatchHeader;
 import io.millrace.replication.FollowerReplica;
 import io.millrace.replication.FollowerStep;
 import io.millrace.replication.ReplicaFetch;
@@ -24,6 +25,7 @@ final class FollowerRole {
   private final PartitionLog log;
   private final FollowerReplica replica;
   private final Cut divergence;
+  private Optional<String> newCopyReason = Optional.empty();
 
   FollowerRole(
       NodeId leader, int leaderEpoch, boolean leaderUnclean, PartitionLog log, long highWatermark) {
@@ -39,6 +41,16 @@ final class FollowerRole {
 
   FollowerReplica replica() {
     return replica;
+  }
+
+  /** Why only a new copy of the leader's log can take the place of this one, if so. */
+  Optional<String> newCopyReason() {
+    return newCopyReason;
+  }
+
+  private Result awaitNewCopy(String reason) {
+    newCopyReason = Optional.of(reason);
+    return new Result.Next(new FollowerAction.Stop());
   }
 
   ReplicaFetch nextFetch() {
@@ -75,6 +87,9 @@ final class FollowerRole {
     if (step instanceof FollowerStep.Broken broken) {
       return new Result.Broken(broken.reason());
     }
+    if (step instanceof FollowerStep.CopyAnew anew) {
+      return awaitNewCopy(anew.reason());
+    }
     return new Result.Next(
         step instanceof FollowerStep.Retry retry
             ? new FollowerAction.BackOff(retry.reason())
@@ -106,8 +121,15 @@ final class FollowerRole {
   private Result append(ReplicaReply answer, ByteBuffer batches) {
     long bytes = batches.remaining();
     if (bytes > 0) {
+      boolean startsWithinBatch =
+          log.endOffset() == log.startOffset()
+              && bytes >= Long.BYTES
+              && BatchHeader.baseOffset(batches, batches.position()) < log.endOffset();
       AppendOutcome outcome = log.appendAsFollower(batches, replica.leaderEpoch());
       if (outcome instanceof AppendOutcome.Refused refused) {
+        if (startsWithinBatch) {
+          return awaitNewCopy("this empty log starts within one of the leader's batches");
+        }
         // Batches before the refused one are in the log: the next fetch continues after them.
         return new Result.Next(
             new FollowerAction.BackOff(refused.error() + ": " + refused.reason()));

@@ -261,7 +261,7 @@ public final class Partition {
     boolean follows = !isChosen && image.leader().isPresent() && offline.isEmpty();
     if (role.isChangedBy(image, leads, follows)) {
       stopRole("the partition's leader changed before the batch was committed");
-      role.begin(image, leads, follows);
+      role.begin(image, leads, follows, tier.keepsHistory());
     }
     LeaderRole leading = role.leader();
     if (leading != null && image.leaderEpoch() == role.leaderEpoch()) {

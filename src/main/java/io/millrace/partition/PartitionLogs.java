@@ -9,6 +9,7 @@ import io.millrace.model.Removal.Cut;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.Collection;
 import java.util.Map;
@@ -55,6 +56,11 @@ public interface PartitionLogs {
    * @param leaderEpoch the epoch in which this replica is going to lead
    */
   LogTask<?> acceptLoss(PartitionId id, TopicPartition name, int leaderEpoch);
+
+  /**
+   * Sets the files of a closed log aside, so that it is opened empty and copied from its leader.
+   */
+  LogTask<?> copyAnew(PartitionId id, TopicPartition name, PartitionImage partition, String why);
 
   /** The partitions whose former files wait for {@link #endRepair}. Does not block. */
   default Set<PartitionId> inRepair() {

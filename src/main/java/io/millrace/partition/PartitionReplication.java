@@ -37,6 +37,12 @@ public final class PartitionReplication {
     return truncating;
   }
 
+  /** See {@link FollowerRole#newCopyReason}. */
+  public Optional<String> newCopyReason() {
+    FollowerRole following = partition.following();
+    return following == null ? Optional.empty() : following.newCopyReason();
+  }
+
   /** Whether this node is the partition's only assigned replica. */
   public boolean isOnlyReplica() {
     PartitionImage image = partition.image();
@@ -95,13 +101,30 @@ public final class PartitionReplication {
         truncating || partition.offline().isPresent() || !partition.repair().mayLead(),
         loss.isEmpty() && damagedFrom.isPresent()
             ? Optional.of(new RecordLoss(damagedFrom.getAsLong(), end, end, highWatermark, false))
-            : loss);
+            : loss,
+        partition.tier().keepsHistory() ? 0 : log.startOffset());
+  }
+
+  /** Whether it leads alone, and its election has set its log start offset. */
+  public boolean leadsFromGivenStart() {
+    PartitionImage image = partition.image();
+    return partition.leading() != null
+        && image != null
+        && image.leaderStartOffset() > 0
+        && image.inSyncReplicas().size() == 1;
+  }
+
+  /** The task of the deletion that this replica made up for when it was elected; returned once. */
+  public Optional<LogTask<?>> takeMissedDeletion() {
+    return partition.role().takeMissedDeletion();
   }
 
   /** The leader to fetch from now, if there is one. */
   public Optional<NodeId> leaderToFetchFrom() {
     FollowerRole following = partition.following();
-    return following == null || truncating ? Optional.empty() : Optional.of(following.leader());
+    return following == null || truncating || following.newCopyReason().isPresent()
+        ? Optional.empty()
+        : Optional.of(following.leader());
   }
 
   /** The next fetch for the leader; only if there is a leader to fetch from. */
@@ -150,6 +173,8 @@ public final class PartitionReplication {
     if (next instanceof FollowerAction.Truncate) {
       truncating = true;
       return next;
+    } else if (following.newCopyReason().isPresent()) {
+      partition.changed();
     }
     return partition.following() == null ? new FollowerAction.Stop() : next;
   }

@@ -1,8 +1,10 @@
 package io.millrace.partition;
 
+import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Removal;
 import io.millrace.model.image.PartitionImage;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ final class ReplicaRole {
   private long lastHighWatermark;
   private @Nullable LeaderRole leader;
   private @Nullable FollowerRole follower;
+  private Optional<LogTask<?>> missedDeletion = Optional.empty();
 
   ReplicaRole(
       PartitionId id, PartitionEnvironment environment, PartitionLog log, long highWatermark) {
@@ -58,9 +61,18 @@ final class ReplicaRole {
             && (leads != (leader != null) || follows != (follower != null)));
   }
 
-  /** Begins the role of an image, after {@link #stop}. */
-  void begin(PartitionImage image, boolean leads, boolean follows) {
+  /**
+   * Begins the role of an image, after {@link #stop}.
+   *
+   * @param keepsHistory whether an object store has the records below the log's start
+   */
+  void begin(PartitionImage image, boolean leads, boolean follows, boolean keepsHistory) {
     leaderEpoch = image.leaderEpoch();
+    long start = Math.min(image.leaderStartOffset(), log.endOffset());
+    if (leads && start > log.startOffset()) {
+      missedDeletion = Optional.of(log.deleteRecordsBefore(start, Removal.Trim.LEADER_START));
+      lastHighWatermark = Math.max(lastHighWatermark, start);
+    }
     long known = Math.min(lastHighWatermark, log.endOffset());
     if (leads) {
       leader = new LeaderRole(id, environment, log, image, known);
@@ -68,7 +80,16 @@ final class ReplicaRole {
       follower =
           new FollowerRole(
               image.leader().orElseThrow(), leaderEpoch, image.leaderUnclean(), log, known);
+      if (!keepsHistory && !image.mayLead(environment.self())) {
+        follower.replica().doubtStart();
+      }
     }
+  }
+
+  Optional<LogTask<?>> takeMissedDeletion() {
+    Optional<LogTask<?>> taken = missedDeletion;
+    missedDeletion = Optional.empty();
+    return taken;
   }
 
   /** Called without a role, when the log's end has been moved. */

@@ -20,6 +20,7 @@ public final class FollowerReplica {
   private final boolean leaderUnclean;
   private final ReplicaLog log;
   private long highWatermark;
+  private boolean isStartInDoubt;
 
   /**
    * Starts following a leader.
@@ -34,6 +35,18 @@ public final class FollowerReplica {
     this.log = log;
     this.highWatermark = highWatermark;
     requireOrder();
+  }
+
+  /**
+   * Has an empty log compare its start with the leader's before it follows. While this replica was
+   * out of sync, a leader without the deleted records may have used their offsets again.
+   */
+  public void doubtStart() {
+    isStartInDoubt = true;
+  }
+
+  private boolean asksForStart() {
+    return isStartInDoubt && log.startOffset() > 0 && log.endOffset() == log.startOffset();
   }
 
   public int leaderEpoch() {
@@ -56,6 +69,9 @@ public final class FollowerReplica {
    * about what follows.
    */
   private int lastFetchedEpoch() {
+    if (asksForStart()) {
+      return leaderEpoch + 1; // No leader has it, so the fetch counts for nothing.
+    }
     return log.endOffset() == log.startOffset() ? -1 : log.latestEpoch();
   }
 
@@ -78,13 +94,22 @@ public final class FollowerReplica {
       return new FollowerStep.Ignore();
     }
     if (answer.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-      return answer.logStartOffset() > log.endOffset()
-          ? new FollowerStep.StartOverAt(answer.logStartOffset())
-          : new FollowerStep.Retry(answer.reason());
+      isStartInDoubt = answer.logStartOffset() <= log.endOffset();
+      return isStartInDoubt
+          ? new FollowerStep.Retry(answer.reason())
+          : new FollowerStep.StartOverAt(answer.logStartOffset());
+    } else if (asksForStart()) {
+      isStartInDoubt = answer.logStartOffset() < log.startOffset();
+      return isStartInDoubt
+          ? new FollowerStep.CopyAnew(
+              "the leader's log starts at offset %s, and this empty one at %s"
+                  .formatted(answer.logStartOffset(), log.startOffset()))
+          : new FollowerStep.Ignore();
+    } else if (answer.diverging().isPresent()) {
+      return truncateToDivergence(answer.diverging().get());
     }
-    return answer.diverging().isEmpty()
-        ? new FollowerStep.Append()
-        : truncateToDivergence(answer.diverging().get());
+    isStartInDoubt = false;
+    return new FollowerStep.Append();
   }
 
   private FollowerStep truncateToDivergence(EpochEnd leaders) {
@@ -102,7 +127,7 @@ public final class FollowerReplica {
               .formatted(target, log.endOffset()));
     }
     if (target < log.startOffset()) {
-      return new FollowerStep.Broken(
+      return new FollowerStep.CopyAnew(
           "the leader's log diverges from this one at offset %s, before its start at %s"
               .formatted(target, log.startOffset()));
     }

@@ -26,6 +26,9 @@ public sealed interface FollowerStep {
    */
   record SetAsideFrom(long offset) implements FollowerStep {}
 
-  /** The logs have diverged at an offset that this one does not have. */
+  /** This log has deleted offsets that the leader may have given to other records. */
+  record CopyAnew(String reason) implements FollowerStep {}
+
+  /** The logs have diverged at an offset beyond the end of this one. */
   record Broken(String reason) implements FollowerStep {}
 }

@@ -103,7 +103,8 @@ class ReplicationRulesTest {
             false,
             none,
             List.of(ONE),
-            -1);
+            -1,
+            0);
     TopicImage topic =
         new TopicImage(
             TOPIC, new TopicName("t"), List.of(emptied), TopicSettings.of(Map.of()), false);

@@ -67,15 +67,20 @@ class ReplicaComparisonTest {
   }
 
   private void report(NodeId node, long endOffset, long highWatermark) {
+    report(node, 0, endOffset, highWatermark);
+  }
+
+  private void report(NodeId node, long startOffset, long endOffset, long highWatermark) {
     rules.tellPosition(
         node,
         new ReplicaPosition(
-            endOffset == 0 ? -1 : 0,
+            endOffset == startOffset ? -1 : 0,
             endOffset,
             highWatermark,
             rules.partition().leaderEpoch(),
             false,
-            Optional.empty()));
+            Optional.empty(),
+            startOffset));
     rules.elect();
   }
 
@@ -183,6 +188,74 @@ class ReplicaComparisonTest {
 
     // then
     assertThat(rules.partition().leader()).contains(TWO);
+  }
+
+  private void electLongerLogThatMissedADeletion() {
+    stopFollowerThenLeader(rules);
+    start(ONE, true);
+    start(TWO, false);
+    report(ONE, 50, 70, 70);
+    report(TWO, 0, 80, 40);
+  }
+
+  @Test
+  void shouldTellALongerLogOfTheDeletionThatItMissed() {
+    // when
+    electLongerLogThatMissedADeletion();
+
+    // then
+    assertThat(rules.partition().leader()).contains(TWO);
+    assertThat(rules.partition().leaderStartOffset()).isEqualTo(50);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"80, 50", "30, 30"})
+  void shouldRepeatAMissedDeletionButNotForOffsetsThatAreGivenAgain(long end, long start) {
+    // given
+    electLongerLogThatMissedADeletion();
+    rules.fence(ONE);
+    rules.fence(TWO);
+
+    // when
+    start(TWO, true);
+    report(TWO, 0, end, 0);
+
+    // then
+    assertThat(rules.partition().leader()).contains(TWO);
+    assertThat(rules.partition().leaderStartOffset()).isEqualTo(start);
+  }
+
+  @Test
+  void shouldElectALogThatHasDeletedMoreThanTheOthersHave() {
+    // given
+    stopFollowerThenLeader(rules);
+    start(ONE, true);
+    start(TWO, false);
+
+    // when
+    report(ONE, 90, 90, 90);
+    report(TWO, 0, 80, 40);
+
+    // then
+    assertThat(rules.partition().leader()).contains(ONE);
+  }
+
+  @Test
+  void shouldNotSpreadWhatOnlyOneOfTheInSyncReplicasHasDeleted() {
+    // given
+    rules.brokers(ONE, TWO);
+    rules.topic(List.of(ONE, TWO));
+    rules.fence(ONE, TWO);
+    start(ONE, true);
+    start(TWO, true);
+
+    // when
+    report(ONE, 50, 70, 70);
+    report(TWO, 0, 80, 70);
+
+    // then
+    assertThat(rules.partition().leader()).contains(TWO);
+    assertThat(rules.partition().leaderStartOffset()).isZero();
   }
 
   @Test

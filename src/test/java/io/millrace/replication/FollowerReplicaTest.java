@@ -14,6 +14,8 @@ import io.millrace.replication.FollowerStep.TruncateTo;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FollowerReplicaTest {
   private static final int EPOCH = 7;
@@ -40,6 +42,44 @@ class FollowerReplicaTest {
 
     // when // then
     assertThat(follower(30, false).nextFetch().lastFetchedEpoch()).isEqualTo(-1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"29, CopyAnew, 8", "30, Ignore, -1"})
+  void shouldFollowWithAnEmptyLogOnlyIfTheLeaderHasNothingBelow(
+      long start, String step, int nextEpoch) {
+    // given
+    log.start = 30;
+    FollowerReplica follower = follower(30, true);
+    follower.doubtStart();
+    int asked = follower.nextFetch().lastFetchedEpoch();
+
+    // when
+    FollowerStep next =
+        follower.onAnswer(
+            new ReplicaReply(
+                ErrorCode.NONE,
+                "",
+                EPOCH,
+                30,
+                asked,
+                50,
+                start,
+                Optional.of(new EpochEnd(EPOCH, 50))));
+
+    // then
+    assertThat(next.getClass().getSimpleName()).isEqualTo(step);
+    assertThat(follower.nextFetch().lastFetchedEpoch()).isEqualTo(nextEpoch);
+  }
+
+  @Test
+  void shouldBeCopiedAnewIfTheLeaderDivergesBeforeItsStart() {
+    // given
+    log.start = 20;
+
+    // when // then
+    assertThat(follower(30, true).onAnswer(answer(EPOCH, 30, new EpochEnd(4, 15))))
+        .isInstanceOf(FollowerStep.CopyAnew.class);
   }
 
   @Test

@@ -120,10 +120,22 @@ final class Accidents {
       operator.restartOneByOne();
       world.pass(2_000);
     } else if (operator.serving().size() == world.nodes().size()) {
+      world.topics().stream()
+          .limit(1)
+          .forEach(topic -> operator.alter(topic.name(), Map.of("min.insync.replicas", "1")));
+      backups.clear();
+      takeBackups();
       world.pass(5_000);
       world.nodes().forEach(OperatedNode::disable);
       world.nodes().forEach(world.outages()::kill);
-      restoreBackup(world.pick(world.nodes()));
+      OperatedNode victim = world.pick(world.nodes());
+      restoreBackup(victim);
+      if (random.nextBoolean()) {
+        // A silent machine is fenced only after the others have registered, so it is in sync last.
+        world.outages().cut(victim, world.others(victim), 10_000);
+        world.others(victim).forEach(OperatedNode::enable);
+        world.await(world.outages()::isCalm, 15_000);
+      }
       world.nodes().forEach(OperatedNode::enable);
       return;
     }
@@ -160,7 +172,11 @@ final class Accidents {
       nodes.forEach(OperatedNode::onAccident);
       world.ledger().harm(restored, Ledger.Cause.SILENT, () -> restored.mount(snapshot));
       world.ledger().onRestored();
-      boolean isInTime = world.outages().areOver() && random.nextInt(3) > 0;
+      // A drain may have taken the third's vote meanwhile. It cannot lead then, and only reports.
+      boolean canLead =
+          world.history().voters().stream()
+              .anyMatch(voter -> voter.nodeId().equals(nodes.get(2).id()));
+      boolean isInTime = canLead && world.outages().areOver() && random.nextInt(3) > 0;
       if (!isInTime) {
         world.history().onForgotten(nodes.get(2), voters);
       }

@@ -4,6 +4,8 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -39,13 +41,16 @@ final class Deletions {
   }
 
   void deleteRecords(PartitionId id) {
+    deleteRecords(id, random.nextBoolean());
+  }
+
+  private void deleteRecords(PartitionId id, boolean takesAll) {
     List<Ledger.Entry> owed = world.ledger().owed(id);
     List<OperatedNode> leaders = world.clients().leaders(id);
     if (owed.isEmpty() || leaders.isEmpty()) {
       return;
     }
-    long before =
-        (random.nextBoolean() ? owed.get(owed.size() - 1) : world.pick(owed)).offset() + 1;
+    long before = (takesAll ? owed.get(owed.size() - 1) : world.pick(owed)).offset() + 1;
     NodeProcess process = world.pick(leaders).serving().orElseThrow();
     world.note("operator: deletes %s before offset %s", world.name(id), before);
     if (!SimulatedClients.isCompacted(world.image().topic(id.topicId()).orElseThrow())) {
@@ -61,6 +66,63 @@ final class Deletions {
     if (world.await(start.future(), REQUEST_MS) && !process.loop().hasEnded()) {
       world.note("operator: they are deleted");
       confirmedStarts.merge(id, before, Math::max);
+    }
+  }
+
+  /** A leader deletes alone, and then loses its power and records that its follower has. */
+  void deleteWhileFollowerIsAway() {
+    for (PartitionId id : world.partitions()) {
+      PartitionImage partition = world.image().partition(id).orElseThrow();
+      List<OperatedNode> leaders = world.clients().leaders(id);
+      if (partition.inSyncReplicas().size() == 2
+          && leaders.size() == 1
+          && !SimulatedClients.isCompacted(world.image().topic(id.topicId()).orElseThrow())) {
+        TopicName topic = world.name(id).topic();
+        world
+            .operator()
+            .alter(
+                topic,
+                Map.of("min.insync.replicas", "1", "flush.mode", "async", "flush.ms", "20000"));
+        world.clients().burst(id, 3);
+        world.pass(50);
+        world.others(leaders.get(0)).stream()
+            .filter(node -> partition.mayLead(node.id()))
+            .forEach(world.operator()::stop);
+        boolean isForced = random.nextBoolean();
+        if (isForced || random.nextInt(4) == 0) {
+          world.clients().burst(id, 8);
+          world.pass(200);
+        }
+        deleteRecords(id, isForced || random.nextBoolean());
+        world.outages().losePower(leaders.get(0));
+        if (isForced) {
+          goOnWithout(leaders.get(0), id);
+        }
+        world.operator().startAll();
+        world.operator().alter(topic, Map.of("flush.ms", "1000"));
+        return;
+      }
+    }
+  }
+
+  /** Forces the election of a follower, which gives deleted offsets to new records. */
+  private void goOnWithout(OperatedNode leader, PartitionId id) {
+    leader.disable();
+    world.others(leader).forEach(OperatedNode::enable);
+    world.pass(6_000);
+    PartitionImage partition = world.image().partition(id).orElseThrow();
+    if (partition.leader().isEmpty()) {
+      confirmedStarts.remove(id);
+      world
+          .ledger()
+          .acceptLoss(
+              id, partition.replicas().stream().filter(node -> !node.equals(leader.id())).toList());
+      world
+          .operator()
+          .command(
+              new ControllerCommand.AcceptLoss(
+                  world.name(id).topic(), List.of(id.partition()), false));
+      world.pass(random.nextInt(6_000));
     }
   }
 

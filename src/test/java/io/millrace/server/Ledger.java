@@ -353,6 +353,9 @@ final class Ledger {
         (id, account) -> {
           account.harmed.or(
               only(without(before.anywhere(), node.stored().anywhere()), account.owed));
+          // These orphans were set aside and reported, until the world took them.
+          account.orphaned.andNot(
+              without(before.anywhere(), before.inLogs(), node.stored().anywhere()));
           BitSet gone = without(before.intact(account.name), copies(node, account));
           account.witnessed.computeIfPresent(
               node.id(),
@@ -579,6 +582,9 @@ final class Ledger {
       return;
     }
     BitSet missing = account.missingFrom(world.node(leader).stored().present(account.name));
+    if (world.image().awaitsStoreTakeover() && world.image().tier(id).isPresent()) {
+      missing.andNot(world.store().records()); // It serves only once it has these; see onServed.
+    }
     for (OperatedNode witness : witnesses) {
       long committed = witness.checkpointOf(id).highWatermark();
       BitSet known = only(missing, copies(witness, account));

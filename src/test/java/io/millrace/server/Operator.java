@@ -288,6 +288,9 @@ final class Operator {
 
   /** Deletes records. Sometimes they have to be erased, or a disk fills up while they are kept. */
   private void deleteRecords() {
+    if (random.nextBoolean()) {
+      world.deletions().deleteWhileFollowerIsAway();
+    }
     partitionsOf(world.pick(TOPICS)).forEach(world.deletions()::deleteRecords);
     OperatedNode node = world.pick(world.nodes());
     if (random.nextInt(3) == 0) {

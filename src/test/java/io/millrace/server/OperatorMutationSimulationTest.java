@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import static io.millrace.server.OperatorAction.CUT_METADATA;
+import static io.millrace.server.OperatorAction.DELETE_RECORDS;
 import static io.millrace.server.OperatorAction.DRAIN;
 import static io.millrace.server.OperatorAction.FILL_DISK;
 import static io.millrace.server.OperatorAction.LOSE_CHECKPOINTS;
@@ -312,6 +313,17 @@ class OperatorMutationSimulationTest {
 
   private static Stream<Mistake> inRemovals() {
     return Stream.of(
+        mistake(
+            "a longer log leads without the deletion that it missed",
+            DELETE_RECORDS,
+            22,
+            piece("partition/ReplicaRole", "leads && start > log.startOffset()", "false")),
+        mistake(
+            "an empty follower skips offsets that were given again",
+            DELETE_RECORDS,
+            22,
+            piece(
+                "replication/FollowerReplica", "isStartInDoubt && log.startOffset() > 0", "false")),
         mistake(
             "a lower factor keeps an unread replica",
             ROT_AND_LOWER_FACTOR,

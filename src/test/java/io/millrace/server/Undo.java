@@ -33,6 +33,7 @@ final class Undo {
   }
 
   void run(TopicName topic) {
+    world.await(() -> operator.serving().size() == world.nodes().size(), 10_000);
     List<PartitionId> partitions = operator.partitionsOf(topic);
     if (partitions.isEmpty() || world.hadAccident()) {
       return;

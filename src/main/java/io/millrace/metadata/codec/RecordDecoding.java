@@ -333,7 +333,8 @@ final class RecordDecoding {
                         change.getLeaderUnclean(),
                         nodes(change.getEligibleLeaderReplicas()),
                         nodes(change.getReplacedReplicas()),
-                        change.getLossAcceptedEpoch()))
+                        change.getLossAcceptedEpoch(),
+                        change.getLeaderStartOffset()))
             .toList());
   }
 
@@ -367,7 +368,8 @@ final class RecordDecoding {
               state.getLeaderUnclean(),
               nodes(state.getEligibleLeaderReplicas()),
               nodes(state.getReplacedReplicas()),
-              state.getLossAcceptedEpoch()));
+              state.getLossAcceptedEpoch(),
+              state.getLeaderStartOffset()));
     }
     return partitions;
   }

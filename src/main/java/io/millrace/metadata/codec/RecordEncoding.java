@@ -287,7 +287,8 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
                         change.leaderUnclean(),
                         numbers(change.eligibleLeaderReplicas()),
                         numbers(change.replacedReplicas()),
-                        change.lossAcceptedEpoch()))
+                        change.lossAcceptedEpoch(),
+                        change.leaderStartOffset()))
             .toList());
   }
 
@@ -322,7 +323,8 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
                     partition.leaderUnclean(),
                     numbers(partition.eligibleLeaderReplicas()),
                     numbers(partition.replacedReplicas()),
-                    partition.lossAcceptedEpoch()))
+                    partition.lossAcceptedEpoch(),
+                    partition.leaderStartOffset()))
         .toList();
   }
 

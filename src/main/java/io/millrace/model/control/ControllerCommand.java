@@ -50,6 +50,10 @@ public sealed interface ControllerCommand<R extends ControllerResult> {
   record BrokerHeartbeat(HeartbeatRequest request)
       implements ControllerCommand<ControllerResult.BrokerHeartbeat> {}
 
+  /** The {@link BrokerStatus} whose positions have their log start offsets. */
+  record BrokerPositions(HeartbeatRequest request)
+      implements ControllerCommand<ControllerResult.BrokerStatus> {}
+
   /** The heartbeat with all its components, once every broker can read it. */
   record BrokerStatus(HeartbeatRequest request)
       implements ControllerCommand<ControllerResult.BrokerStatus> {}

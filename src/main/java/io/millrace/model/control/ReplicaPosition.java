@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param leaderEpoch that of the image that the replica has applied, or {@link #UNKNOWN_EPOCH}
  * @param isOffline whether the log cannot be used, so that its end is not known
  * @param loss the records that it has lost with its files and not fetched again
+ * @param startOffset the records below are deleted; 0 if they may be in an object store
  */
 public record ReplicaPosition(
     int lastEpoch,
@@ -21,7 +22,8 @@ public record ReplicaPosition(
     long highWatermark,
     int leaderEpoch,
     boolean isOffline,
-    Optional<RecordLoss> loss)
+    Optional<RecordLoss> loss,
+    long startOffset)
     implements Comparable<ReplicaPosition> {
   /** The leader epoch in the heartbeats of earlier releases. */
   public static final int UNKNOWN_EPOCH = -1;
@@ -29,6 +31,17 @@ public record ReplicaPosition(
   private static final Comparator<ReplicaPosition> ORDER =
       Comparator.comparingInt(ReplicaPosition::lastEpoch)
           .thenComparingLong(ReplicaPosition::endOffset);
+
+  /** A position without the log's start. */
+  public ReplicaPosition(
+      int lastEpoch,
+      long endOffset,
+      long highWatermark,
+      int leaderEpoch,
+      boolean isOffline,
+      Optional<RecordLoss> loss) {
+    this(lastEpoch, endOffset, highWatermark, leaderEpoch, isOffline, loss, 0);
+  }
 
   /** A position as earlier releases report it. */
   public ReplicaPosition(int lastEpoch, long endOffset) {

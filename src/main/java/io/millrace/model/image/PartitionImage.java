@@ -30,6 +30,8 @@ import java.util.Optional;
  *     directory. If the log of one is empty, it has lost everything
  * @param lossAcceptedEpoch the last leader epoch whose leader was elected although it lacks files,
  *     and is to continue without them; -1 if there was none
+ * @param leaderStartOffset the least log start offset of a leader, if one was elected that had
+ *     missed a deletion of records; 0 again once every replica is in sync
  */
 public record PartitionImage(
     int partition,
@@ -44,7 +46,8 @@ public record PartitionImage(
     boolean leaderUnclean,
     List<NodeId> eligibleLeaderReplicas,
     List<NodeId> replacedReplicas,
-    int lossAcceptedEpoch) {
+    int lossAcceptedEpoch,
+    long leaderStartOffset) {
   public PartitionImage {
     replicas = List.copyOf(replicas);
     inSyncReplicas = List.copyOf(inSyncReplicas);
@@ -81,7 +84,8 @@ public record PartitionImage(
         leaderUnclean,
         eligibleLeaderReplicas,
         List.of(),
-        -1);
+        -1,
+        0);
   }
 
   /** A partition without a reassignment or an unclean leader election. */
@@ -121,7 +125,8 @@ public record PartitionImage(
         leaderUnclean,
         eligible,
         replacedReplicas,
-        lossAcceptedEpoch);
+        lossAcceptedEpoch,
+        leaderStartOffset);
   }
 
   /** A copy without the facts about lost files, which earlier metadata versions lack. */

@@ -23,6 +23,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.partition.PartitionLogs;
 import java.io.IOException;
@@ -198,6 +199,15 @@ public final class DirectoryLogs implements PartitionLogs {
   @Override
   public Optional<RecordLoss> loss(PartitionId id) {
     return stored.loss(id);
+  }
+
+  @Override
+  public LogTask<?> copyAnew(
+      PartitionId id, TopicPartition name, PartitionImage partition, String why) {
+    return () -> {
+      stored.copyAnew(id, name, partition, why);
+      return id;
+    };
   }
 
   @Override

@@ -386,7 +386,8 @@ public final class StoredPartitions {
    * Makes room for a copy from the leader. A directory of an unknown topic, or one from before a
    * forced recovery, is never deleted.
    */
-  private void copyAnew(PartitionId id, TopicPartition name, PartitionImage partition, String why)
+  synchronized void copyAnew(
+      PartitionId id, TopicPartition name, PartitionImage partition, String why)
       throws IOException {
     boolean mayBeUnique =
         directory.whyUnreadable(name).isPresent()

@@ -307,10 +307,12 @@ final class BrokerLifecycle {
             retention,
             state.coordinatedBytes(),
             state.ownLimitBytes());
+    ControllerCommand<ControllerResult.BrokerStatus> status =
+        !positionsToReport.isEmpty() && appliedImage.supports(Feature.SAFE_REMOVAL)
+            ? new ControllerCommand.BrokerPositions(report)
+            : new ControllerCommand.BrokerStatus(report);
     return isKnownToAll
-        ? controller
-            .execute(new ControllerCommand.BrokerStatus(report), heartbeatTimeoutMs)
-            .map(ControllerResult.BrokerStatus::reply)
+        ? controller.execute(status, heartbeatTimeoutMs).map(ControllerResult.BrokerStatus::reply)
         : controller
             .execute(new ControllerCommand.BrokerHeartbeat(report), heartbeatTimeoutMs)
             .map(ControllerResult.BrokerHeartbeat::reply);

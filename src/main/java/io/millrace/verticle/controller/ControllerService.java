@@ -19,6 +19,7 @@ import io.millrace.model.control.ControllerCommand.AlterReplicationFactor;
 import io.millrace.model.control.ControllerCommand.AlterTopic;
 import io.millrace.model.control.ControllerCommand.AwaitStore;
 import io.millrace.model.control.ControllerCommand.BrokerHeartbeat;
+import io.millrace.model.control.ControllerCommand.BrokerPositions;
 import io.millrace.model.control.ControllerCommand.BrokerStatus;
 import io.millrace.model.control.ControllerCommand.ChangeAccess;
 import io.millrace.model.control.ControllerCommand.ChangeLink;
@@ -87,6 +88,7 @@ final class ControllerService {
     on(RegisterBroker.class, this::register);
     on(BrokerHeartbeat.class, this::heartbeat);
     on(BrokerStatus.class, this::status);
+    on(BrokerPositions.class, ask -> status(new BrokerStatus(ask.request())));
     on(
         NameListeners.class,
         ask ->

@@ -2,6 +2,7 @@ package io.millrace.verticle.shard;
 
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ReplicationSettings;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.partition.PartitionReplication;
 import io.millrace.replication.IsrProposal;
 import java.util.Optional;
@@ -22,6 +23,7 @@ final class InSyncReplicaCheck implements ShardListener {
   private static final long ASK_AGAIN_NANOS = 500_000_000;
 
   private final ShardPartitions partitions;
+  private final FollowerReplyHandler replies;
   private final ReplicationEnvironment.Controller controller;
   private final Consumer<Runnable> handBack;
   private final TimeSource time;
@@ -34,8 +36,12 @@ final class InSyncReplicaCheck implements ShardListener {
    * @param handBack runs a task on the shard's thread; callable on any thread
    */
   InSyncReplicaCheck(
-      ShardEnvironment environment, ShardPartitions partitions, Consumer<Runnable> handBack) {
+      ShardEnvironment environment,
+      ShardPartitions partitions,
+      FollowerReplyHandler replies,
+      Consumer<Runnable> handBack) {
     this.partitions = partitions;
+    this.replies = replies;
     this.controller = environment.replication().controller();
     this.handBack = handBack;
     this.time = environment.time();
@@ -44,6 +50,19 @@ final class InSyncReplicaCheck implements ShardListener {
     this.round = partitions.newRound(lagNanos / 4 / LOOK_NANOS);
     this.lastLookNanos = time.monotonicNanos();
     this.lastAskedAgainNanos = lastLookNanos;
+  }
+
+  @Override
+  public void onFollowed(HostedPartition hosted, PartitionImage image) {
+    storeMissedDeletion(hosted);
+  }
+
+  private void storeMissedDeletion(HostedPartition hosted) {
+    hosted
+        .partition()
+        .replication()
+        .takeMissedDeletion()
+        .ifPresent(task -> replies.delete(hosted, task));
   }
 
   @Override
@@ -60,6 +79,14 @@ final class InSyncReplicaCheck implements ShardListener {
     round.tick(
         hosted -> {
           PartitionReplication replication = hosted.partition().replication();
+          storeMissedDeletion(hosted);
+          if (replication.leadsFromGivenStart() && !hosted.isStartStored()) {
+            // The metadata forgets that start once the other replicas are in sync.
+            if (askAgain && hosted.hasStartFailed()) {
+              replies.delete(hosted, () -> true);
+            }
+            return true;
+          }
           checkReplicas(replication, askAgain);
           return !replication.isSettled();
         });

@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,7 @@ final class ShardPartitions {
   private final ArrayDeque<ShardListener> parts = new ArrayDeque<>();
   private final Map<PartitionId, HostedPartition> open = new HashMap<>();
   private final List<PartitionRound> rounds = new ArrayList<>();
-  private final PartitionRound health = newRound(PartitionRound.A_MINUTE);
+  private final ReplicaHealth health;
   private final OfflineReplicas offline;
   private final PartitionRemoval removal;
   private final ArrayDeque<Following> waiting = new ArrayDeque<>();
@@ -62,7 +61,6 @@ final class ShardPartitions {
   private SettingValues imposed = defaults;
 
   ShardPartitions(ShardEnvironment environment, Tasks tasks, TransactionVerifier transactions) {
-
     this.environment = environment;
     this.tasks = tasks;
     this.nodeSettings =
@@ -79,6 +77,7 @@ final class ShardPartitions {
     this.removal = new PartitionRemoval(environment.logs(), tasks);
     this.offline =
         new OfflineReplicas(environment.self(), this::activeEpoch, environment.metrics());
+    this.health = new ReplicaHealth(environment, newRound(PartitionRound.A_MINUTE), offline);
   }
 
   /** Sets the receivers of the partitions' events; called once, before the first image. */
@@ -141,24 +140,7 @@ final class ShardPartitions {
 
   /** Updates the metric and the registry of offline replicas. */
   void countOffline() {
-    List<Partition> unfit = new ArrayList<>();
-    health.tick(hosted -> !hosted.partition().canLead() && unfit.add(hosted.partition()));
-    NodeId self = environment.self();
-    int failed = 0;
-    Map<PartitionId, String> reasons = offline.causes();
-    Set<PartitionId> unserved = offline.led();
-    for (Partition partition : unfit) {
-      if (partition.offline().isPresent()) {
-        failed++;
-        reasons.put(partition.id(), partition.offline().get());
-      }
-      if (image.partition(partition.id()).filter(now -> now.isLedBy(self)).isPresent()) {
-        unserved.add(partition.id());
-      }
-    }
-    offline.onFailedLater(failed);
-    environment.unserved().report(environment.shard(), unserved);
-    environment.unserved().reportOffline(environment.shard(), reasons);
+    health.count(image);
   }
 
   /** A round of all partitions that are opened from now on. */
@@ -195,6 +177,7 @@ final class ShardPartitions {
       image = following.next;
     }
     reopenOffline(following);
+    health.toCopyAnew(image).forEach(partition -> copyAnew(partition, following));
     following.stepDone();
   }
 
@@ -227,14 +210,12 @@ final class ShardPartitions {
         : next.topics();
   }
 
-  /**
-   * Retries logs that failed to open because of a temporary shortage; applying an image does the
-   * same.
-   */
+  /** Retries logs that met a shortage or need a new copy; applying an image does the same. */
   void retryOffline() {
     if (current == null
         && waiting.isEmpty()
-        && !offline.due(environment.time().monotonicNanos()).isEmpty()) {
+        && !(offline.due(environment.time().monotonicNanos()).isEmpty()
+            && health.toCopyAnew(image).isEmpty())) {
       follow(image, () -> {});
     }
   }
@@ -275,7 +256,7 @@ final class ShardPartitions {
       }
       TopicPartition name = new TopicPartition(topic.name(), partition.partition());
       if (isLossAccepted(id, partition)) {
-        afterClosing(id, following, () -> acceptLoss(id, name, partition, settings, following));
+        afterClosing(id, following, () -> acceptLoss(id, name, following));
       } else if (hosted != null && wasAddedAgain(id, partition)) {
         afterClosing(id, following, () -> open(id, name, partition, settings, following));
       } else if (hosted != null) {
@@ -318,19 +299,31 @@ final class ShardPartitions {
             .isPresent();
   }
 
-  private void acceptLoss(
-      PartitionId id,
-      TopicPartition name,
-      PartitionImage partition,
-      SettingValues settings,
-      Following following) {
-    LogTask<?> accepting = environment.logs().acceptLoss(id, name, partition.leaderEpoch());
+  private void acceptLoss(PartitionId id, TopicPartition name, Following following) {
+    int leaderEpoch = following.next.partition(id).orElseThrow().leaderEpoch();
+    openAfter(environment.logs().acceptLoss(id, name, leaderEpoch), id, name, following);
+  }
+
+  private void copyAnew(Partition old, Following following) {
+    PartitionId id = old.id();
+    if (open.containsKey(id) && following.next.version() == image.version()) {
+      PartitionImage now = image.partition(id).orElseThrow();
+      String why = old.replication().newCopyReason().orElseThrow();
+      LogTask<?> aside = environment.logs().copyAnew(id, old.name(), now, why);
+      afterClosing(id, following, () -> openAfter(aside, id, old.name(), following));
+    }
+  }
+
+  private void openAfter(
+      LogTask<?> first, PartitionId id, TopicPartition name, Following following) {
+    PartitionImage partition = following.next.partition(id).orElseThrow();
+    SettingValues settings = settingsOf(following.next.topic(id.topicId()).orElseThrow());
     LogTask<OpenedLog> opening = environment.logs().open(id, name, settings, following.next);
     following.steps++;
     tasks.run(
         Tasks.Pool.RECOVERY,
         () -> {
-          accepting.run();
+          first.run();
           return opening.run();
         },
         log -> {
@@ -388,7 +381,7 @@ final class ShardPartitions {
           }
           offline.add(id, name, partition, failure, environment.time().monotonicNanos());
           if (offline.hasLostRecords(id) && mayLoseRecords(id, name, settings)) {
-            acceptLoss(id, name, partition, settings, following);
+            acceptLoss(id, name, following);
           }
           following.stepDone();
         });

@@ -188,6 +188,13 @@ class ControllerWireTest {
         new ControllerCommand.AlterBrokerSettings(Optional.empty(), Map.of("a", ""), false),
         new ControllerCommand.AlterReplicationFactor(TOPIC, 2),
         new ControllerCommand.AcceptLoss(TOPIC, List.of(0, 7), true),
+        new ControllerCommand.BrokerPositions(
+            new HeartbeatRequest(
+                NODE,
+                5,
+                true,
+                false,
+                Map.of(PARTITION, new ReplicaPosition(3, 40, 30, 4, false, Optional.empty(), 20)))),
         new ControllerCommand.BrokerStatus(
             new HeartbeatRequest(
                 NODE,

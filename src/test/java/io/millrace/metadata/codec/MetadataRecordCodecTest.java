@@ -121,7 +121,8 @@ class MetadataRecordCodecTest {
             false,
             List.of(),
             List.of(NODE),
-            3);
+            3,
+            1L << 40);
     return Stream.of(
         new MetadataRecord.TopicCreated(
             TOPIC, new TopicName("t"), List.of(led, leaderless), Map.of("retention.ms", "1"), true),

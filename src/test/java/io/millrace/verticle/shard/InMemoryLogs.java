@@ -8,6 +8,7 @@ import io.millrace.model.RecordLoss;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.partition.InMemoryLog;
 import io.millrace.partition.PartitionLogs;
 import io.millrace.workload.Progress;
@@ -66,6 +67,12 @@ public final class InMemoryLogs implements PartitionLogs {
       removed.addAll(ids);
       return logs.keySet().removeAll(ids);
     };
+  }
+
+  @Override
+  public LogTask<?> copyAnew(
+      PartitionId id, TopicPartition name, PartitionImage partition, String why) {
+    throw new UnsupportedOperationException("these logs are never replaced");
   }
 
   @Override

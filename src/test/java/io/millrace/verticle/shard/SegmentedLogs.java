@@ -11,6 +11,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.partition.PartitionLogs;
 import io.millrace.workload.Progress;
 import java.io.IOException;
@@ -84,6 +85,12 @@ public final class SegmentedLogs implements PartitionLogs {
       }
       return true;
     };
+  }
+
+  @Override
+  public LogTask<?> copyAnew(
+      PartitionId id, TopicPartition name, PartitionImage partition, String why) {
+    throw new UnsupportedOperationException("these logs are never replaced");
   }
 
   @Override

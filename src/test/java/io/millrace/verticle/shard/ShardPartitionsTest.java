@@ -280,7 +280,8 @@ class ShardPartitionsTest {
             false,
             List.of(),
             List.of(),
-            lossAcceptedEpoch);
+            lossAcceptedEpoch,
+            0);
     TopicImage next =
         new TopicImage(topic.id(), topic.name(), List.of(led), TopicSettings.of(settings), false);
     partitions.follow(ClusterImage.empty().withTopic(next).withVersion(leaderEpoch), () -> {});
