@@ -90,6 +90,53 @@ public final class BatchRewriter {
     return finish(output, batch, at, 1, compression);
   }
 
+  /**
+   * The rest of a stored batch, for a log that ends within it. Unlike the other conversions, it has
+   * a later base offset and sequence.
+   *
+   * @throws io.millrace.model.StreamException if the records cannot be read
+   */
+  public static ByteBuffer from(ByteBuffer batch, long offset) {
+    CompressionType compression = CompressionType.ofId(BatchHeader.compressionId(batch, 0));
+    RecordOutput output = new RecordOutput(compression, BatchHeader.sizeBytes(batch, 0));
+    int count = 0;
+    try (RecordReader reader = RecordReader.of(batch, 0, Integer.MAX_VALUE)) {
+      while (reader.advance()) {
+        if (reader.offset() >= offset) {
+          write(output, withOffsetDelta(reader, (int) (reader.offset() - offset)));
+          count++;
+        }
+      }
+    } catch (RuntimeException e) {
+      output.close();
+      throw e;
+    }
+    ByteBuffer rest = finish(output, batch, 0, count, compression);
+    int skipped = (int) (offset - BatchHeader.baseOffset(batch, 0));
+    int sequence = BatchHeader.baseSequence(batch, 0);
+    BatchHeader.setBaseOffset(rest, 0, offset);
+    rest.putInt(BatchHeader.LAST_OFFSET_DELTA, BatchHeader.lastOffsetDelta(batch, 0) - skipped);
+    if (sequence != BatchHeader.NO_SEQUENCE) {
+      rest.putInt(BatchHeader.BASE_SEQUENCE, BatchHeader.sequenceAfter(sequence, skipped));
+    }
+    BatchHeader.updateCrc(rest, 0);
+    return count == 0 ? withoutRecords(rest, 0) : rest;
+  }
+
+  private static ByteBuffer withOffsetDelta(RecordReader reader, int offsetDelta) {
+    ByteBuffer body = reader.body();
+    int deltaAt = body.remaining() - reader.bodyAfterTimestamp().remaining();
+    int keyAt = deltaAt + 1;
+    while (body.get(keyAt - 1) < 0) {
+      keyAt++;
+    }
+    int restBytes = body.remaining() - keyAt;
+    byte[] bytes = new byte[deltaAt + Varints.sizeOf(offsetDelta) + restBytes];
+    body.get(0, bytes, 0, deltaAt);
+    body.get(keyAt, bytes, Varints.write(bytes, deltaAt, offsetDelta), restBytes);
+    return ByteBuffer.wrap(bytes);
+  }
+
   private static ByteBuffer finish(
       RecordOutput output, ByteBuffer batch, int at, int recordCount, CompressionType compression) {
     ByteBuffer result = output.finish();

@@ -1,5 +1,6 @@
 package io.millrace.tier;
 
+import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.TierPointer;
 import io.millrace.record.AbortedBatchFilter;
@@ -111,11 +112,12 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
         long base = isLeftOut ? next : BatchHeader.baseOffset(batch, 0);
         if (next > end) {
           fill(end, base, BatchHeader.leaderEpoch(batch, 0), batches);
-          end = next;
           if (!isLeftOut) {
-            batches.write(
-                (isRestored ? withoutProducer(batch, input) : batch).array(), 0, batch.limit());
+            ByteBuffer whole = isRestored ? withoutProducer(batch, input) : batch;
+            ByteBuffer part = base < end ? rest(whole, end, input) : whole;
+            batches.write(part.array(), part.arrayOffset(), part.limit());
           }
+          end = next;
         }
       }
     }
@@ -148,10 +150,26 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
         || isControl;
   }
 
-  private static ByteBuffer withoutProducer(ByteBuffer batch, BlockInput input) throws IOException {
+  private static void requireChecksum(ByteBuffer batch, BlockInput input) throws IOException {
     if (!BatchHeader.crcMatches(batch, 0)) {
       throw input.damaged("the checksum of a batch is wrong");
     }
+  }
+
+  /** A log that has lost its files begins at its start offset, which may lie within a batch. */
+  private static ByteBuffer rest(ByteBuffer batch, long offset, BlockInput input)
+      throws IOException {
+    requireChecksum(batch, input);
+    try {
+      return BatchRewriter.from(batch, offset);
+    } catch (StreamException e) {
+      throw new IOException(
+          "cannot split the batch at offset " + offset + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static ByteBuffer withoutProducer(ByteBuffer batch, BlockInput input) throws IOException {
+    requireChecksum(batch, input);
     BatchHeader.removeProducer(batch, 0);
     return batch;
   }
