@@ -36,8 +36,12 @@ public final class JournalReplay {
   private final Map<Path, PartitionId> written = new LinkedHashMap<>();
   private JournalState state = new JournalState(0, 0, Stage.IN_USE, Set.of());
   private @Nullable String damage;
-  private ReplayLimit limit = ReplayLimit.NONE;
+  private ReplayLimit limit = new ReplayLimit(0, Set.of());
   private boolean isStateInDoubt;
+
+  /** Whether the limit lists the partitions of another journal; that list must not grow. */
+  private boolean isListInDoubt;
+
   private long restoredBytes;
 
   /**
@@ -75,7 +79,6 @@ public final class JournalReplay {
    * @param folders the directories of the partitions
    */
   public synchronized void run(Map<PartitionId, Path> folders) throws IOException {
-    limit = ReplayLimit.read(disk, directory);
     Path statePath = directory.resolve(JournalState.FILE);
     try {
       state = JournalState.read(disk, directory);
@@ -84,17 +87,7 @@ public final class JournalReplay {
       state = new JournalState(0, 0, Stage.LOST, folders.keySet());
       damage = describe(statePath, e);
     }
-    if (!limit.partitions().isEmpty()) {
-      // The other partitions have been in use since an earlier replay.
-      Set<PartitionId> kept = new LinkedHashSet<>(limit.partitions());
-      if (state.stage() == Stage.INCOMPLETE && limit.allows(state.first())) {
-        kept.retainAll(state.partitions());
-      }
-      state = keptFor(kept);
-    }
-    if (damage == null && !limit.allows(state.first() + state.generations())) {
-      onOlderCopy();
-    }
+    applyLimit();
     for (int i = 0; i < state.generations(); i++) {
       replay(state.first() + i, folders);
     }
@@ -119,6 +112,28 @@ public final class JournalReplay {
       }
     }
     gaps.replaceAll((id, gap) -> new Gap(gap.what(), ends.getOrDefault(id, 0L)));
+  }
+
+  private void applyLimit() throws IOException {
+    limit = ReplayLimit.read(disk, directory).orElse(new ReplayLimit(state.first(), Set.of()));
+    Set<PartitionId> kept = new LinkedHashSet<>(limit.partitions());
+    if (damage == null && !limit.allows(state.first() + state.generations())) {
+      onOlderCopy();
+      isListInDoubt = !kept.isEmpty();
+      if (state.stage() == Stage.INCOMPLETE && isListInDoubt) {
+        kept.addAll(state.partitions());
+        state = keptFor(kept);
+      } else {
+        state =
+            new JournalState(state.first(), state.generations(), Stage.IN_USE, state.partitions());
+      }
+    } else if (!kept.isEmpty()) {
+      // The other partitions have been in use since an earlier replay.
+      if (state.stage() == Stage.INCOMPLETE) {
+        kept.retainAll(state.partitions());
+      }
+      state = keptFor(kept);
+    }
   }
 
   private static String describe(Path file, IOException cause) throws TransientDiskException {
@@ -152,7 +167,7 @@ public final class JournalReplay {
 
   private void onOlderCopy() {
     damage =
-        "%s is an older copy, or else %s is"
+        "%s is an older copy (if %s is the older one, delete that)"
             .formatted(directory.resolve(JournalState.FILE), directory.resolve(ReplayLimit.FILE));
     isStateInDoubt = true;
   }
@@ -224,6 +239,10 @@ public final class JournalReplay {
   /** Durably gives up the entries of a partition whose loss is accepted or repaired. */
   public synchronized void settle(PartitionId id) throws IOException {
     if (gaps.containsKey(id)) {
+      if (isListInDoubt) {
+        limit = limit.beyond();
+        isListInDoubt = false;
+      }
       Set<PartitionId> rest = new LinkedHashSet<>(gaps.keySet());
       rest.remove(id);
       keepFor(rest);
@@ -238,7 +257,9 @@ public final class JournalReplay {
 
   private void keepFor(Set<PartitionId> partitions) throws IOException {
     if (!partitions.isEmpty()) {
-      new ReplayLimit(limit.first(), partitions).write(disk, directory);
+      if (!isListInDoubt) {
+        new ReplayLimit(limit.first(), partitions).write(disk, directory);
+      }
       keptFor(partitions).write(disk, directory);
       mark.set(true);
     } else if (mark.isSet() || JournalState.hasFiles(disk, directory)) {

@@ -9,7 +9,7 @@ import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,35 +17,34 @@ import org.slf4j.LoggerFactory;
 /**
  * The file that tells the journal from an older copy of all its files, whose replay would overwrite
  * newer records. Its name differs from theirs, so that it is not put back with them. Payload of a
- * {@link CheckedFile} with magic {@code MRWL}, version 1: 1 byte whether a generation follows, 8
- * that generation, then 20 for each partition.
+ * {@link CheckedFile} with magic {@code MRWL}, version 1: 8 bytes first generation, then 20 for
+ * each partition.
  *
- * @param first earlier generations are void, as are those of other processes; empty if unknown
+ * @param first earlier generations are void, as are those of other processes
  * @param partitions the only ones for which a replay has kept the journal; none before a replay
  */
-record ReplayLimit(OptionalLong first, Set<PartitionId> partitions) {
+record ReplayLimit(long first, Set<PartitionId> partitions) {
   static final String FILE = "replay-limit";
-  static final ReplayLimit NONE = new ReplayLimit(OptionalLong.empty(), Set.of());
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplayLimit.class);
   private static final int MAGIC = 0x4d52574c;
   private static final int VERSION = 1;
-  private static final int HEAD_BYTES = 9;
+  private static final int HEAD_BYTES = 8;
 
   /** The most generations of one process, which begins at a random number. */
   private static final long MAX_GENERATIONS = 1L << 32;
 
   /** A file that is missing or torn limits nothing. */
-  static ReplayLimit read(Disk disk, Path directory) throws TransientDiskException {
+  static Optional<ReplayLimit> read(Disk disk, Path directory) throws TransientDiskException {
     Path file = directory.resolve(FILE);
     try {
       byte[] bytes = AtomicFile.read(disk, file, JournalState.MAX_BYTES);
-      return decode(CheckedFile.unframe(MAGIC, VERSION, ByteBuffer.wrap(bytes)));
+      return Optional.of(decode(CheckedFile.unframe(MAGIC, VERSION, ByteBuffer.wrap(bytes))));
     } catch (TransientDiskException e) {
       throw e;
     } catch (IOException e) {
       LOG.warn("replaying the journal without {}: {}", file, e.toString());
-      return NONE;
+      return Optional.empty();
     }
   }
 
@@ -53,17 +52,13 @@ record ReplayLimit(OptionalLong first, Set<PartitionId> partitions) {
     if (payload.remaining() % JournalFormat.PARTITION_BYTES != HEAD_BYTES) {
       throw new IOException("its payload has " + payload.remaining() + " bytes");
     }
-    boolean isKnown = payload.get() != 0;
-    long first = payload.getLong();
-    return new ReplayLimit(
-        isKnown ? OptionalLong.of(first) : OptionalLong.empty(),
-        JournalFormat.getPartitions(payload));
+    return new ReplayLimit(payload.getLong(), JournalFormat.getPartitions(payload));
   }
 
   /** Durably makes earlier generations void. It writes in place, which a full disk allows. */
   static void raise(Disk disk, Path directory, long first) throws IOException {
     try (DiskFile file = disk.open(directory.resolve(FILE), true)) {
-      file.write(new ReplayLimit(OptionalLong.of(first), Set.of()).encode(), 0);
+      file.write(new ReplayLimit(first, Set.of()).encode(), 0);
       file.sync();
     }
   }
@@ -75,12 +70,17 @@ record ReplayLimit(OptionalLong first, Set<PartitionId> partitions) {
   private ByteBuffer encode() {
     ByteBuffer payload =
         ByteBuffer.allocate(HEAD_BYTES + partitions.size() * JournalFormat.PARTITION_BYTES);
-    payload.put((byte) (first.isPresent() ? 1 : 0)).putLong(first.orElse(0));
+    payload.putLong(first);
     partitions.forEach(id -> JournalFormat.putPartition(payload, id));
     return CheckedFile.frame(MAGIC, VERSION, payload.flip());
   }
 
+  /** A limit that allows no generation of this one's process. */
+  ReplayLimit beyond() {
+    return new ReplayLimit(first + MAX_GENERATIONS, partitions);
+  }
+
   boolean allows(long generation) {
-    return Long.compareUnsigned(generation - first.orElse(generation), MAX_GENERATIONS) < 0;
+    return Long.compareUnsigned(generation - first, MAX_GENERATIONS) < 0;
   }
 }

@@ -98,8 +98,8 @@ public final class StoredJournal {
     long floor = first;
     ByteBuffer limit = payload("replay-limit", 0x4d52574c, Integer.MAX_VALUE).orElse(null);
     if (limit != null) {
-      floor = limit.get(0) == 0 ? first : limit.getLong(1);
-      if (limit.position(9).hasRemaining()) {
+      floor = limit.getLong();
+      if (limit.hasRemaining()) {
         isInUse = false;
         partitions.clear();
       }

@@ -19,6 +19,7 @@ import io.millrace.log.ManualTime;
 import io.millrace.log.NioDisk;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.directory.OfflineReplay;
+import io.millrace.log.segment.CheckedFile;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.simulation.Loss;
 import io.millrace.model.PartitionId;
@@ -167,6 +168,23 @@ final class JournalLossTest {
     // then
     assertThat(Batches.valuesFrom(node.start(ALONE), 35)).containsExactly("new");
     assertThat(node.directory.replay().gaps()).isEmpty();
+  }
+
+  @Test
+  void shouldSkipNoPartitionByTheLimitOfAnEarlierJournal() throws IOException {
+    // given
+    node.losePower();
+    Path limit = ROOT.resolve("replay-limit");
+    ByteBuffer ofAnotherPartition = ByteBuffer.allocate(28).putLong(0, 1L << 50).putInt(24, 7);
+
+    // when
+    node.write(limit, CheckedFile.frame(0x4d52574c, 1, ofAnotherPartition).array());
+
+    // then
+    assertThatThrownBy(() -> node.start(ALONE)).hasMessageContaining(limit.toString());
+    node.stop();
+    node.delete(limit);
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
   }
 
   @Test
