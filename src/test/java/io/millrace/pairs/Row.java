@@ -295,6 +295,8 @@ enum Row {
         assertThat(model.compact(keepsTombstones)).isPositive();
       }
       trial.awaitRecords();
+      // A transaction that is left open later holds the mirror's uploads back, and its compaction.
+      trial.link().ifPresent(link -> trial.awaitRecords(link.target().admin(1)));
     }
   },
 

@@ -274,12 +274,16 @@ final class Trial implements AutoCloseable {
 
   /** Waits until the work in the background has left the records that the model has. */
   void awaitRecords() {
-    awaitOffsets(admin);
+    awaitRecords(admin);
+  }
+
+  void awaitRecords(Login at) {
+    awaitOffsets(at);
     for (Model model : models) {
       Read all = new Read(model.partition(), -1, 0, false);
       eventually(
           () ->
-              assertThat(new RequestClient(this, admin).read(all))
+              assertThat(new RequestClient(this, at).read(all))
                   .as("the stored records")
                   .isEqualTo(model.read(0, false)));
     }
