@@ -80,6 +80,12 @@ final class BlockingCalls {
     return clients.image();
   }
 
+  /** An image with all changes that any node has confirmed, such as a deletion just now. */
+  ClusterImage currentImage() {
+    execute(new ControllerCommand.CommitTier(List.of())); // Its answer has the newest version.
+    return image();
+  }
+
   TopicImage topic(TopicName name) {
     return image()
         .topic(name)

@@ -87,7 +87,10 @@ public final class NodeRestores {
             calls,
             restore ->
                 SourceChoice.restore(
-                    request, calls.image(), trash, () -> fromStore(restore, calls, request)));
+                    request,
+                    calls.currentImage(),
+                    trash,
+                    () -> fromStore(restore, calls, request)));
       }
     };
   }

@@ -85,7 +85,7 @@ public record SimulatedRestores(
             report.complete(
                 SourceChoice.restore(
                     request,
-                    calls.image(),
+                    calls.currentImage(),
                     trash,
                     () -> {
                       throw new AssertionError("the store was not asked for");
