@@ -392,10 +392,11 @@ final class Ledger {
   /** Notes that a node is about to lose the file by which it knows of its earlier losses. */
   void onEvidenceLost(OperatedNode node) {
     for (Account account : accounts.values()) {
-      account
-          .possiblyLost
-          .computeIfAbsent(node.id(), none -> new BitSet())
-          .or(without(account.harmed, node.stored().present(account.name)));
+      BitSet lost = without(account.harmed, node.stored().present(account.name));
+      account.possiblyLost.computeIfAbsent(node.id(), none -> new BitSet()).or(lost);
+      if (!wasRestored() && without(lost, account.history).intersects(world.store().records())) {
+        onRestored(); // Like an older copy, it lacks its own upload and does not know that.
+      }
     }
     onImage(world.image());
   }

@@ -77,7 +77,10 @@ final class Remedies {
       return;
     }
     OperatedNode survivor =
-        world.node(Collections.min(world.image().voters(), Comparator.comparingInt(NodeId::value)));
+        operator.isAlone()
+            ? world.nodes().get(0)
+            : world.node(
+                Collections.min(world.image().voters(), Comparator.comparingInt(NodeId::value)));
     world.others(survivor).forEach(operator::stop);
     operator.stop(survivor);
     world.ledger().onUploadsReturning();
