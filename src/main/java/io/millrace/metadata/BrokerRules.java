@@ -4,11 +4,15 @@ import io.millrace.metadata.MetadataRecord.BrokerChanged;
 import io.millrace.metadata.MetadataRecord.BrokerForgotten;
 import io.millrace.metadata.MetadataRecord.BrokerRegistered;
 import io.millrace.metadata.MetadataRecord.ClusterFounded;
+import io.millrace.metadata.MetadataRecord.ControllerElected;
+import io.millrace.metadata.MetadataRecord.EpochsSkipped;
 import io.millrace.metadata.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
+import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
@@ -195,6 +199,23 @@ final class BrokerRules {
     return new Grant<>(
         List.of(new ProducerIdsAllocated(nodeId, first, count)),
         next -> new ProducerIdBlock(first, first + count));
+  }
+
+  /**
+   * The first records of a controller's term. Skipped terms show an election without an awaited
+   * voter, so epochs and producer ids that only this voter knows are skipped too.
+   */
+  static List<MetadataRecord> beginTerm(MetadataState state, NodeId nodeId, long term) {
+    ControllerElected elected = new ControllerElected(nodeId);
+    if (!RecoveryEpochs.areSkipped(state.controllerTerm(), term)
+        || !state.cluster().supports(Feature.SAFE_REMOVAL)) {
+      return List.of(elected);
+    }
+    return List.of(
+        elected,
+        new EpochsSkipped(RecoveryEpochs.SKIP),
+        new ProducerIdsAllocated(
+            nodeId, state.nextProducerId(), RecoveryEpochs.SKIP * ProducerIdBlock.SIZE));
   }
 
   static <T> Deny<T> staleBroker(NodeId node, long incarnation) {

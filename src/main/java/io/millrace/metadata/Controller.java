@@ -1,6 +1,5 @@
 package io.millrace.metadata;
 
-import io.millrace.metadata.MetadataRecord.ControllerElected;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
@@ -102,7 +101,7 @@ public final class Controller {
             term,
             latest.lastProposal(),
             latest.writtenVersion(),
-            List.of(new ControllerElected(nodeId)));
+            BrokerRules.beginTerm(latest, nodeId, term));
     latest = ImageApplier.apply(latest, latest.index() + 1, proposal);
     return proposal;
   }

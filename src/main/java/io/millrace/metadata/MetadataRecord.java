@@ -89,6 +89,8 @@ public sealed interface MetadataRecord {
 
     R on(TierFoldersChanged record);
 
+    R on(EpochsSkipped record);
+
     R on(PartitionsAdded record);
 
     R on(PartitionsChanged record);
@@ -337,6 +339,14 @@ public sealed interface MetadataRecord {
 
   /** A link was created, or changed as a whole. */
   record LinkChanged(LinkImage link) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** All partitions left out so many leader epochs and partition epochs. */
+  record EpochsSkipped(int count) implements MetadataRecord {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.on(this);

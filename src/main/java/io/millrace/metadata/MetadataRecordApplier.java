@@ -11,6 +11,7 @@ import io.millrace.metadata.MetadataRecord.BrokerSettingsChanged;
 import io.millrace.metadata.MetadataRecord.ClusterFounded;
 import io.millrace.metadata.MetadataRecord.ControllerElected;
 import io.millrace.metadata.MetadataRecord.DeletedTopicsListed;
+import io.millrace.metadata.MetadataRecord.EpochsSkipped;
 import io.millrace.metadata.MetadataRecord.GroupSettingsChanged;
 import io.millrace.metadata.MetadataRecord.KeyStored;
 import io.millrace.metadata.MetadataRecord.LinkChanged;
@@ -367,6 +368,17 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
     List<PartitionImage> partitions = new ArrayList<>(topic.partitions());
     partitions.addAll(PartitionRules.checked(record.partitions(), partitions.size()));
     replace(topic, partitions, Map.of());
+    return true;
+  }
+
+  @Override
+  public Boolean on(EpochsSkipped record) {
+    check(record.count() > 0, record.count() + " epochs are skipped");
+    for (TopicImage topic : cluster.topics()) {
+      List<PartitionImage> partitions =
+          topic.partitions().stream().map(each -> each.withEpochsRaisedBy(record.count())).toList();
+      replace(topic, partitions, Map.of());
+    }
     return true;
   }
 

@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ControllerTest {
   private static final NodeId NODE = new NodeId(0);
@@ -44,6 +46,24 @@ class ControllerTest {
     assertThat(controller.initialize("clusterA")).isEqualTo(new Decision.Unchanged<>("clusterA"));
     assertThat(refusal(controller.initialize("clusterB")).code())
         .isEqualTo(ErrorCode.CLUSTER_ID_MISMATCH);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 0, 0", "1002, 1000, 1000000"})
+  void shouldSkipEpochsAndProducerIdsIfTermsWereSkipped(long term, int epoch, long producerId) {
+    // given
+    start();
+    commit(controller.createTopic(FLIGHTS, 2, -1, Map.of(), false));
+
+    // when
+    commit(controller.onElected(NODE, term));
+
+    // then
+    assertThat(state.cluster().topic(FLIGHTS).orElseThrow().partitions())
+        .extracting(PartitionImage::leaderEpoch)
+        .containsExactly(epoch, epoch);
+    assertThat(commit(controller.allocateProducerIds(NODE)).firstProducerId())
+        .isEqualTo(producerId);
   }
 
   @Test

@@ -282,7 +282,6 @@ final class MetadataHistory {
     for (long index = keptIndex + 1; index <= committed.version(); index++) {
       forgotten.put(index, states.remove(index));
     }
-    producerIds.clear();
     newestTerm = 0;
   }
 

@@ -11,6 +11,7 @@ import io.millrace.metadata.record.BrokerSettingsChanged;
 import io.millrace.metadata.record.ClusterFounded;
 import io.millrace.metadata.record.ControllerElected;
 import io.millrace.metadata.record.DeletedTopicsListed;
+import io.millrace.metadata.record.EpochsSkipped;
 import io.millrace.metadata.record.GroupSettingsChanged;
 import io.millrace.metadata.record.KeyStored;
 import io.millrace.metadata.record.LinkChanged;
@@ -113,6 +114,9 @@ final class RecordDecoding {
               new Kind<>(TierRemoved::new, TierRecords::removed),
               new Kind<>(TierOwnerChanged::new, TierRecords::ownerChanged),
               new Kind<>(TierFoldersChanged::new, TierRecords::foldersChanged),
+              new Kind<>(
+                  EpochsSkipped::new,
+                  record -> new MetadataRecord.EpochsSkipped(record.getCount())),
               new Kind<>(PartitionsAdded::new, RecordDecoding::partitionsAdded),
               new Kind<>(PartitionsChanged::new, RecordDecoding::partitionsChanged),
               new Kind<>(ProducerIdsAllocated::new, RecordDecoding::producerIdsAllocated),

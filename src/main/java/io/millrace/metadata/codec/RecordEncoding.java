@@ -12,6 +12,7 @@ import io.millrace.metadata.record.ClusterFounded;
 import io.millrace.metadata.record.ControllerElected;
 import io.millrace.metadata.record.DeletedTopicsListed;
 import io.millrace.metadata.record.EndpointState;
+import io.millrace.metadata.record.EpochsSkipped;
 import io.millrace.metadata.record.GroupSettingsChanged;
 import io.millrace.metadata.record.KeyStored;
 import io.millrace.metadata.record.LinkDeleted;
@@ -259,6 +260,11 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
   @Override
   public SpecificRecordBase on(MetadataRecord.TierFoldersChanged record) {
     return new TierFoldersChanged(record.released(), record.forgotten());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.EpochsSkipped record) {
+    return new EpochsSkipped(record.count());
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
+import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.config.RaftSettings;
 import java.time.Clock;
 import java.util.HashMap;
@@ -33,13 +34,6 @@ final class VoterWait {
   private static final Logger LOGGER = LoggerFactory.getLogger(VoterWait.class);
   private static final long TELL_EVERY_MS = 10_000;
   private static final long FIRST_TELL_MS = 2_000;
-
-  /**
-   * The terms that are left out when the time is up. An absent voter may have entries of terms that
-   * this member has forgotten. If those terms were used again, different entries would pass as
-   * equal.
-   */
-  private static final int SKIPPED_TERMS = 1_000;
 
   private record LogEnd(int term, long index) {
     boolean isAfter(LogEnd other) {
@@ -129,7 +123,7 @@ final class VoterWait {
   private void giveUp(RaftNodeImpl node, List<RaftEndpoint> absent) {
     LOGGER.warn("this node now votes without waiting any longer: absentVoters={}", absent);
     isOver = true;
-    node.toFollower(node.state().term() + SKIPPED_TERMS);
+    node.toFollower(node.state().term() + RecoveryEpochs.SKIP);
     if (node.state().votingMembers().contains(node.getLocalEndpoint())) {
       node.runPreVote();
     }

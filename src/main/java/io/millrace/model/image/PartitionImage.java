@@ -129,6 +129,25 @@ public record PartitionImage(
         leaderStartOffset);
   }
 
+  /** A copy in a later leader epoch and partition epoch. */
+  public PartitionImage withEpochsRaisedBy(int step) {
+    return new PartitionImage(
+        partition,
+        leader,
+        Math.addExact(leaderEpoch, step),
+        Math.addExact(partitionEpoch, step),
+        replicas,
+        inSyncReplicas,
+        addingReplicas,
+        removingReplicas,
+        lastKnownInSync,
+        leaderUnclean,
+        eligibleLeaderReplicas,
+        replacedReplicas,
+        lossAcceptedEpoch,
+        leaderStartOffset);
+  }
+
   /** A copy without the facts about lost files, which earlier metadata versions lack. */
   public PartitionImage withoutLosses() {
     return new PartitionImage(

@@ -21,7 +21,7 @@ final class RemovalRule {
     DELETE,
     /** The directory is set aside until the metadata names it again. */
     STRAY,
-    /** The directory is set aside: it has moved since a crash, and no leader has compared it. */
+    /** The directory is set aside: no leader has compared it since a crash or a skip of epochs. */
     UNCONFIRMED,
     /** The directory is set aside for good: a forced recovery went on without its records. */
     OVERRULED
@@ -62,6 +62,8 @@ final class RemovalRule {
     if (!sawRemoval && partition.leaderEpoch() <= last) {
       return Decision.STRAY;
     }
-    return hasCrashed && last >= 0 ? Decision.UNCONFIRMED : Decision.DELETE;
+    boolean mayBeForgotten =
+        !wasAssigned && RecoveryEpochs.areSkipped(last, partition.leaderEpoch());
+    return (hasCrashed || mayBeForgotten) && last >= 0 ? Decision.UNCONFIRMED : Decision.DELETE;
   }
 }

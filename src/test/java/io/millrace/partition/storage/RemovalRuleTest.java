@@ -30,6 +30,20 @@ final class RemovalRuleTest {
   }
 
   @Test
+  void shouldKeepAReplicaWhoseAssignmentTheClusterMayHaveForgotten() throws IOException {
+    // given
+    StorageNode node = StorageNode.withRecords();
+    node.stop();
+
+    // when
+    node.start(
+        StorageNode.image(ID, OTHER, EPOCH + 999, List.of(OTHER), List.of(OTHER), List.of()));
+
+    // then
+    assertThat(node.valuesBelow(ROOT.resolve("stray"))).hasSize(35);
+  }
+
+  @Test
   void shouldRememberACrashUntilItsRecordsAreConfirmed() throws IOException {
     // given
     StorageNode node = StorageNode.withRecords();
