@@ -81,7 +81,7 @@ public final class StrayRecords implements ProblemSource {
       case CUT ->
           "An unclean election, a power loss or an accepted loss has cut records off a log.";
       case UNCONFIRMED ->
-          "The leader lacked the node's last records after it had crashed, or its replica moved"
+          "The leader lacked the node's last records after a crash or stop, or its replica moved"
               + " away meanwhile. They may be the only copy of acknowledged records"
               + " if another node has lost data too, as by an older copy of its disk.";
       case REPLACED ->

@@ -46,7 +46,7 @@ public sealed interface Removal {
   enum Cut implements Removal {
     /** The leader lacks the records, and this replica has not seen them committed. */
     DIVERGED,
-    /** The leader lacks the records, and a crash has erased whether they were committed. */
+    /** The leader lacks the records, and a restart hides whether they were committed. */
     UNCONFIRMED,
     /** The leader was elected uncleanly, so the records may have been committed. */
     UNCLEAN,

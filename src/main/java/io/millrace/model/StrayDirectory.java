@@ -15,7 +15,7 @@ public record StrayDirectory(TopicPartition name, String path, Reason reason, lo
     /** The replica was copied again from its leader, and may lack records of this earlier copy. */
     REPLACED,
     /**
-     * The leader lacked the records after this node had crashed. An ordinary crash can cause that,
+     * The leader lacked the records when this node had restarted. An ordinary crash can cause that,
      * so these alone are limited in number, and go with their topic.
      */
     UNCONFIRMED

@@ -126,7 +126,7 @@ public final class DirectoryLogs implements PartitionLogs {
     exit.onOpened(stored.lastStop(id), log.endOffset());
     exits.put(id, exit);
     onSize(id, log.sizeBytes());
-    stored.onOpened(id, exit::unconfirmedEnd);
+    stored.onOpened(id, exit::endAtCrash);
     long highWatermark = known.map(PartitionCheckpoint::highWatermark).orElse(0L);
     return new OpenedLog(log, Math.min(highWatermark, log.endOffset()));
   }

@@ -11,8 +11,8 @@ import java.io.IOException;
 
 /**
  * The way from one open log to the {@link Disposal}. It adds what the log and its follower do not
- * know: after a crash the high watermark is that of the last checkpoint, so any record that the log
- * had then may have been acknowledged.
+ * know: any record that the log had at its opening may have been acknowledged. After a crash the
+ * high watermark is that of the last checkpoint, and a follower that stops misses the last one.
  *
  * <p>Threading: the log's tasks, one at a time.
  */
@@ -21,6 +21,7 @@ final class ReplicaExit implements SegmentExit {
   private final PartitionDirectory place;
   private PartitionCheckpoint known;
   private boolean opensUnderUncleanLeader;
+  private volatile boolean hasCrashed;
   private volatile long unconfirmedEnd;
 
   ReplicaExit(
@@ -36,12 +37,13 @@ final class ReplicaExit implements SegmentExit {
 
   void onOpened(LastStop lastStop, long endOffset) {
     opensUnderUncleanLeader = false;
-    unconfirmedEnd = lastStop == LastStop.CLEAN ? 0 : endOffset;
+    hasCrashed = lastStop != LastStop.CLEAN;
+    unconfirmedEnd = endOffset;
   }
 
   /** The end of the records that the log had at a crash; 0 without one. Thread-safe. */
-  long unconfirmedEnd() {
-    return unconfirmedEnd;
+  long endAtCrash() {
+    return hasCrashed ? unconfirmedEnd : 0;
   }
 
   /** Notes the checkpoint that the next cut overwrites. */

@@ -211,7 +211,11 @@ final class TrashTest {
 
   @Test
   void shouldHaveEachRecordAndSeeNoLossWhereverRemovalsAreInterrupted() throws IOException {
-    // given
+    // given: no restart, after which the cut would go to stray/
+    node = new StorageNode();
+    node.trashLimits = ROOMY;
+    append(node.start(ALONE), 35, EPOCH);
+    node.checkpoint();
     List<SimulatedDisk> crashed = RemovalTest.crashesOf(node);
 
     // when
@@ -235,12 +239,15 @@ final class TrashTest {
 
   @Test
   void shouldKeepADivergedTail() throws IOException {
+    // given
+    append(node.log(ID), 30, EPOCH);
+
     // when
-    cut(14);
+    cut(44);
 
     // then
-    assertThat(events).containsExactly("diverged 14-35 TRASH");
-    assertThat(exported()).isEqualTo(offsets(14, 35));
+    assertThat(events).containsExactly("diverged 44-65 TRASH");
+    assertThat(exported()).isEqualTo(offsets(44, 65));
   }
 
   @Test
@@ -259,6 +266,20 @@ final class TrashTest {
     assertThat(node.valuesBelow(STRAY)).isEqualTo(values(35, 45));
     assertThat(node.strays()).hasSize(1);
     assertThat(exported()).isEqualTo(offsets(35, 37));
+  }
+
+  @Test
+  void shouldReportATailThatMayHaveBeenAcknowledgedWhileItsNodeStopped() throws IOException {
+    // given
+    append(node.log(ID), 2, EPOCH);
+    node.stop();
+    node.start(ALONE);
+
+    // when
+    cut(35);
+
+    // then
+    assertThat(node.valuesBelow(STRAY)).isEqualTo(values(35, 37));
   }
 
   @Test
