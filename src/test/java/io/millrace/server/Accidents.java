@@ -275,7 +275,9 @@ final class Accidents {
     if (world.history().isSafeOnOthers(node)
         || world.history().othersKnowLaterEpoch(node, backup.brokerEpoch())) {
       if (isKnownToBeOld) {
-        world.history().onOlderCopy(new MemberId(node.id(), backup.directoryId()));
+        world
+            .history()
+            .onOlderCopy(new MemberId(node.id(), backup.directoryId()), backup.brokerEpoch());
       }
       world.note(
           "accident: node %s is restored from broker epoch %s", node.id(), backup.brokerEpoch());

@@ -39,7 +39,9 @@ final class MetadataHistory {
   private final Set<Long> producerIds = new HashSet<>();
 
   private final Set<MemberId> lostMembers = new HashSet<>();
-  private final Set<MemberId> olderCopies = new HashSet<>();
+
+  /** The broker epoch of each directory that was put back from an earlier one. */
+  private final Map<MemberId, Long> olderCopies = new HashMap<>();
 
   /** The entries that a majority has forgotten, by their indexes; it may write others there. */
   private final Map<Long, List<Object>> forgotten = new HashMap<>();
@@ -264,8 +266,21 @@ final class MetadataHistory {
   }
 
   /** Notes that a member's directory is of an earlier broker epoch than the cluster knows. */
-  void onOlderCopy(MemberId member) {
-    olderCopies.add(member);
+  void onOlderCopy(MemberId member, long brokerEpoch) {
+    olderCopies.put(member, brokerEpoch);
+  }
+
+  /** Checks a member that may vote from now on: it is no copy that any other node could expose. */
+  void onOpeningLog(MemberId member) {
+    Long epoch = olderCopies.get(member);
+    if (epoch != null
+        && voters.contains(member)
+        && voters.size() >= Math.max(3, world.nodes().size())) {
+      world.check(
+          !othersKnowLaterEpoch(world.node(member.nodeId()), epoch),
+          "OneHistory: %s votes from an older copy",
+          member);
+    }
   }
 
   /** Notes that a restored disk has left this voter as the only one with the newest entries. */
@@ -294,7 +309,8 @@ final class MetadataHistory {
   }
 
   void onServing(MemberId member) {
-    world.check(!olderCopies.contains(member), "OneHistory: %s serves from an older copy", member);
+    world.check(
+        !olderCopies.containsKey(member), "OneHistory: %s serves from an older copy", member);
     lostMembers.remove(member);
   }
 

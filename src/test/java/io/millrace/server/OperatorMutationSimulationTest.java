@@ -93,7 +93,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a cut journal passes for a torn write",
             CUT_METADATA,
-            460,
+            251,
             piece(
                 "node/NodeDisk",
                 "intact >= synced.bytes()",
@@ -101,7 +101,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a single node's cut metadata passes for a torn write",
             CUT_METADATA,
-            130,
+            119,
             piece(
                 "node/NodeDisk",
                 "intact >= synced.bytes()",
@@ -109,7 +109,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the loss of a single node's newest metadata file goes unnoticed",
             LOSE_METADATA,
-            263,
+            285,
             piece(
                 "node/NodeDisk",
                 "if (order < 0) {",
@@ -117,7 +117,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a used directory without metadata founds an empty log",
             LOSE_METADATA,
-            87,
+            219,
             piece(
                 "node/NodeDisk",
                 "Optional.of(name + \" is missing\")",
@@ -129,7 +129,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "an older copy of a directory is accepted",
             RESTORE_BACKUP,
-            453,
+            79,
             PEERS_ARE_NOT_ASKED,
             piece(
                 "metadata/RegistrationRules",
@@ -138,17 +138,17 @@ class OperatorMutationSimulationTest {
         mistake(
             "a node votes before it has asked whether it is an older copy",
             RESTORE_BACKUP,
-            453,
+            79,
             PEERS_ARE_NOT_ASKED),
         mistake(
             "a forced recovery gives producer ids again",
             LOSE_MAJORITY,
-            37,
+            15,
             piece("metadata/SurvivorState", "last.nextProducerId() + STEP", "0")),
         mistake(
             "a start on a full disk keeps its reserve",
             FILL_DISK,
-            187,
+            539,
             piece(
                 "log/directory/ReserveFile",
                 "file.truncate(isFull ? 0 : size);",
@@ -158,11 +158,11 @@ class OperatorMutationSimulationTest {
   private static Stream<Mistake> inPartitions() {
     return Stream.of(
         mistake(
-            "a folder that the metadata lacks is deleted", CUT_METADATA, 130, UNKNOWN_IS_DELETED),
+            "a folder that the metadata lacks is deleted", CUT_METADATA, 119, UNKNOWN_IS_DELETED),
         mistake(
             "offsets in a topic that the metadata lacks are deleted",
             CUT_METADATA,
-            130,
+            119,
             piece(
                 "group/Offsets",
                 "image.deletedTopics().contains(partition.topicId())",
@@ -170,7 +170,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a folder in the way of a new topic is deleted",
             CUT_METADATA,
-            658,
+            86,
             piece(
                 "partition/storage/StoredPartitions",
                 "Kept waiting = occupant == null &&",
@@ -178,12 +178,12 @@ class OperatorMutationSimulationTest {
         mistake(
             "a missing folder becomes an empty log",
             LOSE_FOLDER,
-            60,
+            313,
             piece("partition/storage/Losses", "if (known != null && (", "if (false && (")),
         mistake(
             "a missing first segment passes for retention",
             LOSE_SEGMENT,
-            17,
+            215,
             piece(
                 "partition/storage/Losses",
                 "isStartKnown && directory.areLogStartsExact()",
@@ -191,7 +191,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "without checkpoints, a bad batch passes for a torn write",
             LOSE_CHECKPOINTS,
-            18,
+            216,
             piece(
                 "partition/storage/StoredPartitions",
                 "isUnknown ? LastStop.PROCESS_DIED : lastStop",
@@ -199,7 +199,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a repair drops the segments after the damage",
             ROT,
-            745,
+            52,
             piece(
                 "partition/storage/Disposal",
                 "size == 0 && fate != Fate.REPAIR",
@@ -207,12 +207,12 @@ class OperatorMutationSimulationTest {
         mistake(
             "a replica that is added again keeps its old files",
             MOVE_WHILE_DOWN,
-            90,
+            695,
             piece("partition/storage/StoredPartitions", "isAdded && hasRecords(id)", "false")),
         mistake(
             "a node deletes by its own settings and date",
             MISCONFIGURE,
-            54,
+            10,
             piece(
                 "model/image/ClusterRetention", "isClockInDoubt ? NO_EXPIRY", "false ? NO_EXPIRY"),
             piece(
@@ -226,7 +226,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the leader trusts the position of a removed replica",
             MOVE_THERE_AND_BACK,
-            22,
+            2277,
             REMOVAL_KEEPS_EPOCH,
             piece(
                 "partition/ReturningReplicas",
@@ -235,13 +235,13 @@ class OperatorMutationSimulationTest {
         mistake(
             "the leader forgets a removed replica, but trusts its late fetch",
             MOVE_THERE_AND_BACK,
-            22,
+            3993,
             REMOVAL_KEEPS_EPOCH,
             OLD_FETCHES_COUNT),
         mistake(
             "an emptied replica leads",
             REPLACE_DISK,
-            100,
+            12,
             piece(
                 "metadata/ReplicaComparison",
                 "longestWhole().filter(this::hasAllThatSurvived)",
@@ -250,7 +250,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "voters are removed whether they answer or not",
             LOSE_MACHINE,
-            36,
+            80,
             piece(
                 "metadata/raft/MembershipPlan",
                 "|| !changesVoters(change, now)",
@@ -266,7 +266,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a move completes with too few replicas in sync",
             DRAIN,
-            224,
+            268,
             piece("metadata/Reassignment", "inSync.size() < inSyncNeeded(draft)", "false")));
   }
 
@@ -287,7 +287,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a node has caught up as soon as it is ready",
             REPLACE_DISK,
-            100,
+            78,
             piece(
                 "model/image/ReplicationSummary",
                 "|| partition.addingReplicas().contains(node)",
@@ -295,12 +295,12 @@ class OperatorMutationSimulationTest {
         mistake(
             "a forgotten node stays a fenced broker",
             LOSE_MACHINE,
-            190,
+            47,
             piece("metadata/BrokerRules", "records.add(new BrokerForgotten(node));", "")),
         mistake(
             "a restarted replica leads without a comparison",
             RESTORE_BACKUP,
-            123,
+            46,
             piece(
                 "metadata/ReplicaComparison",
                 "position(node).endOffset() < committedOffset",
@@ -316,12 +316,12 @@ class OperatorMutationSimulationTest {
         mistake(
             "a longer log leads without the deletion that it missed",
             DELETE_RECORDS,
-            22,
+            5995,
             piece("partition/ReplicaRole", "leads && start > log.startOffset()", "false")),
         mistake(
             "an empty follower skips offsets that were given again",
             DELETE_RECORDS,
-            22,
+            418,
             piece(
                 "replication/FollowerReplica", "isStartInDoubt && log.startOffset() > 0", "false")),
         mistake(
@@ -332,7 +332,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "local retention trusts an emptied store",
             WRONG_STORE,
-            59,
+            60,
             piece(
                 "partition/UploadVisibility",
                 "return seenEnd;",
@@ -340,7 +340,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "recovered partitions lead without their store",
             RECOVER_BEHIND_STORE,
-            93,
+            524,
             piece(
                 "tier/backup/Ownership",
                 "cluster.awaitStore();",
@@ -348,17 +348,22 @@ class OperatorMutationSimulationTest {
         mistake(
             "tiering ends while a replica begins behind the uploads",
             TIER_OFF,
-            26,
+            92,
             piece("metadata/TierRemovalGuard", "byStart.size() > 1", "false")),
         mistake(
             "a bare majority elects without waiting",
             RESTORE_UNNOTICED,
-            255,
+            97,
             piece("metadata/raft/VoterWait", "this.isOver = waitMs == 0;", "this.isOver = true;")),
+        mistake(
+            "forgotten leader epochs are used again",
+            RESTORE_UNNOTICED,
+            2_003_296,
+            piece("metadata/BrokerRules", "new EpochsSkipped(RecoveryEpochs.SKIP),", "")),
         mistake(
             "a cut above a stale checkpoint is not reported",
             RESTORE_UNNOTICED,
-            63,
+            97,
             piece(
                 "partition/storage/ReplicaExit",
                 "reason = Cut.UNCONFIRMED;",
@@ -366,7 +371,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "retention goes past the trash",
             SHORTEN_RETENTION,
-            55,
+            23,
             piece(
                 "partition/storage/Disposal",
                 "if (fate == Fate.TRASH) {",
@@ -383,12 +388,12 @@ class OperatorMutationSimulationTest {
         mistake(
             "the journal of writes is replayed past a truncation",
             LOSE_JOURNAL,
-            461,
+            791,
             piece("log/journal/JournaledDisk", "release(path, sizeBytes);", "")),
         mistake(
             "damage to the journal of writes goes unnoticed",
             LOSE_JOURNAL,
-            494,
+            527,
             piece("log/journal/JournalReplay", "if (damage != null) {", "if (false) {")));
   }
 

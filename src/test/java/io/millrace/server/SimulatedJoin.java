@@ -7,6 +7,7 @@ import io.millrace.bus.request.Addresses;
 import io.millrace.bus.request.ControllerReply;
 import io.millrace.cluster.HostPort;
 import io.millrace.cluster.JoinDecision;
+import io.millrace.metadata.MemberId;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
@@ -145,10 +146,13 @@ final class SimulatedJoin {
   private Future<ClusterIdentity> awaitPeers() {
     return askAll()
         .compose(
-            answers ->
-                start.mayOpenLog(answers.values())
-                    ? Future.succeededFuture(identity)
-                    : later(this::awaitPeers));
+            answers -> {
+              if (!start.mayOpenLog(answers.values())) {
+                return later(this::awaitPeers);
+              }
+              world.history().onOpeningLog(new MemberId(node.id(), start.directoryId()));
+              return Future.succeededFuture(identity);
+            });
   }
 
   private Future<Map<HostPort, NodeIdentity>> askAll() {
