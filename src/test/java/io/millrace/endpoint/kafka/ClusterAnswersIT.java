@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
@@ -81,15 +80,8 @@ final class ClusterAnswersIT {
     // given
     int controller = KafkaBroker.await(cluster.admin().describeCluster().controller()).id();
     int gone = controller == 1 ? 2 : 1;
-    KafkaBroker.await(
-        cluster
-            .admin()
-            .createTopics(
-                List.of(
-                    new NewTopic("alone", Map.of(0, List.of(gone))),
-                    new NewTopic("pair", Map.of(0, List.of(controller, gone)))))
-            .all());
-    cluster.partition("pair", partition -> partition.isrNodes().size() == 2);
+    cluster.createOn("alone", gone);
+    cluster.createOn("pair", controller, gone);
     List<String> groups = List.of("a", "b", "c", "d", "e", "f");
     for (String group : groups) {
       TopicPartition read = new TopicPartition(group.equals("a") ? "alone" : "pair", 0);

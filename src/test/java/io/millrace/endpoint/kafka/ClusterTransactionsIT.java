@@ -122,9 +122,7 @@ class ClusterTransactionsIT {
   @Test
   void shouldHideTheSameRecordsOnEveryNode() throws Exception {
     // given
-    KafkaBroker.await(
-        cluster.admin().createTopics(List.of(new NewTopic(REFUNDS, Map.of(0, List.of(1))))).all());
-    cluster.partition(REFUNDS, partition -> partition.leaderId() > 0);
+    cluster.createOn(REFUNDS, 1);
     Properties properties = cluster.client();
     properties.put("transactional.id", "refunder");
     try (KafkaProducer<String, String> producer =

@@ -15,6 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
@@ -118,6 +119,17 @@ final class KafkaCluster implements AutoCloseable {
     properties.put("metadata.max.age.ms", "1000");
     properties.put("retry.backoff.ms", "50");
     return properties;
+  }
+
+  /** Creates a topic of one partition, and waits until it has moved to these nodes. */
+  void createOn(String topic, Integer... replicas) {
+    KafkaBroker.await(
+        admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas))))).all());
+    partition(
+        topic,
+        now ->
+            now.replicaNodes().equals(List.of(replicas))
+                && now.isrNodes().size() == replicas.length);
   }
 
   /** The first partition of a topic, once every broker knows it and sees it so. */

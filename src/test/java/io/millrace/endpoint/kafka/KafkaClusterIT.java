@@ -231,10 +231,10 @@ class KafkaClusterIT {
   @Order(Integer.MAX_VALUE)
   void shouldFollowChangedSettingsOnEveryNodeAlsoAfterARestart() throws Exception {
     // given
-    createOn("replicated", 3, 1, 2);
+    cluster.createOn("replicated", 3, 1, 2);
     for (int node = 1; node <= NODES; node++) {
       // One replica each, since followers also delete what their leader has deleted.
-      createOn("only-on-" + node, node);
+      cluster.createOn("only-on-" + node, node);
       assertThat(write(node, "only-on-" + node, 1)).isZero();
     }
     copySlowly("copied", 2);
@@ -272,16 +272,6 @@ class KafkaClusterIT {
     assertThat(http("PATCH", path, body).encode()).startsWith("{\"changed\":");
   }
 
-  private static void createOn(String topic, Integer... replicas) {
-    KafkaBroker.await(
-        admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas))))).all());
-    cluster.partition(
-        topic,
-        now ->
-            now.replicaNodes().equals(List.of(replicas))
-                && now.isrNodes().size() == replicas.length);
-  }
-
   /** Writes as a client does, which asks again while a new leader still opens its log. */
   private static short write(int node, String topic, int bytes) {
     return Await.until(
@@ -306,7 +296,7 @@ class KafkaClusterIT {
   /** Begins to copy a new topic to node 1, which would take minutes. */
   private static void copySlowly(String topic, int from) throws Exception {
     setAt("/v1/cluster/brokers/1/settings", "follower.replication.throttled.rate", "1024");
-    createOn(topic, from);
+    cluster.createOn(topic, from);
     for (int i = 0; i < 3; i++) {
       assertThat(write(from, topic, 200_000)).isZero();
     }
@@ -440,11 +430,8 @@ class KafkaClusterIT {
     // given
     var request = new ProduceRequestData().setAcks((short) 0);
     for (int node = 1; node <= 2; node++) {
-      int leader = node;
       String topic = "unacknowledged-" + node;
-      KafkaBroker.await(
-          admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(node))))).all());
-      cluster.partition(topic, now -> now.leaderId() == leader);
+      cluster.createOn(topic, node);
       var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
       request
           .topicData()
@@ -690,7 +677,7 @@ class KafkaClusterIT {
   void shouldTurnTieringOffOnlyWithoutTheReplicaThatLacksRecords() throws Exception {
     // given
     TopicPartition partition = new TopicPartition("tiered", 0);
-    createOn("tiered", 1, 2);
+    cluster.createOn("tiered", 1, 2);
     assertThat(write(cluster.partition("tiered").leaderId(), "tiered", 1)).isZero();
     assertThat(setTiered(true)).contains("topicId");
     KafkaCluster.until("it is uploaded", () -> offset(partition, OffsetSpec.latestTiered()) == 0);
