@@ -46,6 +46,11 @@ final class MetadataHistory {
   /** The entries that a majority has forgotten, by their indexes; it may write others there. */
   private final Map<Long, List<Object>> forgotten = new HashMap<>();
 
+  /** The node that has kept those entries, and the last term among them. */
+  private OperatedNode keeper;
+
+  private long forgottenTerm;
+
   /** The last entry that this majority has kept, until it writes the next. */
   private long keptIndex = Long.MAX_VALUE;
 
@@ -152,6 +157,10 @@ final class MetadataHistory {
             image.topics().stream()
                 .collect(Collectors.toMap(TopicImage::id, TopicImage::partitions)),
             List.copyOf(image.brokers()));
+    if (node == keeper && state.controllerTerm() <= forgottenTerm) {
+      // One event can apply several entries, so a snapshot may show a state that none has shown.
+      forgotten.replace(state.index(), null, content);
+    }
     if (content.equals(forgotten.get(state.index()))) {
       return;
     }
@@ -297,6 +306,8 @@ final class MetadataHistory {
     for (long index = keptIndex + 1; index <= committed.version(); index++) {
       forgotten.put(index, states.remove(index));
     }
+    keeper = witness;
+    forgottenTerm = newestTerm;
     newestTerm = 0;
   }
 
