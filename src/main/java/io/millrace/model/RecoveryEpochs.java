@@ -20,6 +20,15 @@ public final class RecoveryEpochs {
     return later - earlier >= SKIP / 2;
   }
 
+  /**
+   * Whether the cluster may have forgotten that it acknowledged the last records of a log.
+   *
+   * @param lastEpoch the leader epoch of the log's last record; -1 if it has none
+   */
+  public static boolean mayBeForgotten(int lastEpoch, int leaderEpoch) {
+    return lastEpoch >= 0 && areSkipped(lastEpoch, leaderEpoch);
+  }
+
   /** Whether a forced recovery may lie between two leader epochs; never after -1, which is none. */
   public static boolean separate(int earlier, int later) {
     return earlier >= 0 && later - earlier >= STEP / 2;

@@ -131,7 +131,7 @@ final class CodeRules {
           "io.millrace.log.DiskFile.truncate",
           "io.millrace.log.directory.DataDirectory.deletePartition",
           "io.millrace.log.directory.DataDirectory.handOverPartition",
-          "io.millrace.log.directory.KeptDirectories.deleteRepairs",
+          "io.millrace.log.directory.KeptDirectories.deleteRepair",
           "io.millrace.log.directory.KeptDirectories.setAside",
           "io.millrace.log.segment.Segment.cutTail",
           "io.millrace.log.segment.SegmentDeletion.<init>",

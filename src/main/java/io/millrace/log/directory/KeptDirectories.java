@@ -295,15 +295,18 @@ public final class KeptDirectories {
     disk.delete(kept.holder());
   }
 
-  /** Ends a repair by deleting the former files. Not synced: if they reappear, it ends again. */
-  public void deleteRepairs(PartitionId id) throws IOException {
-    for (Kept kept : repairsOf(id)) {
-      if (kept.path().isPresent()) {
-        partitions.deleteFiles(kept.path().get());
-      }
-      disk.delete(kept.holder());
+  /** Deletes a directory in {@code repair/}. Not synced: if it reappears, its repair ends again. */
+  public void deleteRepair(Kept kept) throws IOException {
+    if (kept.path().isPresent()) {
+      partitions.deleteFiles(kept.path().get());
     }
-    repairs.remove(id);
+    disk.delete(kept.holder());
+    repairs.computeIfPresent(
+        kept.id(),
+        (id, all) -> {
+          List<Kept> rest = all.stream().filter(other -> !other.equals(kept)).toList();
+          return rest.isEmpty() ? null : rest;
+        });
   }
 
   /** Ends a repair by moving the former files to {@code stray/}. */

@@ -254,10 +254,15 @@ public final class DirectoryLogs implements PartitionLogs {
     }
     LogSurvey survey = LogSurvey.of(stored.disk(), former.path().get());
     long from = Math.max(neededFromOffset, survey.firstOffset());
+    EpochEnd shared = endOfEpoch.apply(survey.lastEpoch());
+    boolean reachesEnd = shared.endOffset() >= survey.endOffset();
+    if (stored.disposal().mayBeForgotten(former.id(), survey.lastEpoch())
+        && !(reachesEnd && shared.leaderEpoch() == survey.lastEpoch())) {
+      return false; // What the partition no longer needs may have been other records.
+    }
     return survey.lastEpoch() < 0
         || from >= survey.endOffset()
-        || (startOffset <= from
-            && endOfEpoch.apply(survey.lastEpoch()).endOffset() >= survey.endOffset());
+        || (startOffset <= from && reachesEnd);
   }
 
   /**

@@ -16,6 +16,7 @@ import io.millrace.log.segment.Departure;
 import io.millrace.log.segment.Departure.Piece;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.Removal;
 import io.millrace.model.Removal.Cut;
 import io.millrace.model.Removal.Folder;
@@ -55,6 +56,7 @@ final class Disposal {
   private final KeptDirectories kept;
   private final Trash trash;
   private final Map<PartitionId, TrashEntry.Topic> topics = new ConcurrentHashMap<>();
+  private final Map<PartitionId, Integer> leaderEpochs = new ConcurrentHashMap<>();
   private final AtomicBoolean hasMeasuredAll = new AtomicBoolean();
 
   Disposal(DataDirectory directory) {
@@ -68,13 +70,20 @@ final class Disposal {
   void onTopic(PartitionId id, TopicImage image) {
     TrashEntry.Topic topic = TrashEntry.Topic.of(image);
     topics.put(id, topic);
+    leaderEpochs.put(id, image.partitions().get(id.partition()).leaderEpoch());
     trash.onTopic(id.topicId(), topic);
   }
 
   /** Called when the node no longer has the replica. */
   void forget(PartitionId id) {
     topics.remove(id);
+    leaderEpochs.remove(id);
     trash.onLogSize(id, 0);
+  }
+
+  /** Whether a log that ends in this epoch must be compared with the leader's before it goes. */
+  boolean mayBeForgotten(PartitionId id, int lastEpoch) {
+    return RecoveryEpochs.mayBeForgotten(lastEpoch, leaderEpochs.getOrDefault(id, 0));
   }
 
   void maintainTrash() throws IOException {
@@ -245,9 +254,12 @@ final class Disposal {
       directory.deletePartition(id);
       report(content.records(), isInTrash);
     }
-    removeRepairs(id);
     if (reason == Folder.TOPIC_DELETED) {
+      removeRepairs(id);
       removeUnconfirmed(id, 0);
+    } else {
+      removeUncomparedRepairs(id);
+      kept.strayRepairs(id);
     }
   }
 
@@ -271,9 +283,27 @@ final class Disposal {
   /** Removes the former files of a replica, which it no longer needs. */
   void removeRepairs(PartitionId id) throws IOException {
     for (Kept former : kept.repairsOf(id)) {
-      offerToTrash(former, Folder.REPLACED);
+      removeRepair(former);
     }
-    kept.deleteRepairs(id);
+  }
+
+  /** The same before the new copy is whole; files that {@link #mayBeForgotten} stay. */
+  void removeUncomparedRepairs(PartitionId id) throws IOException {
+    for (Kept former : kept.repairsOf(id)) {
+      if (!mayBeForgotten(id, lastEpochOf(former))) {
+        removeRepair(former);
+      }
+    }
+  }
+
+  private int lastEpochOf(Kept former) throws IOException {
+    Path path = former.path().orElse(null);
+    return path != null && disk.exists(path) ? LogSurvey.of(disk, path).lastEpoch() : -1;
+  }
+
+  private void removeRepair(Kept former) throws IOException {
+    offerToTrash(former, Folder.REPLACED);
+    kept.deleteRepair(former);
   }
 
   private void removeUnconfirmed(PartitionId id, int staying) throws IOException {

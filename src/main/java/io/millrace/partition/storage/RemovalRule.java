@@ -63,7 +63,7 @@ final class RemovalRule {
       return Decision.STRAY;
     }
     boolean mayBeForgotten =
-        !wasAssigned && RecoveryEpochs.areSkipped(last, partition.leaderEpoch());
-    return (hasCrashed || mayBeForgotten) && last >= 0 ? Decision.UNCONFIRMED : Decision.DELETE;
+        !wasAssigned && RecoveryEpochs.mayBeForgotten(last, partition.leaderEpoch());
+    return (hasCrashed && last >= 0) || mayBeForgotten ? Decision.UNCONFIRMED : Decision.DELETE;
   }
 }

@@ -58,14 +58,23 @@ final class ReplicaExit implements SegmentExit {
   @Override
   public void dispose(Departure departure) throws IOException {
     Removal reason = departure.reason();
-    if (reason == Cut.DIVERGED && departure.fromOffset() < unconfirmedEnd) {
-      reason = Cut.UNCONFIRMED;
-    } else if (reason == Cut.LEFT_BEHIND && opensUnderUncleanLeader) {
+    if (reason == Cut.LEFT_BEHIND && opensUnderUncleanLeader) {
       reason = Cut.UNCLEAN; // The opening completes a reset that a crash has interrupted.
+    } else if (isUnconfirmed(departure)) {
+      reason = Cut.UNCONFIRMED;
     }
     disposal.dispose(place, reason, departure, known);
     if (reason instanceof Cut) {
       unconfirmedEnd = Math.min(unconfirmedEnd, departure.fromOffset());
     }
+  }
+
+  /**
+   * A log that starts over is not compared with the leader's. A crash meanwhile takes its epochs.
+   */
+  private boolean isUnconfirmed(Departure departure) {
+    return departure.reason() == Cut.LEFT_BEHIND
+        ? disposal.mayBeForgotten(place.id(), Math.max(0, departure.lastEpoch()))
+        : departure.reason() == Cut.DIVERGED && departure.fromOffset() < unconfirmedEnd;
   }
 }

@@ -310,7 +310,8 @@ public final class StoredPartitions {
       copyAnew(id, name, partition, loss.get());
     } else if (isAdded && hasRecords(id)) {
       if (partition.leader().isPresent() && !partition.leaderUnclean()) {
-        disposal.removeRepairs(id); // Or each restart during a long copy would keep one more.
+        // Or each restart during a long copy would keep one more.
+        disposal.removeUncomparedRepairs(id);
       }
       // Compaction may have removed tombstones for these records while the replica did not count.
       copyAnew(

@@ -1,0 +1,156 @@
+package io.millrace.partition.storage;
+
+import static io.millrace.partition.storage.StorageNode.EPOCH;
+import static io.millrace.partition.storage.StorageNode.ID;
+import static io.millrace.partition.storage.StorageNode.OTHER;
+import static io.millrace.partition.storage.StorageNode.ROOT;
+import static io.millrace.partition.storage.StorageNode.SELF;
+import static io.millrace.partition.storage.StorageNode.append;
+import static io.millrace.partition.storage.StorageNode.values;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.LogTask;
+import io.millrace.model.NodeId;
+import io.millrace.model.RecoveryEpochs;
+import io.millrace.model.Removal.Cut;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.partition.PartitionLogs.Progress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node that returns with offsets 0 to 34 after the cluster has skipped epochs without it. */
+final class ForgottenRecordsTest {
+  private static final int LATER = EPOCH + RecoveryEpochs.SKIP;
+  private static final ClusterImage FOLLOWING = image(List.of(OTHER, SELF), List.of());
+  private static final ClusterImage ADDING = image(List.of(OTHER, SELF), List.of(SELF));
+  private static final Progress AT_50 = new Progress(0, 50, 50);
+
+  private StorageNode node;
+
+  @BeforeEach
+  void stop() throws IOException {
+    node = StorageNode.withRecords();
+    node.stop();
+  }
+
+  @Test
+  void shouldKeepALogThatStartsOver() throws IOException {
+    // given
+    node.start(FOLLOWING);
+
+    // when
+    startOver();
+
+    // then
+    assertThat(inStray()).isEqualTo(values(0, 35));
+  }
+
+  @Test
+  void shouldKeepNoLogThatHasRecordsOfTheNewLeader() throws IOException {
+    // given
+    append(node.start(FOLLOWING), 1, LATER);
+
+    // when
+    startOver();
+
+    // then
+    assertThat(inStray()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldKeepALogWhoseStartOverIsInterrupted(boolean isAfterTheEpochs) throws IOException {
+    // given
+    node.start(FOLLOWING);
+    Path epochs = StorageNode.FOLDER.resolve("leader-epoch");
+    Map<Path, ByteBuffer> before = node.files(StorageNode.FOLDER);
+    startOver();
+    if (isAfterTheEpochs) {
+      before.put(epochs, ByteBuffer.wrap(node.disk.bytes(epochs)));
+    }
+    node.losePower();
+    node.delete(ROOT.resolve("stray"));
+    node.delete(StorageNode.FOLDER);
+    node.restore(before);
+
+    // when
+    node.start(FOLLOWING);
+
+    // then
+    assertThat(inStray()).isEqualTo(values(0, 35));
+  }
+
+  @Test
+  void shouldKeepFormerFilesThroughRestartsOfTheCopy() throws IOException {
+    // given
+    for (int restart = 0; restart < 4; restart++) {
+      append(node.start(ADDING), 2, LATER);
+      node.stop();
+    }
+    append(node.start(ADDING), 40, LATER);
+
+    // when
+    node.logs.endRepair(ID, false, 0).run();
+
+    // then
+    assertThat(inStray()).containsAll(values(0, 35)).hasSize(37);
+  }
+
+  @Test
+  void shouldKeepFormerFilesIfTheCopyIsCalledOff() throws IOException {
+    // given
+    node.start(ADDING);
+
+    // when
+    node.remove(image(List.of(OTHER), List.of()));
+
+    // then
+    assertThat(inStray()).isEqualTo(values(0, 35));
+  }
+
+  @Test
+  void shouldKeepFormerFilesThatEndBeforeTheCopyStarts() throws IOException {
+    // given
+    node.start(ADDING);
+    startOver();
+
+    // when
+    node.logs.endRepair(ID, false, 50).run();
+
+    // then
+    assertThat(inStray()).isEqualTo(values(0, 35));
+  }
+
+  @Test
+  void shouldKeepNoFormerFilesThatTheCopyHasToo() throws IOException {
+    // given
+    append(node.start(ADDING), 35, EPOCH);
+
+    // when
+    node.logs.endRepair(ID, false, 0).run();
+
+    // then
+    assertThat(inStray()).isEmpty();
+    assertThat(node.logs.inRepair()).isEmpty();
+  }
+
+  private void startOver() throws IOException {
+    LogTask<?> reset = node.log(ID).startOverAt(50, Cut.LEFT_BEHIND);
+    node.logs.truncating(ID, Cut.LEFT_BEHIND, 0, AT_50, reset).run();
+  }
+
+  private List<String> inStray() throws IOException {
+    return node.valuesBelow(ROOT.resolve("stray"));
+  }
+
+  private static ClusterImage image(List<NodeId> replicas, List<NodeId> adding) {
+    return StorageNode.image(ID, OTHER, LATER, replicas, List.of(OTHER), adding);
+  }
+}
