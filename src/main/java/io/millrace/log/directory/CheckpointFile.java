@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
@@ -20,7 +21,8 @@ import java.util.zip.CRC32C;
  * </pre>
  *
  * <p>The entry of partition -1 of topic id 0 holds the {@link State} in its recovery point: 1 for
- * in use, 2 for incomplete. Releases that do not know it take it for a deleted partition and drop
+ * in use, 2 for incomplete, 4 if its other two offsets have the upper and the lower 32 bits of a
+ * generation of the journal. Releases that do not know it take it for a deleted partition and drop
  * it, so it never describes a file that they wrote.
  */
 public final class CheckpointFile {
@@ -37,6 +39,7 @@ public final class CheckpointFile {
   private static final PartitionId STATE = new PartitionId(new TopicId(0, 0), -1);
   private static final long IN_USE = 1;
   private static final long INCOMPLETE = 2;
+  private static final long HAS_GENERATION = 4;
 
   private CheckpointFile() {}
 
@@ -45,15 +48,38 @@ public final class CheckpointFile {
    *
    * @param isInUse whether the running marker existed
    * @param isIncomplete whether partitions have lost their entries
+   * @param journalGeneration all earlier generations of the journal are void
    */
-  record State(boolean isInUse, boolean isIncomplete) {}
+  record State(boolean isInUse, boolean isIncomplete, OptionalLong journalGeneration) {
+    State(boolean isInUse, boolean isIncomplete) {
+      this(isInUse, isIncomplete, OptionalLong.empty());
+    }
+
+    private static State of(PartitionCheckpoint entry) {
+      long flags = entry.recoveryPoint();
+      long generation = (entry.highWatermark() << Integer.SIZE) | entry.logStartOffset();
+      return new State(
+          (flags & IN_USE) != 0,
+          (flags & INCOMPLETE) != 0,
+          (flags & HAS_GENERATION) != 0 ? OptionalLong.of(generation) : OptionalLong.empty());
+    }
+
+    private PartitionCheckpoint toEntry() {
+      long flags =
+          (isInUse ? IN_USE : 0)
+              | (isIncomplete ? INCOMPLETE : 0)
+              | (journalGeneration.isPresent() ? HAS_GENERATION : 0);
+      long generation = journalGeneration.orElse(0);
+      return new PartitionCheckpoint(
+          flags, generation >>> Integer.SIZE, Integer.toUnsignedLong((int) generation));
+    }
+  }
 
   record Content(Map<PartitionId, PartitionCheckpoint> checkpoints, Optional<State> state) {}
 
   static byte[] encode(Map<PartitionId, PartitionCheckpoint> checkpoints, State state) {
     Map<PartitionId, PartitionCheckpoint> entries = new LinkedHashMap<>(checkpoints);
-    long flags = (state.isInUse() ? IN_USE : 0) | (state.isIncomplete() ? INCOMPLETE : 0);
-    entries.put(STATE, new PartitionCheckpoint(flags, 0, 0));
+    entries.put(STATE, state.toEntry());
     return encode(entries);
   }
 
@@ -111,10 +137,7 @@ public final class CheckpointFile {
     for (int i = 0; i < count; i++) {
       readEntry(bytes, checkpoints);
     }
-    Optional<State> state =
-        Optional.ofNullable(checkpoints.remove(STATE))
-            .map(PartitionCheckpoint::recoveryPoint)
-            .map(flags -> new State((flags & IN_USE) != 0, (flags & INCOMPLETE) != 0));
+    Optional<State> state = Optional.ofNullable(checkpoints.remove(STATE)).map(State::of);
     return new Content(checkpoints, state);
   }
 

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ public final class Checkpoints {
   private final boolean wasIncomplete;
   private boolean isIncomplete;
   private boolean isInUse;
+  private OptionalLong journalGeneration;
   private long version;
   private long versionOfStarts;
   private volatile long storedVersion;
@@ -87,6 +89,8 @@ public final class Checkpoints {
             || state.filter(CheckpointFile.State::isIncomplete).isPresent();
     this.isIncomplete = wasIncomplete;
     this.isInUse = state.filter(CheckpointFile.State::isInUse).isPresent();
+    this.journalGeneration =
+        state.map(CheckpointFile.State::journalGeneration).orElse(OptionalLong.empty());
     forgetDeleted(partitions.deleted());
   }
 
@@ -165,6 +169,16 @@ public final class Checkpoints {
     }
   }
 
+  /** The generation of the journal before which all are void; empty if there never was one. */
+  synchronized OptionalLong journalGeneration() {
+    return journalGeneration;
+  }
+
+  synchronized void noteJournalGeneration(long first) {
+    journalGeneration = OptionalLong.of(first);
+    version++;
+  }
+
   /** Makes all changes durable. */
   public void store() throws IOException {
     storeUpTo(versions().all());
@@ -196,7 +210,8 @@ public final class Checkpoints {
 
   private synchronized byte[] encode() {
     isIncomplete = isIncomplete && !last.keySet().containsAll(partitions.present().keySet());
-    return CheckpointFile.encode(last, new CheckpointFile.State(isInUse, isIncomplete));
+    return CheckpointFile.encode(
+        last, new CheckpointFile.State(isInUse, isIncomplete, journalGeneration));
   }
 
   private void write(byte[] bytes) throws IOException {

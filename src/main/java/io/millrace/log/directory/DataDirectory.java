@@ -4,6 +4,7 @@ import io.millrace.log.Disk;
 import io.millrace.log.DiskFullException;
 import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
+import io.millrace.log.journal.GenerationNumbers;
 import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.journal.JournaledDisk;
 import io.millrace.log.journal.WriteJournal;
@@ -98,7 +99,7 @@ public final class DataDirectory implements Closeable {
           "the disk is full: starting with the space of {}", path.resolve(ReserveFile.NAME));
     }
     if (previousStop.needsRecovery() && replay.isNeeded()) {
-      replay.run(partitions.paths());
+      replay.run(partitions.paths(), checkpoints.journalGeneration());
     }
   }
 
@@ -354,14 +355,24 @@ public final class DataDirectory implements Closeable {
 
   /**
    * Gives this process a journal, unless the former one is kept for a partition that lacks records.
+   * Call it after {@link JournalReplay#finish}.
    *
    * @param sizeBytes 0 for none
    * @param secret a random number
    */
   public void useJournal(int sizeBytes, long secret, TimeSource time) {
     if (sizeBytes > 0 && replay.gaps().isEmpty()) {
+      long first = GenerationNumbers.firstAfter(checkpoints.journalGeneration(), secret);
+      checkpoints.noteJournalGeneration(first);
       WriteJournal created =
-          new WriteJournal(volume, path, new VersionMark(volume, path), sizeBytes, secret, time);
+          new WriteJournal(
+              volume,
+              path,
+              new VersionMark(volume, path),
+              sizeBytes,
+              first,
+              checkpoints::noteJournalGeneration,
+              time);
       guarded.guard(created);
       journal = created;
     }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -77,8 +78,10 @@ public final class JournalReplay {
    * which a volume can lose while its machine runs on.
    *
    * @param folders the directories of the partitions
+   * @param checkpointed the generation before which the checkpoints know all as void
    */
-  public synchronized void run(Map<PartitionId, Path> folders) throws IOException {
+  public synchronized void run(Map<PartitionId, Path> folders, OptionalLong checkpointed)
+      throws IOException {
     Path statePath = directory.resolve(JournalState.FILE);
     try {
       state = JournalState.read(disk, directory);
@@ -87,7 +90,7 @@ public final class JournalReplay {
       state = new JournalState(0, 0, Stage.LOST, folders.keySet());
       damage = describe(statePath, e);
     }
-    applyLimit();
+    applyLimit(checkpointed);
     for (int i = 0; i < state.generations(); i++) {
       replay(state.first() + i, folders);
     }
@@ -114,8 +117,11 @@ public final class JournalReplay {
     gaps.replaceAll((id, gap) -> new Gap(gap.what(), ends.getOrDefault(id, 0L)));
   }
 
-  private void applyLimit() throws IOException {
-    limit = ReplayLimit.read(disk, directory).orElse(new ReplayLimit(state.first(), Set.of()));
+  private void applyLimit(OptionalLong checkpointed) throws IOException {
+    limit =
+        ReplayLimit.read(disk, directory)
+            .orElse(new ReplayLimit(state.first(), Set.of()))
+            .atLeast(checkpointed);
     Set<PartitionId> kept = new LinkedHashSet<>(limit.partitions());
     if (damage == null && !limit.allows(state.first() + state.generations())) {
       onOlderCopy();

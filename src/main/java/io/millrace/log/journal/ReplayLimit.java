@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,9 +31,6 @@ record ReplayLimit(long first, Set<PartitionId> partitions) {
   private static final int MAGIC = 0x4d52574c;
   private static final int VERSION = 1;
   private static final int HEAD_BYTES = 8;
-
-  /** The most generations of one process, which begins at a random number. */
-  private static final long MAX_GENERATIONS = 1L << 32;
 
   /** A file that is missing or torn limits nothing. */
   static Optional<ReplayLimit> read(Disk disk, Path directory) throws TransientDiskException {
@@ -75,12 +73,18 @@ record ReplayLimit(long first, Set<PartitionId> partitions) {
     return CheckedFile.frame(MAGIC, VERSION, payload.flip());
   }
 
+  /** This limit, unless the checkpoints show that it is an older copy itself. */
+  ReplayLimit atLeast(OptionalLong checkpointed) {
+    long other = checkpointed.orElse(first);
+    return GenerationNumbers.isLater(other, first) ? new ReplayLimit(other, Set.of()) : this;
+  }
+
   /** A limit that allows no generation of this one's process. */
   ReplayLimit beyond() {
-    return new ReplayLimit(first + MAX_GENERATIONS, partitions);
+    return new ReplayLimit(first + GenerationNumbers.PER_PROCESS, partitions);
   }
 
   boolean allows(long generation) {
-    return Long.compareUnsigned(generation - first, MAX_GENERATIONS) < 0;
+    return Long.compareUnsigned(generation - first, GenerationNumbers.PER_PROCESS) < 0;
   }
 }

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,7 @@ public final class WriteJournal implements Journal, Closeable {
   private final Disk disk;
   private final Path directory;
   private final JournalMark mark;
+  private final LongConsumer onFirstGeneration;
   private final TimeSource time;
   private final int fileBytes;
   private final int maxSegments = Math.max(2, OpenFiles.ofProcess().forAppending() / 4);
@@ -88,6 +90,7 @@ public final class WriteJournal implements Journal, Closeable {
    * @param sizeBytes of both files together
    * @param firstNumber a secret random number, so that no record in a reused file passes for a
    *     block
+   * @param onFirstGeneration gets each number before which all are durably void; must not block
    */
   public WriteJournal(
       Disk disk,
@@ -95,12 +98,14 @@ public final class WriteJournal implements Journal, Closeable {
       JournalMark mark,
       int sizeBytes,
       long firstNumber,
+      LongConsumer onFirstGeneration,
       TimeSource time) {
     this.disk = disk;
     this.directory = directory;
     this.mark = mark;
     this.fileBytes = Math.max(2 * PAGE_BYTES, (sizeBytes / 2) & -PAGE_BYTES);
     this.nextNumber = firstNumber;
+    this.onFirstGeneration = onFirstGeneration;
     this.time = time;
     this.retryAtNanos = time.monotonicNanos();
   }
@@ -348,6 +353,7 @@ public final class WriteJournal implements Journal, Closeable {
         throw e;
       }
       raiseLimit(oldest.number() + 1);
+      onFirstGeneration.accept(oldest.number() + 1);
       live.remove(0);
     }
     voided.get((int) (oldest.number() & 1)).add(oldest.position(), time.monotonicNanos());

@@ -144,6 +144,62 @@ final class JournalLossTest {
     assertThat(node.directory.replay().gaps().isEmpty()).isEqualTo(since.equals("no journal"));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNoticeAnOlderCopyOfItsFilesAndItsLimit(boolean isOfEarlierProcess) throws IOException {
+    // given
+    Map<Path, ByteBuffer> older = journalAndLimit();
+    if (isOfEarlierProcess) {
+      node.checkpoint();
+      node.kill();
+      node.start(ALONE);
+      node.directory.useJournal(64 << 10, -7, time);
+    }
+    node.log(ID).truncateTo(36, Removal.Cut.DIVERGED).run();
+    node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+    StorageNode.append(node.log(ID), 2, EPOCH);
+    node.checkpoint();
+    write();
+    node.losePower();
+    Map<Path, ByteBuffer> newest = journalAndLimit();
+
+    // when
+    node.restore(older);
+
+    // then
+    assertThatThrownBy(() -> node.start(ALONE)).hasMessageContaining(STATE + " is an older copy");
+    node.stop();
+    node.restore(newest);
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 39));
+  }
+
+  @Test
+  void shouldReplayDespiteTheCheckpointsOfAnEarlierProcess() throws IOException {
+    // given
+    node.checkpoint();
+    Path checkpoints = ROOT.resolve("checkpoints");
+    byte[] older = node.disk.bytes(checkpoints);
+    node.kill();
+    node.start(ALONE);
+    node.directory.useJournal(64 << 10, -7, time);
+    node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+    write();
+    write();
+    node.losePower();
+
+    // when
+    node.write(checkpoints, older);
+
+    // then
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 40));
+  }
+
+  private Map<Path, ByteBuffer> journalAndLimit() throws IOException {
+    Map<Path, ByteBuffer> files = node.files(ROOT);
+    files.keySet().removeIf(file -> !file.toString().matches(".*(write-journal.*|replay-limit)"));
+    return files;
+  }
+
   @Test
   void shouldReplayFilesThatComeBackOnlyForPartitionsThatStillWait() throws IOException {
     // given
