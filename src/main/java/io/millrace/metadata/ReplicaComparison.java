@@ -17,7 +17,8 @@ import java.util.function.Predicate;
  *
  * <ol>
  *   <li>The longest log of the in-sync and eligible replicas (KIP-966) leads, unless it lacks files
- *       or ends below another's high watermark. While such a replica is away, it is waited for.
+ *       or ends before a record that another has seen committed. While such a replica is away, it
+ *       is waited for.
  *   <li>If all of them may have lost their last records, as after a power loss, the longest log of
  *       all replicas leads once they have all reported.
  *   <li>If records are known to be lost, or nobody is left who had them all, only {@link
@@ -100,10 +101,27 @@ final class ReplicaComparison {
       }
     }
     for (NodeId node : candidates) {
-      if (isWhole(node) && position(node).endOffset() < committedOffset) {
+      if (isWhole(node) && lacksCommitted(position(node))) {
         draft.markLacking(node);
       }
     }
+  }
+
+  /** An older copy can reach the committed offset with records that were cut since. */
+  private boolean lacksCommitted(ReplicaPosition log) {
+    return log.endOffset() < committedOffset
+        || (log.lastEpoch() >= 0 && log.lastEpoch() < committedEpoch());
+  }
+
+  /** The latest leader epoch that is known to have a committed record; -1 if none is. */
+  private int committedEpoch() {
+    return positions.keySet().stream()
+        .filter(node -> knowsHistory(node) && isWhole(node))
+        .map(this::position)
+        .filter(log -> log.highWatermark() >= log.endOffset())
+        .mapToInt(ReplicaPosition::lastEpoch)
+        .max()
+        .orElse(-1);
   }
 
   /** The replicas that are still taken to have all committed records. */

@@ -528,6 +528,25 @@ class ReplicaComparisonTest {
     assertThat(rules.partition().leader()).contains(TWO);
   }
 
+  @ParameterizedTest
+  @CsvSource({"13, false", "8, true"})
+  void shouldElectALongerLogOfAnEarlierEpochOnlyIfTheLaterOneIsUncommitted(
+      long highWatermark, boolean isElected) {
+    // given
+    stopFollowerThenLeader(rules);
+    start(TWO, false);
+    start(ONE, false);
+    int epoch = rules.partition().leaderEpoch();
+
+    // when
+    rules.tellPosition(
+        TWO, new ReplicaPosition(1, 13, highWatermark, epoch, false, Optional.empty()));
+    report(ONE, 15, 8);
+
+    // then
+    assertThat(rules.partition().isLedBy(ONE)).isEqualTo(isElected);
+  }
+
   @Test
   void shouldAcceptNoLossOfAPartitionThatIsServed() {
     // given
