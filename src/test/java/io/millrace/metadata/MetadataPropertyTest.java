@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
@@ -179,7 +180,8 @@ class MetadataPropertyTest {
       inFlight.clear();
       controller.onDeposed();
       controller.onCommitted(state);
-      enter(controller.onElected(new NodeId(random.nextInt(4)), state.controllerTerm() + 1));
+      long term = state.controllerTerm() + (chance() ? RecoveryEpochs.SKIP : 1);
+      enter(controller.onElected(new NodeId(random.nextInt(4)), term));
       late.forEach(this::enter);
       controller.onCommitted(state);
     }

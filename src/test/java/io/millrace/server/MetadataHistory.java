@@ -261,16 +261,20 @@ final class MetadataHistory {
 
   /** The metadata after the last entry on a member's disk; empty if that cannot be read. */
   private ClusterImage journal(MemberId member) {
+    return journalState(member).cluster();
+  }
+
+  private MetadataState journalState(MemberId member) {
     try {
       MetadataDirectory files =
           new DiskMetadataDirectory(
               world.node(member.nodeId()).disk().afterKill(),
               OperatedNode.DATA.resolve("metadata"));
       return StoredJournal.read(files, member)
-          .map(found -> found.metadata().state().cluster())
-          .orElse(ClusterImage.empty());
+          .map(found -> found.metadata().state())
+          .orElse(MetadataState.empty());
     } catch (IOException e) {
-      return ClusterImage.empty(); // An accident has damaged it.
+      return MetadataState.empty(); // An accident has damaged it.
     }
   }
 
@@ -294,15 +298,23 @@ final class MetadataHistory {
 
   /** Notes that a restored disk has left this voter as the only one with the newest entries. */
   void onForgotten(OperatedNode witness, Set<MemberId> votersOfCopy) {
-    List<ClusterImage> kept =
+    List<MetadataState> kept =
         votersOfCopy.stream()
             .filter(voter -> !voter.nodeId().equals(witness.id()))
-            .map(this::journal)
+            .map(this::journalState)
             .toList();
-    world.ledger().onForgotten(kept);
+    world.ledger().onForgotten(kept.stream().map(MetadataState::cluster).toList());
     onLost(witness);
-    keptIndex = kept.stream().mapToLong(ClusterImage::version).max().orElseThrow();
+    keptIndex = kept.stream().mapToLong(MetadataState::index).max().orElseThrow();
     Map<Long, List<Object>> states = statesByCluster.get(committed.clusterId());
+    // A deposed leader may have kept entries of its own where a later term has committed others.
+    long keptTerm = kept.stream().mapToLong(MetadataState::controllerTerm).max().orElseThrow();
+    states.forEach(
+        (index, content) -> {
+          if ((long) content.get(0) > keptTerm) {
+            keptIndex = Math.min(keptIndex, index - 1);
+          }
+        });
     for (long index = keptIndex + 1; index <= committed.version(); index++) {
       forgotten.put(index, states.remove(index));
     }

@@ -30,7 +30,6 @@ final class ForgottenRecordsTest {
   private static final int LATER = EPOCH + RecoveryEpochs.SKIP;
   private static final ClusterImage FOLLOWING = image(List.of(OTHER, SELF), List.of());
   private static final ClusterImage ADDING = image(List.of(OTHER, SELF), List.of(SELF));
-  private static final Progress AT_50 = new Progress(0, 50, 50);
 
   private StorageNode node;
 
@@ -143,7 +142,8 @@ final class ForgottenRecordsTest {
 
   private void startOver() throws IOException {
     LogTask<?> reset = node.log(ID).startOverAt(50, Cut.LEFT_BEHIND);
-    node.logs.truncating(ID, Cut.LEFT_BEHIND, 0, AT_50, reset).run();
+    Progress after = new Progress(node.log(ID).durableEndOffset(), 50, 50);
+    node.logs.truncating(ID, Cut.LEFT_BEHIND, 0, after, reset).run();
   }
 
   private List<String> inStray() throws IOException {
