@@ -34,6 +34,9 @@ import java.util.stream.Collectors;
  */
 public final class ClusterStart {
 
+  /** How often a sole voter asks again a peer that may belong to a fork; see {@link #isInDoubt}. */
+  private static final int ROUNDS_IN_DOUBT = 30;
+
   private final NodeFiles files;
   private final String directoryId;
   private final long starts;
@@ -41,6 +44,7 @@ public final class ClusterStart {
   private final Set<NodeId> voters;
   private final int peersNeeded;
   private final String inodes;
+  private int roundsInDoubt;
 
   private ClusterStart(
       NodeFiles files, String directoryId, long starts, Optional<StoredJournal> journal)
@@ -75,6 +79,9 @@ public final class ClusterStart {
       new ClusterProperties(id, before.starts() + 1, "", false, true)
           .write(place.disk(), place.path());
       return new ClusterStart(files, id, before.starts() + 1, Optional.empty());
+    }
+    if (place.disk().exists(ForkMarker.of(place))) {
+      throw StartRefusal.forked(place);
     }
     NodeManifest manifest = known.get();
     DirectoryIdentity identity = manifest.identity();
@@ -202,6 +209,9 @@ public final class ClusterStart {
         }
       }
     }
+    if (peers.stream().anyMatch(this::isInDoubt) && ++roundsInDoubt <= ROUNDS_IN_DOUBT) {
+      return false;
+    }
     long voting =
         peers.stream().flatMap(peer -> peer.nodeId().stream()).filter(voters::contains).count();
     return (isEpochKnown ? peers.size() : voting) >= peersNeeded
@@ -216,14 +226,37 @@ public final class ClusterStart {
   private void requireNotOutgrown(NodeIdentity peer) {
     NodeId self = nodeId().orElseThrow();
     boolean wasAlone = voters.isEmpty() && founder().directoryId().equals(directoryId);
-    boolean wasSoleVoter = voters.equals(Set.of(self)) && isCopy();
-    if (wasAlone
-        || (wasSoleVoter && peer.controller().filter(id -> !id.equals(self)).isPresent())) {
+    boolean isReplaced =
+        voters.equals(Set.of(self)) && peer.controller().filter(id -> !id.equals(self)).isPresent();
+    if (wasAlone || (isReplaced && isCopy())) {
       throw StartRefusal.olderCopy(
           files.place().path(),
           "it is from a time when this node was the only voter, and node %s knows a larger cluster"
               .formatted(peer.nodeId().orElseThrow()));
     }
+    // A peer that merely lags may name a former controller, but knows no later registration.
+    if (isReplaced && peer.brokers().stream().anyMatch(this::isLaterThanKnown)) {
+      ForkMarker.write(files.place());
+      throw StartRefusal.forked(files.place());
+    }
+  }
+
+  /**
+   * Whether a starting peer has entries that this sole voter lacks. They may be uncommitted. If
+   * they are of a fork, the peer soon names its controller.
+   */
+  private boolean isInDoubt(NodeIdentity peer) {
+    return voters.equals(Set.of(nodeId().orElseThrow()))
+        && peer.controller().isEmpty()
+        && peer.brokers().stream().anyMatch(this::isLaterThanKnown);
+  }
+
+  private boolean isLaterThanKnown(NodeIdentity.Broker told) {
+    return brokers.stream()
+        .anyMatch(
+            known ->
+                known.directoryId().equals(told.directoryId())
+                    && known.incarnation() < told.incarnation());
   }
 
   /**
@@ -256,6 +289,11 @@ public final class ClusterStart {
       @Override
       public void onCommit(Commit commit) {
         files.onCommit(new NodeManifest.Commit(commit.index(), commit.term()));
+      }
+
+      @Override
+      public void onFork() {
+        ForkMarker.write(files.place());
       }
     };
   }

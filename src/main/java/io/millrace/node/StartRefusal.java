@@ -36,6 +36,18 @@ final class StartRefusal {
             + " lost for good, 'millrace cluster recover' goes on with this one alone");
   }
 
+  /** The cluster follows other metadata than the directory's. */
+  static StreamException forked(NodeDisk place) {
+    return new StreamException(
+        ErrorCode.DATA_DIRECTORY_INVALID,
+        String.format(
+            "the cluster has lost metadata that this node has, or this node's is outdated: a disk"
+                + " was put back from an older copy. Run 'millrace node rejoin --data %s', which"
+                + " keeps this node's files. If all nodes have their newest disks again, delete %s"
+                + " instead",
+            place.path(), ForkMarker.of(place)));
+  }
+
   /** The whole directory is outdated. */
   static StreamException olderCopy(Path directory, String evidence) {
     return new StreamException(

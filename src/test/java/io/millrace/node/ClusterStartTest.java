@@ -3,9 +3,11 @@ package io.millrace.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.metadata.RegistrationRecord;
 import io.millrace.model.NodeId;
+import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.control.NodeIdentity;
 import io.millrace.model.image.ProcessIncarnation;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -221,6 +224,24 @@ class ClusterStartTest {
     assertThat(start.mayOpenLog(List.of())).isTrue();
     assertThatThrownBy(() -> start.mayOpenLog(List.of(peer(start, 1))))
         .hasMessageContainingAll("the only voter", "millrace node rejoin");
+  }
+
+  @Test
+  void shouldRefuseEveryStartAfterAForkUntilItRejoins() throws IOException {
+    // given
+    StoredNode running = voter();
+
+    // when
+    running.startInCluster().history(BrokerSettings.of(Map.of())).onFork();
+    StoredNode node = new StoredNode(running.disk.afterPowerLoss(Loss.ALL_DROPPED, 0));
+
+    // then
+    assertThatThrownBy(node::startInCluster)
+        .hasMessageContainingAll("has lost metadata", "millrace node rejoin", "forked");
+    try (StoppedNode stopped = StoppedNode.open(node.place(), StoredNode.MACHINE)) {
+      stopped.rejoin(new Random(2));
+    }
+    assertThat(node.startInCluster().rejoins()).isTrue();
   }
 
   /** One of three voters, which was last registered in epoch 7. */

@@ -369,6 +369,11 @@ class OperatorMutationSimulationTest {
                 "reason = Cut.UNCONFIRMED;",
                 "reason = Cut.DIVERGED;")),
         mistake(
+            "a sole voter leads beside the controller of a fork",
+            RESTORE_UNNOTICED,
+            5_028_637,
+            piece("node/ClusterStart", "known.incarnation() < told.incarnation()", "false")),
+        mistake(
             "retention goes past the trash",
             SHORTEN_RETENTION,
             23,

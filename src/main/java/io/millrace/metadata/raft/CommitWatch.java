@@ -35,12 +35,13 @@ final class CommitWatch {
   /** The error that ends this member, if the message shows that committed entries are lost. */
   Optional<StreamException> lossShownBy(RaftMessage message) {
     return replacesCommitted(message)
-        ? Optional.of(loss(config, "node " + RaftMember.idOf(message.getSender()).nodeId()))
+        ? Optional.of(noteLoss(config, "node " + RaftMember.idOf(message.getSender()).nodeId()))
         : Optional.empty();
   }
 
-  /** The error of a member without which this leader was elected. */
-  static StreamException loss(RaftConfig config, String leader) {
+  /** Notes for later starts that this leader lacks the member's entries; returns its error. */
+  static StreamException noteLoss(RaftConfig config, String leader) {
+    config.history().onFork();
     return new StreamException(
         ErrorCode.DATA_DIRECTORY_INVALID,
         String.format(

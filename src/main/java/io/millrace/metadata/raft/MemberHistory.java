@@ -25,6 +25,9 @@ public interface MemberHistory {
 
         @Override
         public void onCommit(Commit commit) {}
+
+        @Override
+        public void onFork() {}
       };
 
   /**
@@ -44,4 +47,7 @@ public interface MemberHistory {
 
   /** Notes a later commit, which a crash may lose. Does not block. */
   void onCommit(Commit commit);
+
+  /** Durably notes that the cluster has gone on without entries of this member. Blocks. */
+  void onFork();
 }

@@ -140,8 +140,8 @@ public final class RaftMetadataLog implements MetadataLog {
             && replica.node().getStatus() != RaftNodeStatus.INITIAL
             && RaftMember.idsOf(replica.node().getEffectiveMembers().getVotingMembers())
                 .equals(Set.of(config.self()));
-    if (isForked) {
-      fuse.blow(CommitWatch.loss(config, "a controller"));
+    if (isForked && !fuse.isBlown()) {
+      fuse.blow(CommitWatch.noteLoss(config, "a controller"));
     }
     return !isForked;
   }

@@ -39,6 +39,7 @@ class OlderCopyTest {
   static final class Runs implements MemberHistory {
     private final long waitMs;
     private Commit last = new Commit(0, 0);
+    private boolean isForked;
 
     Runs(long waitMs) {
       this.waitMs = waitMs;
@@ -57,6 +58,11 @@ class OlderCopyTest {
     @Override
     public void onCommit(Commit commit) {
       last = commit;
+    }
+
+    @Override
+    public void onFork() {
+      isForked = true;
     }
   }
 
@@ -139,6 +145,7 @@ class OlderCopyTest {
         .singleElement()
         .asString()
         .contains(whole.id().key(), "has lost metadata", "millrace node rejoin");
+    assertThat(ofWhole.isForked).isTrue();
     StoredJournal journal = StoredJournal.read(whole.directory(), whole.id()).orElseThrow();
     assertThat(journal.metadata().state().nextProducerId()).isEqualTo(kept);
     assertThat(away.leads() || restored.leads()).isTrue();
