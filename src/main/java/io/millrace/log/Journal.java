@@ -2,8 +2,10 @@ package io.millrace.log;
 
 import io.millrace.model.PartitionId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A node's journal of writes, one fsync of which makes the newest records of many logs durable.
@@ -18,8 +20,15 @@ public interface Journal {
    * The whole batches at the end of a segment that are not durable yet; all before them is.
    *
    * @param segment the base offset of the segment
+   * @param copy fills a buffer with the bytes, unless they are no longer in memory
    */
-  record Tail(Path file, long segment, int position, int sizeBytes, long endOffset) {}
+  record Tail(
+      Path file,
+      long segment,
+      int position,
+      int sizeBytes,
+      long endOffset,
+      Predicate<ByteBuffer> copy) {}
 
   /** The receiver of a log's tail, in place of an fsync of its segment. */
   interface TailSink {

@@ -92,7 +92,7 @@ final class JournalFormat {
   static void putEntry(ByteBuffer block, PartitionId id, Tail tail, DiskFile segment)
       throws IOException {
     ByteBuffer batches = block.slice(block.position() + ENTRY_HEADER_BYTES, tail.sizeBytes());
-    if (segment.read(batches, tail.position()) != tail.sizeBytes()) {
+    if (!tail.copy().test(batches) && segment.read(batches, tail.position()) != tail.sizeBytes()) {
       throw new IOException(tail.file() + " is shorter than what was written to it");
     }
     putPartition(block, id);

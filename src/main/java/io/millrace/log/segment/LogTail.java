@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest small batches of a log as copies in a {@link TailRing}, which spare its readers a
- * system call for each partition. Batches are copied only while somebody reads close to the end.
+ * The newest small batches of a log as copies in a {@link TailRing}, which spare its readers and
+ * the journal a system call for each partition. Batches are copied only while somebody reads close
+ * to the end.
  *
  * <p>Threading: the log's owner thread.
  */
@@ -51,6 +52,11 @@ final class LogTail {
       return null;
     }
     bytesSinceRead = 0;
+    return copiesOf(segment);
+  }
+
+  /** The copies up to the end of a segment; null if there are none. */
+  @Nullable Copies copiesOf(Segment segment) {
     return endsAt(segment, segment.sizeBytes()) ? new Copies(ring, newest) : null;
   }
 

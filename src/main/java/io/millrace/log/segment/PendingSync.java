@@ -129,11 +129,11 @@ final class PendingSync {
   /**
    * Creates the flush of everything that is unsynced now; later changes belong to the next flush.
    */
-  Flush begin(Segment active, Journal.TailSink sink) {
+  Flush begin(Segment active, LogTail.@Nullable Copies copies, Journal.TailSink sink) {
     if (running != null) {
       throw new IllegalStateException("a flush of this log is already in progress");
     }
-    Flush flush = new Flush(active, sink);
+    Flush flush = new Flush(active, copies, sink);
     tailBytes = 0;
     closedSegments.clear();
     snapshots.clear();
@@ -171,7 +171,7 @@ final class PendingSync {
       retryAll();
     }
     appended = true;
-    Flush flush = begin(active, Journal.TailSink.NONE);
+    Flush flush = begin(active, null, Journal.TailSink.NONE);
     flush.sync();
     done(flush.end);
   }
@@ -262,9 +262,9 @@ final class PendingSync {
     private final Journal.@Nullable Tail tail;
     private long ceiling = Long.MAX_VALUE;
 
-    private Flush(Segment activeSegment, Journal.TailSink sink) {
+    private Flush(Segment activeSegment, LogTail.@Nullable Copies copies, Journal.TailSink sink) {
       this.sink = sink;
-      this.tail = hasOnlySmallTail() ? activeSegment.tail((int) tailBytes) : null;
+      this.tail = hasOnlySmallTail() ? activeSegment.tail((int) tailBytes, copies) : null;
       this.active = appended ? activeSegment.openWriter().orElse(null) : null;
       this.end = activeSegment.nextOffset();
     }

@@ -112,8 +112,15 @@ final class Segment {
   }
 
   /** The last bytes of the segment. */
-  Journal.Tail tail(int bytes) {
-    return new Journal.Tail(log.path(), baseOffset, sizeBytes - bytes, bytes, nextOffset);
+  Journal.Tail tail(int bytes, LogTail.@Nullable Copies copies) {
+    int position = sizeBytes - bytes;
+    return new Journal.Tail(
+        log.path(),
+        baseOffset,
+        position,
+        bytes,
+        nextOffset,
+        target -> copies != null && copies.read(position, target));
   }
 
   /** Truncates the file to the segment's end. */

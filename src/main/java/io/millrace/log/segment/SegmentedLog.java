@@ -226,7 +226,8 @@ public final class SegmentedLog implements PartitionLog {
       long end = state.endOffset();
       state.pending().snapshot(end, ProducerSnapshot.encode(state.producers(), end));
     }
-    return state.pending().begin(state.segments().active(), sink);
+    Segment active = state.segments().active();
+    return state.pending().begin(active, state.window().tail().copiesOf(active), sink);
   }
 
   @Override

@@ -194,6 +194,23 @@ final class JournalLossTest {
     assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 40));
   }
 
+  @Test
+  void shouldTakeTheBatchesOfALogThatIsReadFromMemory() throws IOException {
+    // given
+    PartitionLog log = node.log(ID);
+    Batches.valuesFrom(log, 37);
+    log.append(Batches.of(System.currentTimeMillis(), values(38, 39).get(0)), EPOCH);
+    Path segment = StorageNode.segment(30);
+    node.disk.flipByte(segment, node.disk.bytes(segment).length - 5);
+
+    // when
+    write();
+    node.losePower();
+
+    // then
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 40));
+  }
+
   private Map<Path, ByteBuffer> journalAndLimit() throws IOException {
     Map<Path, ByteBuffer> files = node.files(ROOT);
     files.keySet().removeIf(file -> !file.toString().matches(".*(write-journal.*|replay-limit)"));
