@@ -211,11 +211,11 @@ final class BrokerRules {
         || !state.cluster().supports(Feature.SAFE_REMOVAL)) {
       return List.of(elected);
     }
+    int skip = RecoveryEpochs.skipBetween(state.controllerTerm(), term);
     return List.of(
         elected,
-        new EpochsSkipped(RecoveryEpochs.SKIP),
-        new ProducerIdsAllocated(
-            nodeId, state.nextProducerId(), RecoveryEpochs.SKIP * ProducerIdBlock.SIZE));
+        new EpochsSkipped(skip),
+        new ProducerIdsAllocated(nodeId, state.nextProducerId(), skip * ProducerIdBlock.SIZE));
   }
 
   static <T> Deny<T> staleBroker(NodeId node, long incarnation) {

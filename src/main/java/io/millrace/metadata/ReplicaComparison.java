@@ -2,6 +2,7 @@ package io.millrace.metadata;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.RecordLoss;
+import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.PartitionImage;
 import java.util.ArrayList;
@@ -215,6 +216,9 @@ final class ReplicaComparison {
   private void lead(NodeId replica, boolean cleanly) {
     long start = Math.max(before.leaderStartOffset(), cleanly ? 0 : missedStart(replica));
     draft.setLeader(replica, cleanly);
+    if (RecoveryEpochs.areSkipped(before.leaderEpoch(), position(replica).lastEpoch())) {
+      draft.raiseLeaderEpoch(position(replica).lastEpoch() + 1); // A forgotten skip was larger.
+    }
     draft.setLeaderStart(Math.min(start, position(replica).endOffset()));
   }
 

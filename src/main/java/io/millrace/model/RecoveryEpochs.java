@@ -7,13 +7,31 @@ public final class RecoveryEpochs {
   public static final int STEP = 1_000_000;
 
   /**
-   * The terms and epochs that an election without an awaited voter leaves out. That voter may know
-   * some that the others have forgotten. If those were used again, different entries and records
-   * would pass as equal.
+   * The unit of the terms and epochs that an election without an awaited voter leaves out. That
+   * voter may know some that the others have forgotten. If those were used again, different entries
+   * and records would pass as equal.
    */
   public static final int SKIP = 1_000;
 
+  /** The most units at once, which keeps a skip far below a {@link #STEP}. */
+  private static final int MAX_SKIPS = 127;
+
   private RecoveryEpochs() {}
+
+  /**
+   * The terms to leave out without these voters. A forgotten history may have skipped too, but
+   * without others, so the two end up apart: three voters skip 4, 5 or 7 units.
+   *
+   * @param absentVoters a bit for each voter, in the order of their node ids
+   */
+  public static int skipWithout(int absentVoters) {
+    return SKIP * (3 + absentVoters % MAX_SKIPS);
+  }
+
+  /** The epochs to leave out for the terms that were skipped between these two. */
+  public static int skipBetween(long earlierTerm, long laterTerm) {
+    return SKIP * (int) Math.min(MAX_SKIPS, (laterTerm - earlierTerm + SKIP / 2) / SKIP);
+  }
 
   /** Whether a {@link #SKIP} may lie between two terms, or two epochs. */
   public static boolean areSkipped(long earlier, long later) {
@@ -26,7 +44,8 @@ public final class RecoveryEpochs {
    * @param lastEpoch the leader epoch of the log's last record; -1 if it has none
    */
   public static boolean mayBeForgotten(int lastEpoch, int leaderEpoch) {
-    return lastEpoch >= 0 && areSkipped(lastEpoch, leaderEpoch);
+    return lastEpoch >= 0
+        && (areSkipped(lastEpoch, leaderEpoch) || areSkipped(leaderEpoch, lastEpoch));
   }
 
   /** Whether a forced recovery may lie between two leader epochs; never after -1, which is none. */

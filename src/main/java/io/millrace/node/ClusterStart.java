@@ -276,8 +276,9 @@ public final class ClusterStart {
         if (isCopy() && !settings.get(RaftSettings.TRUST_COPY)) {
           return WAIT_FOR_ALL;
         }
-        // A snapshot of a running node looks like a killed one.
-        return isCopy() || files.stoppedUncleanly() ? settings.get(RaftSettings.VOTER_WAIT_MS) : 0;
+        // A snapshot of a volume looks like the original, whether its node ran or was stopped.
+        boolean mayBeOlder = isCopy() || files.stoppedUncleanly() || files.commit().index() > 0;
+        return mayBeOlder ? settings.get(RaftSettings.VOTER_WAIT_MS) : 0;
       }
 
       @Override

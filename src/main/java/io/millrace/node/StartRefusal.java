@@ -42,9 +42,9 @@ final class StartRefusal {
         ErrorCode.DATA_DIRECTORY_INVALID,
         String.format(
             "the cluster has lost metadata that this node has, or this node's is outdated: a disk"
-                + " was put back from an older copy. Run 'millrace node rejoin --data %s', which"
-                + " keeps this node's files. If all nodes have their newest disks again, delete %s"
-                + " instead",
+                + " was put back from an older copy. While the other nodes run, use 'millrace"
+                + " node rejoin --data %s', which keeps this node's files. Until then, %s keeps"
+                + " this node stopped",
             place.path(), ForkMarker.of(place)));
   }
 

@@ -548,6 +548,22 @@ class ReplicaComparisonTest {
   }
 
   @Test
+  void shouldLeadAboveTheEpochsThatAForgottenHistoryHasLeftInTheLog() {
+    // given
+    stopFollowerThenLeader(rules);
+    start(ONE, false);
+    int epoch = rules.partition().leaderEpoch();
+
+    // when
+    rules.tellPosition(ONE, new ReplicaPosition(7_002, 10, 10, epoch, false, Optional.empty()));
+    rules.elect();
+
+    // then
+    assertThat(rules.partition().leader()).contains(ONE);
+    assertThat(rules.partition().leaderEpoch()).isEqualTo(7_003);
+  }
+
+  @Test
   void shouldAcceptNoLossOfAPartitionThatIsServed() {
     // given
     rules.brokers(ONE);

@@ -36,12 +36,12 @@ class CopiedDirectoryTest {
   }
 
   @Test
-  void shouldNotDoubtADirectoryThatWasRenamed() throws IOException {
+  void shouldTakeARenamedDirectoryForNoCopyButForAPossibleSnapshot() throws IOException {
     // when
     MemberHistory history = historyOf(Files.move(original, folder.resolve("moved")), Map.of());
 
     // then
-    assertThat(history.voterWaitMs()).isZero();
+    assertThat(history.voterWaitMs()).isEqualTo(5_000);
     assertThat(history.lastCommit()).isEqualTo(COMMIT);
   }
 
@@ -72,7 +72,7 @@ class CopiedDirectoryTest {
       RegistrationRecord record = files.startInCluster(random).registration(random);
       record.granted(record.own(), 2);
     }
-    assertThat(historyOf(copy, Map.of()).voterWaitMs()).isZero();
+    assertThat(historyOf(copy, Map.of()).voterWaitMs()).isEqualTo(5_000);
   }
 
   private MemberHistory historyOf(Path directory, Map<String, String> settings) throws IOException {

@@ -359,7 +359,7 @@ class OperatorMutationSimulationTest {
             "forgotten leader epochs are used again",
             RESTORE_UNNOTICED,
             2_003_296,
-            piece("metadata/BrokerRules", "new EpochsSkipped(RecoveryEpochs.SKIP),", "")),
+            piece("metadata/BrokerRules", "new EpochsSkipped(skip),", "")),
         mistake(
             "a cut above a stale checkpoint is not reported",
             RESTORE_UNNOTICED,

@@ -7,6 +7,7 @@ import io.millrace.metadata.Proposal;
 import io.millrace.metadata.file.MetadataDirectory;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
+import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.StreamException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -325,8 +326,10 @@ public final class ClusterMetadataLog implements MetadataLog {
   }
 
   private boolean needsMatch(MetadataState observed) {
+    long ownTerm = config.history().lastCommit().term();
     return awaitsMatch
-        && observed.controllerTerm() > config.history().lastCommit().term()
+        && (observed.controllerTerm() > ownTerm
+            || RecoveryEpochs.areSkipped(observed.controllerTerm(), ownTerm))
         && observed.cluster().voters().contains(config.self().nodeId());
   }
 

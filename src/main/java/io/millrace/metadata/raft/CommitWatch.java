@@ -1,10 +1,13 @@
 package io.millrace.metadata.raft;
 
+import io.microraft.impl.log.RaftLog;
 import io.microraft.impl.state.RaftState;
+import io.microraft.model.log.BaseLogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.StreamException;
 import java.util.Optional;
 
@@ -33,8 +36,8 @@ final class CommitWatch {
   }
 
   /** The error that ends this member, if the message shows that committed entries are lost. */
-  Optional<StreamException> lossShownBy(RaftMessage message) {
-    return replacesCommitted(message)
+  Optional<StreamException> lossShownBy(RaftMessage message, RaftLog log) {
+    return replacesCommitted(message) || hasCommittedOthers(message, log)
         ? Optional.of(noteLoss(config, "node " + RaftMember.idOf(message.getSender()).nodeId()))
         : Optional.empty();
   }
@@ -60,6 +63,32 @@ final class CommitWatch {
     }
     return message instanceof InstallSnapshotRequest snapshot
         && isOther(snapshot.getSnapshotIndex(), snapshot.getSnapshotTerm());
+  }
+
+  /**
+   * Whether a leader from before a skip of terms has sent this. It may lead a fork that has skipped
+   * fewer, and an answer would depose it. A leader that is merely outdated steps down by itself.
+   */
+  boolean isFromBeforeSkip(RaftMessage message) {
+    return (message instanceof AppendEntriesRequest || message instanceof InstallSnapshotRequest)
+        && RecoveryEpochs.areSkipped(message.getTerm(), last.term());
+  }
+
+  /** Whether a leader has committed an index at which this member's entry is of a later term. */
+  private boolean hasCommittedOthers(RaftMessage message, RaftLog log) {
+    long index = Math.min(committedBy(message), last.index());
+    if (index <= 0) {
+      return false;
+    }
+    BaseLogEntry own = index == log.snapshotIndex() ? log.snapshotEntry() : log.getLogEntry(index);
+    return own != null && own.getTerm() > message.getTerm();
+  }
+
+  private static long committedBy(RaftMessage message) {
+    if (message instanceof InstallSnapshotRequest snapshot) {
+      return snapshot.getSnapshotIndex();
+    }
+    return message instanceof AppendEntriesRequest append ? append.getCommitIndex() : 0;
   }
 
   private boolean isOther(long index, int term) {

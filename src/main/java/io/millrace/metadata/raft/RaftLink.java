@@ -150,8 +150,8 @@ final class RaftLink implements Transport {
       LOGGER.warn("dropping an invalid message to member {}: {}", self, e.getMessage());
       return;
     }
-    commits.lossShownBy(message).ifPresent(fuse::blow);
-    if (fuse.isBlown()) {
+    commits.lossShownBy(message, receiver.state().log()).ifPresent(fuse::blow);
+    if (fuse.isBlown() || commits.isFromBeforeSkip(message)) {
       return;
     } else if (!voterWait.admits(receiver, message)) {
       hasDeferredVote.set(true);

@@ -12,6 +12,7 @@ import io.microraft.model.message.VoteRequest;
 import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.config.RaftSettings;
 import java.time.Clock;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -123,7 +124,12 @@ final class VoterWait {
   private void giveUp(RaftNodeImpl node, List<RaftEndpoint> absent) {
     LOGGER.warn("this node now votes without waiting any longer: absentVoters={}", absent);
     isOver = true;
-    node.toFollower(node.state().term() + RecoveryEpochs.SKIP);
+    List<RaftEndpoint> voters =
+        node.state().votingMembers().stream()
+            .sorted(Comparator.comparingInt(voter -> RaftMember.idOf(voter).nodeId().value()))
+            .toList();
+    int absentBits = absent.stream().mapToInt(voter -> 1 << voters.indexOf(voter)).sum();
+    node.toFollower(node.state().term() + RecoveryEpochs.skipWithout(absentBits));
     if (node.state().votingMembers().contains(node.getLocalEndpoint())) {
       node.runPreVote();
     }

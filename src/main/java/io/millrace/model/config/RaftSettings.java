@@ -33,7 +33,7 @@ public final class RaftSettings {
   public static final Setting<Integer> VOTER_WAIT_MS =
       Setting.integer("metadata.raft.voter.wait.ms", 5_000, 0, Integer.MAX_VALUE)
           .doc(
-              "How long a voter waits for absent voters after an unclean stop, before it helps to elect a controller.");
+              "How long a voter waits for absent voters after its start, before it helps to elect a controller.");
 
   public static final Setting<Boolean> TRUST_COPY =
       Setting.bool("metadata.raft.trust.copy", false)

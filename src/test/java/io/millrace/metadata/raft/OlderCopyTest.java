@@ -128,11 +128,15 @@ class OlderCopyTest {
     assertThat(awaitLeader(4_000)).isTrue();
   }
 
-  @Test
-  void shouldReportTheLossAndKeepTheEntriesIfTheVoterReturnsTooLate() throws IOException {
+  /** With two forgotten skips, the voter returns in a later term than the leader's. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void shouldReportTheLossAndKeepTheEntriesIfTheVoterReturnsTooLate(int forgottenSkips)
+      throws IOException {
     // given
-    restoreAfterOutage(WAIT_MS);
+    restoreAfterOutage(WAIT_MS, forgottenSkips);
     long kept = whole.state().nextProducerId();
+    commitSome();
     commitSome();
 
     // when
@@ -177,6 +181,10 @@ class OlderCopyTest {
   }
 
   private void restoreAfterOutage(long waitMs) throws IOException {
+    restoreAfterOutage(waitMs, 0);
+  }
+
+  private void restoreAfterOutage(long waitMs, int forgottenSkips) throws IOException {
     List<MemberId> ids =
         IntStream.range(0, 3).mapToObj(n -> new MemberId(new NodeId(n), "dir" + n)).toList();
     for (MemberId id : ids) {
@@ -202,7 +210,7 @@ class OlderCopyTest {
     for (int forgottenTerms = 0; forgottenTerms < 2; forgottenTerms++) {
       restored.crash();
       time.runMs(5_000);
-      restored.start();
+      restored.start(new Runs(forgottenTerms < forgottenSkips ? WAIT_MS : 0));
       commitSome();
     }
     whole.crash();
