@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * them open itself: Linux reports a failed write-back once to each open file, so the log's own
  * fsync cannot hide one.
  *
- * <p>Threading: under the locks of {@link WriteJournal}; {@link #covers} from any thread.
+ * <p>Threading: under the locks of {@link WriteJournal}; {@link #covers} and {@link #position} from
+ * any thread.
  */
 final class Generation implements Closeable {
   private static final int FILL_STEP_BYTES = 64 << 10;
@@ -37,7 +38,7 @@ final class Generation implements Closeable {
   /** The end of the entries in each segment. The segments' directories are listed too. */
   private final Map<Path, Integer> ends = new ConcurrentHashMap<>();
 
-  private int position = PAGE_BYTES;
+  private volatile int position = PAGE_BYTES;
   private volatile boolean isSealed;
   private @Nullable IOException syncFailure;
 
@@ -122,7 +123,7 @@ final class Generation implements Closeable {
 
   void write(ByteBuffer block) throws IOException {
     int at = position;
-    position += JournalFormat.finish(block, number).remaining();
+    position = at + JournalFormat.finish(block, number).remaining();
     file.write(block, at);
   }
 

@@ -50,6 +50,14 @@ public final class WriteJournal implements Journal, Closeable {
   /** A file is created only on a volume that has room for this many. */
   private static final int SPARE_FILES = 8;
 
+  /**
+   * A generation is released before it is full once it has this size and age, since the journal's
+   * own fsyncs wait behind a large write-back of segments.
+   */
+  private static final int EARLY_RELEASE_BYTES = 8 << 20;
+
+  private static final long EARLY_RELEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final Disk disk;
   private final Path directory;
   private final JournalMark mark;
@@ -69,6 +77,7 @@ public final class WriteJournal implements Journal, Closeable {
 
   private volatile boolean isStopped;
   private volatile long retryAtNanos;
+  private volatile long releasedNanos;
   private long nextNumber;
   private boolean isMarked;
   private @Nullable JournalState stored;
@@ -108,6 +117,7 @@ public final class WriteJournal implements Journal, Closeable {
     this.onFirstGeneration = onFirstGeneration;
     this.time = time;
     this.retryAtNanos = time.monotonicNanos();
+    this.releasedNanos = retryAtNanos;
   }
 
   @Override
@@ -264,7 +274,7 @@ public final class WriteJournal implements Journal, Closeable {
 
   @Override
   public Optional<LogTask<Boolean>> maintenance() {
-    boolean isNeeded = live.size() < 2 || live.stream().anyMatch(Generation::isSealed);
+    boolean isNeeded = live.size() < 2 || live.stream().anyMatch(this::isReleaseDue);
     return isNeeded
             && !isStopped
             && time.monotonicNanos() - retryAtNanos >= 0
@@ -273,10 +283,16 @@ public final class WriteJournal implements Journal, Closeable {
         : Optional.empty();
   }
 
+  private boolean isReleaseDue(Generation generation) {
+    return generation.isSealed()
+        || (generation.position() >= EARLY_RELEASE_BYTES
+            && time.monotonicNanos() - releasedNanos >= EARLY_RELEASE_NANOS);
+  }
+
   private boolean maintain() {
     synchronized (releasing) {
       try {
-        if (!isStopped && !live.isEmpty() && live.get(0).isSealed()) {
+        if (!isStopped && !live.isEmpty() && isReleaseDue(live.get(0))) {
           releaseOldest();
         }
         while (!isStopped && live.size() < 2) {
@@ -356,7 +372,8 @@ public final class WriteJournal implements Journal, Closeable {
       onFirstGeneration.accept(oldest.number() + 1);
       live.remove(0);
     }
-    voided.get((int) (oldest.number() & 1)).add(oldest.position(), time.monotonicNanos());
+    releasedNanos = time.monotonicNanos();
+    voided.get((int) (oldest.number() & 1)).add(oldest.position(), releasedNanos);
     oldest.close();
   }
 

@@ -57,7 +57,7 @@ final class JointFlushesTest {
   void start() throws IOException {
     DataDirectory data = DataDirectory.open(disk, ROOT, new SimulatedMachine("boot"));
     data.establish(new DirectoryIdentity("c", SELF, "d"));
-    data.useJournal(2 << 20, 0, time);
+    data.useJournal(20 << 20, 0, time);
     flushes =
         new FlushScheduler(
             time,
@@ -79,7 +79,7 @@ final class JointFlushesTest {
     disk.observe(
         one -> {
           if (one.kind().isSync()) {
-            events.add(one.path().getName(1).toString());
+            events.add(ROOT.relativize(one.path()).getName(0).toString());
           }
         });
   }
@@ -108,6 +108,26 @@ final class JointFlushesTest {
 
     // then
     assertThat(events).containsExactly("orders-0", "NONE", "write-journal.0", "NONE");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"12, 2000, true", "12, 1000, false", "1, 2000, false"})
+  void shouldSyncTheSegmentsOfALargeGenerationAfterTwoSeconds(
+      int writes, int ageMs, boolean isReleased) {
+    // given
+    for (int i = 0; i < writes; i++) {
+      write(3, 250_000);
+      finish();
+    }
+    events.clear();
+
+    // when
+    time.advanceMs(ageMs);
+    write(3, 10);
+    finish();
+
+    // then
+    assertThat(events.contains("orders-0")).isEqualTo(isReleased);
   }
 
   @Test
