@@ -126,7 +126,7 @@
 # Maximum size of messages from other voters waiting to be processed; more are dropped, and sent again. [int, bytes, 1048576 to 1073741824]
 #metadata.raft.inbound.bytes: 8388608
 
-# How long a voter waits for absent voters after an unclean stop, before it helps to elect a controller. [int, ms, 0 to 2147483647]
+# How long a voter waits for absent voters after its start, before it helps to elect a controller. [int, ms, 0 to 2147483647]
 #metadata.raft.voter.wait.ms: 5000
 
 # Whether a node whose data directory is a copy goes on without absent voters or its object store; what only they have is then lost. [boolean, true or false]
