@@ -69,9 +69,10 @@ final class CommitWatch {
    * Whether a leader from before a skip of terms has sent this. It may lead a fork that has skipped
    * fewer, and an answer would depose it. A leader that is merely outdated steps down by itself.
    */
-  boolean isFromBeforeSkip(RaftMessage message) {
+  boolean isFromBeforeSkip(RaftMessage message, RaftLog log) {
+    long ledTerm = Math.min(last.term(), log.lastLogOrSnapshotTerm());
     return (message instanceof AppendEntriesRequest || message instanceof InstallSnapshotRequest)
-        && RecoveryEpochs.areSkipped(message.getTerm(), last.term());
+        && RecoveryEpochs.areSkipped(message.getTerm(), ledTerm);
   }
 
   /** Whether a leader has committed an index at which this member's entry is of a later term. */

@@ -151,7 +151,7 @@ final class RaftLink implements Transport {
       return;
     }
     commits.lossShownBy(message, receiver.state().log()).ifPresent(fuse::blow);
-    if (fuse.isBlown() || commits.isFromBeforeSkip(message)) {
+    if (fuse.isBlown() || commits.isFromBeforeSkip(message, receiver.state().log())) {
       return;
     } else if (!voterWait.admits(receiver, message)) {
       hasDeferredVote.set(true);
