@@ -32,6 +32,21 @@ final class StrayRecordsTest {
   }
 
   @Test
+  void shouldSayThatItListsOnlySomeFolders() throws IOException {
+    // given
+    for (int number = 0; number < 6; number++) {
+      TopicPartition name = new TopicPartition(new TopicName("orders"), number);
+      strays.add(new StrayDirectory(name, "/" + name, StrayDirectory.Reason.CUT, 10));
+    }
+
+    // when
+    Problem problem = rule.problems(ClusterImage.empty()).get(0);
+
+    // then
+    assertThat(problem.toString()).contains("in 6 folders", "Only 5 are listed");
+  }
+
+  @Test
   void shouldReportStrayRecordsOnlyWhileThereAreSome() throws IOException {
     // given
     List<Problem> before = rule.problems(ClusterImage.empty());
