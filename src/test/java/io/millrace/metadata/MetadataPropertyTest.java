@@ -47,7 +47,7 @@ class MetadataPropertyTest {
     final Controller controller;
     final List<Proposal> inFlight = new ArrayList<>();
     final List<Proposal> log = new ArrayList<>();
-    final Set<Long> producerIds = new HashSet<>();
+    long producerIdsEnd;
     MetadataState state = MetadataState.empty();
 
     Run(long seed) {
@@ -205,9 +205,8 @@ class MetadataPropertyTest {
 
     void noteProducerIds(MetadataRecord record) {
       if (record instanceof MetadataRecord.ProducerIdsAllocated block) {
-        for (long id = 0; id < block.count(); id++) {
-          assertThat(producerIds.add(block.firstProducerId() + id)).isTrue();
-        }
+        assertThat(block.firstProducerId()).isGreaterThanOrEqualTo(producerIdsEnd);
+        producerIdsEnd = block.firstProducerId() + block.count();
       }
     }
   }

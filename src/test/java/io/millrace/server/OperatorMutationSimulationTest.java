@@ -83,7 +83,13 @@ class OperatorMutationSimulationTest {
 
   static Stream<Mistake> mistakes() {
     return Stream.of(
-            atStarts(), inPartitions(), inTheController(), inClaims(), inRemovals(), inTheJournal())
+            atStarts(),
+            inPartitions(),
+            inTheController(),
+            inClaims(),
+            inRemovals(),
+            afterForks(),
+            inTheJournal())
         .flatMap(some -> some)
         .filter(mistake -> NAMES.matcher(mistake.name()).find());
   }
@@ -301,10 +307,7 @@ class OperatorMutationSimulationTest {
             "a restarted replica leads without a comparison",
             RESTORE_BACKUP,
             46,
-            piece(
-                "metadata/ReplicaComparison",
-                "position(node).endOffset() < committedOffset",
-                "false"),
+            piece("metadata/ReplicaComparison", "lacksCommitted(position(node))", "false"),
             piece(
                 "metadata/ReplicaComparison",
                 "position(other).compareTo(position(node)) <= 0",
@@ -351,6 +354,18 @@ class OperatorMutationSimulationTest {
             92,
             piece("metadata/TierRemovalGuard", "byStart.size() > 1", "false")),
         mistake(
+            "retention goes past the trash",
+            SHORTEN_RETENTION,
+            23,
+            piece(
+                "partition/storage/Disposal",
+                "if (fate == Fate.TRASH) {",
+                "if (reason instanceof Trim) { report(records, false); return; } else if (fate == Fate.TRASH) {")));
+  }
+
+  private static Stream<Mistake> afterForks() {
+    return Stream.of(
+        mistake(
             "a bare majority elects without waiting",
             RESTORE_UNNOTICED,
             97,
@@ -372,15 +387,7 @@ class OperatorMutationSimulationTest {
             "a sole voter leads beside the controller of a fork",
             RESTORE_UNNOTICED,
             5_028_637,
-            piece("node/ClusterStart", "known.incarnation() < told.incarnation()", "false")),
-        mistake(
-            "retention goes past the trash",
-            SHORTEN_RETENTION,
-            23,
-            piece(
-                "partition/storage/Disposal",
-                "if (fate == Fate.TRASH) {",
-                "if (reason instanceof Trim) { report(records, false); return; } else if (fate == Fate.TRASH) {")));
+            piece("node/ClusterStart", "known.incarnation() < told.incarnation()", "false")));
   }
 
   private static Stream<Mistake> inTheJournal() {
