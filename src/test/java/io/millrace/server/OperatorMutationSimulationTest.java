@@ -351,7 +351,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "tiering ends while a replica begins behind the uploads",
             TIER_OFF,
-            92,
+            620,
             piece("metadata/TierRemovalGuard", "byStart.size() > 1", "false")),
         mistake(
             "retention goes past the trash",
@@ -378,7 +378,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a cut above a stale checkpoint is not reported",
             RESTORE_UNNOTICED,
-            97,
+            130,
             piece(
                 "partition/storage/ReplicaExit",
                 "reason = Cut.UNCONFIRMED;",
