@@ -1,5 +1,7 @@
 package io.millrace.model;
 
+import java.util.random.RandomGenerator;
+
 /** The jumps of epochs by which a possible loss of metadata shows in the history of a partition. */
 public final class RecoveryEpochs {
 
@@ -28,9 +30,19 @@ public final class RecoveryEpochs {
     return SKIP * (3 + absentVoters % MAX_SKIPS);
   }
 
+  /**
+   * The terms that a restarted sole voter leaves out. Nothing tells its start from one that it has
+   * forgotten, so chance keeps them apart.
+   *
+   * @param lacksPeer whether a node that may know more is absent, so that epochs are skipped too
+   */
+  public static int skipAlone(boolean lacksPeer, RandomGenerator random) {
+    return lacksPeer ? random.nextInt(SKIP, 14 * SKIP) : random.nextInt(2 * SKIP / 5);
+  }
+
   /** The epochs to leave out for the terms that were skipped between these two. */
   public static int skipBetween(long earlierTerm, long laterTerm) {
-    return SKIP * (int) Math.min(MAX_SKIPS, (laterTerm - earlierTerm + SKIP / 2) / SKIP);
+    return (int) Math.min(MAX_SKIPS * SKIP, laterTerm - earlierTerm);
   }
 
   /** Whether a {@link #SKIP} may lie between two terms, or two epochs. */

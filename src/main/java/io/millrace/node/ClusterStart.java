@@ -10,6 +10,7 @@ import io.millrace.metadata.file.SingleNodeLogFiles;
 import io.millrace.metadata.raft.MemberHistory;
 import io.millrace.metadata.raft.StoredJournal;
 import io.millrace.model.NodeId;
+import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.config.RaftSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.NodeIdentity;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One start of a node in a cluster: what its directory knows, and the comparison with what other
@@ -45,6 +47,7 @@ public final class ClusterStart {
   private final int peersNeeded;
   private final String inodes;
   private int roundsInDoubt;
+  private volatile boolean lacksPeer;
 
   private ClusterStart(
       NodeFiles files, String directoryId, long starts, Optional<StoredJournal> journal)
@@ -188,6 +191,10 @@ public final class ClusterStart {
     List<NodeIdentity> peers =
         answers.stream().filter(peer -> peer.clusterId().equals(clusterId())).toList();
     peers.forEach(this::requireNotOutgrown);
+    Set<NodeId> present =
+        Stream.concat(nodeId().stream(), peers.stream().flatMap(peer -> peer.nodeId().stream()))
+            .collect(Collectors.toSet());
+    lacksPeer = !brokers.stream().map(BrokerImage::id).allMatch(present::contains);
     Registrations known = manifest().registrations();
     if (known.brokerEpoch() == Registrations.UNKNOWN_EPOCH) {
       return true;
@@ -279,6 +286,11 @@ public final class ClusterStart {
         // A snapshot of a volume looks like the original, whether its node ran or was stopped.
         boolean mayBeOlder = isCopy() || files.stoppedUncleanly() || files.commit().index() > 0;
         return mayBeOlder ? settings.get(RaftSettings.VOTER_WAIT_MS) : 0;
+      }
+
+      @Override
+      public int termsToSkip(RandomGenerator random) {
+        return RecoveryEpochs.skipAlone(lacksPeer, random);
       }
 
       @Override

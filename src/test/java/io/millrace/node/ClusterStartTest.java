@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.metadata.RegistrationRecord;
+import io.millrace.metadata.raft.MemberHistory;
 import io.millrace.model.NodeId;
+import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.control.NodeIdentity;
 import io.millrace.model.image.ProcessIncarnation;
@@ -242,6 +244,27 @@ class ClusterStartTest {
       stopped.rejoin(new Random(2));
     }
     assertThat(node.startInCluster().rejoins()).isTrue();
+  }
+
+  @Test
+  void shouldSkipEpochsAsASoleVoterOnlyIfANodeHasNotAnswered() throws IOException {
+    // given
+    ClusterStart start = voter().startInCluster();
+    MemberHistory history = start.history(BrokerSettings.of(Map.of()));
+    List<NodeIdentity> peers =
+        start.brokers().stream()
+            .filter(broker -> !broker.id().equals(StoredNode.ID))
+            .map(broker -> peer(start, broker.id().value(), 7))
+            .toList();
+
+    // when
+    start.mayOpenLog(peers.subList(0, 1));
+    int withoutOne = history.termsToSkip(new Random(1));
+    start.mayOpenLog(peers);
+
+    // then
+    assertThat(withoutOne).isGreaterThanOrEqualTo(RecoveryEpochs.SKIP);
+    assertThat(history.termsToSkip(new Random(1))).isBetween(1, RecoveryEpochs.SKIP / 2 - 2);
   }
 
   /** One of three voters, which was last registered in epoch 7. */

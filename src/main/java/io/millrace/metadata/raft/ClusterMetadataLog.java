@@ -67,6 +67,7 @@ public final class ClusterMetadataLog implements MetadataLog {
   private final MemberOpener opener;
   private final ObserverMetadataLog.OwnerThread owner;
   private final ObserverMetadataLog observer;
+  private final StateComparison comparison;
   private final List<ByteBuffer> earlyMessages = new ArrayList<>();
   private MetadataState state = MetadataState.empty();
   private boolean opening;
@@ -128,6 +129,7 @@ public final class ClusterMetadataLog implements MetadataLog {
     this.transport = transport;
     this.beginsAsMember = beginsAsMember;
     this.awaitsMatch = beginsAsMember && config.history().lastCommit().index() > 0;
+    this.comparison = new StateComparison(config.self());
     this.opener = opener;
     this.owner = owner;
     this.observer =
@@ -369,6 +371,10 @@ public final class ClusterMetadataLog implements MetadataLog {
     @Override
     public void onState(MetadataState newState) {
       RaftMetadataLog own = member;
+      if (awaitsMatch && comparison.showsFork(newState, from == null) && own != null) {
+        own.onFork();
+        return;
+      }
       if (from == null && own != null) {
         if (!own.admitsTerm(newState.controllerTerm())) {
           return;

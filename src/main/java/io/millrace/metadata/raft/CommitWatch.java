@@ -37,7 +37,9 @@ final class CommitWatch {
 
   /** The error that ends this member, if the message shows that committed entries are lost. */
   Optional<StreamException> lossShownBy(RaftMessage message, RaftLog log) {
-    return replacesCommitted(message) || hasCommittedOthers(message, log)
+    return replacesCommitted(message)
+            || hasCommittedOthers(message, log)
+            || followsOtherEntry(message, log)
         ? Optional.of(noteLoss(config, "node " + RaftMember.idOf(message.getSender()).nodeId()))
         : Optional.empty();
   }
@@ -78,11 +80,24 @@ final class CommitWatch {
   /** Whether a leader has committed an index at which this member's entry is of a later term. */
   private boolean hasCommittedOthers(RaftMessage message, RaftLog log) {
     long index = Math.min(committedBy(message), last.index());
+    return termAt(index, log).filter(own -> own > message.getTerm()).isPresent();
+  }
+
+  /** Whether both have committed the entry before an append, but in different terms. */
+  private boolean followsOtherEntry(RaftMessage message, RaftLog log) {
+    return message instanceof AppendEntriesRequest append
+        && append.getPreviousLogIndex() <= Math.min(append.getCommitIndex(), last.index())
+        && termAt(append.getPreviousLogIndex(), log)
+            .filter(own -> own != append.getPreviousLogTerm())
+            .isPresent();
+  }
+
+  private static Optional<Integer> termAt(long index, RaftLog log) {
     if (index <= 0) {
-      return false;
+      return Optional.empty();
     }
     BaseLogEntry own = index == log.snapshotIndex() ? log.snapshotEntry() : log.getLogEntry(index);
-    return own != null && own.getTerm() > message.getTerm();
+    return Optional.ofNullable(own).map(BaseLogEntry::getTerm);
   }
 
   private static long committedBy(RaftMessage message) {

@@ -1,5 +1,7 @@
 package io.millrace.metadata.raft;
 
+import java.util.random.RandomGenerator;
+
 /**
  * A node's knowledge of its earlier runs, kept outside the journal. Raft assumes that a member
  * forgets nothing, which does not hold for a disk that was put back from a snapshot or a backup.
@@ -41,6 +43,11 @@ public interface MemberHistory {
    * How long the member withholds its vote while a voter is absent; 0 for not at all. May block.
    */
   long voterWaitMs();
+
+  /** The terms that the member leaves out if it restarts as the only voter. */
+  default int termsToSkip(RandomGenerator random) {
+    return 0;
+  }
 
   /** The last commit that was noted; index 0 if there is none. */
   Commit lastCommit();

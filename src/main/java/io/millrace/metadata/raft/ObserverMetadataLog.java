@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class ObserverMetadataLog implements MetadataLog {
   private static final Logger LOGGER = LoggerFactory.getLogger(ObserverMetadataLog.class);
   private static final long RETRY_MS = 250;
+  private static final String OTHER_HISTORY =
+      "the cluster has lost metadata that this node has read: a voter was put back from an older copy of its disk. Start this node again to go on without it";
 
   /** Runs tasks on the owner's thread. */
   public interface OwnerThread {
@@ -162,10 +164,14 @@ public final class ObserverMetadataLog implements MetadataLog {
   /** Dropping every entry of another history would leave an old image with the newest version. */
   private void apply(Proposal proposal) throws IOException {
     if (proposal.isOfOtherHistoryThan(applied.state())) {
-      throw new IOException(
-          "the cluster has lost metadata that this node has read: a voter was put back from an older copy of its disk. Start this node again to go on without it");
+      throw new IOException(OTHER_HISTORY);
     }
-    applied.apply(proposal);
+    try {
+      applied.apply(proposal);
+    } catch (IllegalStateException e) {
+      // A voter has applied this entry, so it had another state.
+      throw new IOException(OTHER_HISTORY + " (" + e.getMessage() + ")", e);
+    }
   }
 
   private boolean keep(MetadataSource.SnapshotPart part) throws IOException {

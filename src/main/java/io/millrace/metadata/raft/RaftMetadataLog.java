@@ -129,21 +129,29 @@ public final class RaftMetadataLog implements MetadataLog {
   }
 
   /**
-   * Ends a sole voter that sees a later term elsewhere. No such leader has its entries, and none
-   * would write to it before it elects itself. Thread-safe.
+   * Ends a sole voter that sees a later or skipped term elsewhere. No such leader has its entries,
+   * and none would write to it before it elects itself. Thread-safe.
    *
    * @return whether the term is possible
    */
   boolean admitsTerm(long observedTerm) {
     boolean isForked =
-        observedTerm > replica.node().getTerm().getTerm()
+        (observedTerm > replica.node().getTerm().getTerm()
+                || replica.skipped().contains(observedTerm))
             && replica.node().getStatus() != RaftNodeStatus.INITIAL
             && RaftMember.idsOf(replica.node().getEffectiveMembers().getVotingMembers())
                 .equals(Set.of(config.self()));
-    if (isForked && !fuse.isBlown()) {
-      fuse.blow(CommitWatch.noteLoss(config, "a controller"));
+    if (isForked) {
+      onFork();
     }
     return !isForked;
+  }
+
+  /** Ends this member, since the cluster follows other entries. Thread-safe. */
+  void onFork() {
+    if (!fuse.isBlown()) {
+      fuse.blow(CommitWatch.noteLoss(config, "a controller"));
+    }
   }
 
   /** See {@link RaftLink#takeDeferredVote}. */

@@ -3,6 +3,7 @@ package io.millrace.metadata.raft;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.impl.RaftNodeImpl;
+import io.microraft.persistence.RestoredRaftState;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MemberId;
 import io.millrace.metadata.file.MetadataDirectory;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -48,6 +50,7 @@ final class RaftReplica {
   private final LeadershipHandover handover;
   private final CommittedFeed feed;
   private final DiskFullPause diskFullPause;
+  private final SkippedTerms skipped;
 
   RaftReplica(
       RaftConfig config,
@@ -78,8 +81,13 @@ final class RaftReplica {
             .setRaftNodeReportListener(watch)
             .setRandom(dependencies.random())
             .setClock(dependencies.clock());
-    store
-        .restored()
+    Optional<RestoredRaftState> restored = store.restored();
+    this.skipped =
+        restored
+            .map(stored -> SkippedTerms.of(stored, config, dependencies.random()))
+            .orElse(SkippedTerms.NONE);
+    restored
+        .map(skipped::applyTo)
         .ifPresentOrElse(
             builder::setRestoredState, () -> begin(builder, self, config.initialMembers()));
     RaftNodeImpl built = (RaftNodeImpl) builder.build();
@@ -153,6 +161,10 @@ final class RaftReplica {
 
   RaftNodeImpl node() {
     return node;
+  }
+
+  SkippedTerms skipped() {
+    return skipped;
   }
 
   RaftLink link() {

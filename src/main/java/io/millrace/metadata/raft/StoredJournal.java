@@ -1,5 +1,6 @@
 package io.millrace.metadata.raft;
 
+import io.microraft.RaftEndpoint;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.SnapshotChunk;
@@ -17,6 +18,7 @@ import io.millrace.metadata.file.WatchedDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -75,25 +77,37 @@ public record StoredJournal(StoredMetadata metadata, MemberId founder, Set<Membe
   private static StoredJournal replay(RestoredRaftState restored, MemberId founder) {
     ProposalBytes bytes = new ProposalBytes(new MetadataRecordCodec());
     AppliedState applied = new AppliedState(MetadataState.empty());
-    Set<MemberId> voters = RaftMember.idsOf(restored.getInitialGroupMembers().getVotingMembers());
+
     Optional<String> damage = Optional.empty();
     try {
       SnapshotEntry snapshot = restored.getSnapshotEntry();
       if (snapshot != null) {
         applied.restore(stateOf(snapshot, bytes));
-        voters = RaftMember.idsOf(snapshot.getGroupMembersView().getVotingMembers());
       }
       for (LogEntry entry : restored.getLogEntries()) {
         if (entry.getOperation() instanceof RaftOperation.Proposed proposed) {
           applied.apply(bytes.decodeProposal(ByteBuffer.wrap(proposed.bytes())));
-        } else if (entry.getOperation() instanceof UpdateRaftGroupMembersOp change) {
-          voters = RaftMember.idsOf(change.getVotingMembers());
         }
       }
     } catch (IOException | IllegalStateException e) {
       damage = Optional.of(String.valueOf(e.getMessage()));
     }
-    return new StoredJournal(new StoredMetadata(applied.state(), damage), founder, voters);
+    return new StoredJournal(
+        new StoredMetadata(applied.state(), damage), founder, votersOf(restored));
+  }
+
+  /** The voters after the last entry. */
+  static Set<MemberId> votersOf(RestoredRaftState restored) {
+    SnapshotEntry snapshot = restored.getSnapshotEntry();
+    Collection<RaftEndpoint> voters =
+        (snapshot == null ? restored.getInitialGroupMembers() : snapshot.getGroupMembersView())
+            .getVotingMembers();
+    for (LogEntry entry : restored.getLogEntries()) {
+      if (entry.getOperation() instanceof UpdateRaftGroupMembersOp change) {
+        voters = change.getVotingMembers();
+      }
+    }
+    return RaftMember.idsOf(voters);
   }
 
   private static MetadataState stateOf(SnapshotEntry snapshot, ProposalBytes bytes)

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +40,8 @@ class OlderCopyTest {
   static final class Runs implements MemberHistory {
     private final long waitMs;
     private Commit last = new Commit(0, 0);
-    private boolean isForked;
+    boolean isForked;
+    int termsToSkip;
 
     Runs(long waitMs) {
       this.waitMs = waitMs;
@@ -48,6 +50,11 @@ class OlderCopyTest {
     @Override
     public long voterWaitMs() {
       return waitMs;
+    }
+
+    @Override
+    public int termsToSkip(RandomGenerator random) {
+      return termsToSkip;
     }
 
     @Override
@@ -158,6 +165,36 @@ class OlderCopyTest {
   @Test
   void shouldEndASoleVoterThatSeesALaterTerm() throws IOException {
     // given
+    SimulatedMember sole = soleVoter();
+
+    // when
+    List<Boolean> admitted = List.of(sole.log().admitsTerm(1), sole.log().admitsTerm(1_002));
+    time.runMs(100);
+
+    // then
+    assertThat(admitted).containsExactly(true, false);
+    assertThat(history.violations()).anyMatch(line -> line.contains("has lost metadata"));
+  }
+
+  @Test
+  void shouldEndASoleVoterThatSeesATermWhichItHasSkipped() throws IOException {
+    // given
+    SimulatedMember sole = soleVoter();
+    sole.crash();
+    Runs runs = new Runs(0);
+    runs.termsToSkip = 9_000;
+    sole.start(runs);
+    time.runMs(3_000);
+
+    // when
+    List<Boolean> admitted =
+        IntStream.of(1, 9_002, 4_002).mapToObj(sole.log()::admitsTerm).toList();
+
+    // then
+    assertThat(admitted).containsExactly(true, true, false);
+  }
+
+  private SimulatedMember soleVoter() throws IOException {
     MemberId id = new MemberId(new NodeId(0), "dir");
     SimulatedMember sole =
         new SimulatedMember(
@@ -170,14 +207,7 @@ class OlderCopyTest {
             history);
     sole.start();
     time.runMs(3_000);
-
-    // when
-    List<Boolean> admitted = List.of(sole.log().admitsTerm(1), sole.log().admitsTerm(1_002));
-    time.runMs(100);
-
-    // then
-    assertThat(admitted).containsExactly(true, false);
-    assertThat(history.violations()).anyMatch(line -> line.contains("has lost metadata"));
+    return sole;
   }
 
   private void restoreAfterOutage(long waitMs) throws IOException {
