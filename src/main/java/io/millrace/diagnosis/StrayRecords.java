@@ -9,9 +9,12 @@ import io.millrace.model.NodeId;
 import io.millrace.model.StrayDirectory;
 import io.millrace.model.image.ClusterImage;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -64,14 +67,24 @@ public final class StrayRecords implements ProblemSource {
                 .sorted()
                 .map(StrayRecords::cause)
                 .collect(Collectors.joining(" ")),
-            shown.stream()
-                .map(stray -> new Evidence(stray.name().toString(), stray.path()))
-                .toList(),
+            evidence(shown),
             (strays.size() > SHOWN ? "Only " + SHOWN + " are listed; stray/ has them all. " : "")
                 + "They may be the only copy. 'millrace log export' prints them. If they are not needed,"
                 + " delete their folders in stray/, also while the node runs.",
             "millrace log export " + shown.get(0).path(),
             List.of(Resource.CLUSTER)));
+  }
+
+  /** Clients show one value for each name, so a partition's further folders are numbered. */
+  private static List<Evidence> evidence(List<StrayDirectory> strays) {
+    Map<String, Integer> counts = new HashMap<>();
+    List<Evidence> evidence = new ArrayList<>();
+    for (StrayDirectory stray : strays) {
+      String name = stray.name().toString();
+      int number = counts.merge(name, 1, Integer::sum);
+      evidence.add(new Evidence(number == 1 ? name : name + " (" + number + ")", stray.path()));
+    }
+    return evidence;
   }
 
   private static String cause(StrayDirectory.Reason reason) {
@@ -80,11 +93,13 @@ public final class StrayRecords implements ProblemSource {
           "The metadata neither assigns a partition to the node nor says that it was deleted or"
               + " moved, so it may be an older copy; with the right metadata the partition returns.";
       case CUT ->
-          "An unclean election, a power loss or an accepted loss has cut records off a log.";
+          "An unclean election, a power loss, an accepted loss or an older copy of a disk has cut"
+              + " records off a log.";
       case UNCONFIRMED ->
           "The leader lacked the node's last records after a crash or stop, or its replica moved"
               + " away meanwhile. They may be the only copy of acknowledged records"
-              + " if another node has lost data too, as by an older copy of its disk.";
+              + " if another node has lost data too, as by an older copy of its disk. If none has,"
+              + " you can delete them.";
       case REPLACED ->
           "A replica was copied again from a leader that may lack some of its records.";
     };

@@ -63,4 +63,18 @@ final class StrayRecordsTest {
     assertThat(problems.get(0).cause()).contains("unclean election");
     assertThat(problems.get(0).command()).isEqualTo("millrace log export /data/stray/a/orders-0");
   }
+
+  @Test
+  void shouldGiveEachFolderOfAPartitionItsOwnName() throws IOException {
+    // given
+    TopicPartition name = new TopicPartition(new TopicName("orders"), 0);
+    strays.add(new StrayDirectory(name, "/a", StrayDirectory.Reason.CUT, 10));
+    strays.add(new StrayDirectory(name, "/b", StrayDirectory.Reason.CUT, 10));
+
+    // when
+    Problem problem = rule.problems(ClusterImage.empty()).get(0);
+
+    // then
+    assertThat(problem.evidence()).extracting("name").containsExactly("orders-0", "orders-0 (2)");
+  }
 }
