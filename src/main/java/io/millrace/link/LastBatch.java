@@ -4,6 +4,7 @@ import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.BatchIdentity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -87,6 +88,6 @@ final class LastBatch {
 
   /** Compaction changes batches on each side in its own time. */
   private static boolean isAsWritten(ByteBuffer batch) {
-    return !MirrorBatches.isCompacted(batch) && !BatchHeader.hasDeleteHorizon(batch, 0);
+    return BatchIdentity.of(batch, 0).isAsWritten();
   }
 }

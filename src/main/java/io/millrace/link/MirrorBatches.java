@@ -109,11 +109,6 @@ final class MirrorBatches {
         && BatchHeader.producerId(batch, 0) == BatchHeader.NO_PRODUCER_ID;
   }
 
-  /** Whether compaction has removed records from a batch. */
-  static boolean isCompacted(ByteBuffer batch) {
-    return BatchHeader.recordCount(batch, 0) <= BatchHeader.lastOffsetDelta(batch, 0);
-  }
-
   private static StreamException corrupt(String what) {
     return new StreamException(ErrorCode.CORRUPT_MESSAGE, what);
   }

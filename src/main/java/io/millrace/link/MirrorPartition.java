@@ -444,7 +444,7 @@ public final class MirrorPartition {
       if (BatchHeader.nextOffset(batch, 0) <= log.endOffset()) {
         continue; // It was compared, or is a hole that was in doubt.
       }
-      if (base != log.endOffset() || MirrorBatches.isCompacted(batch)) {
+      if (base != log.endOffset() || BatchHeader.isCompacted(batch, 0)) {
         BatchHeader.requireValid(batch, 0);
         if (hadRecords) {
           deletions.pass(time.wallClockMs() - progress.caughtUpMs(mirror));

@@ -119,8 +119,8 @@ final class ReplicaComparison {
     return positions.keySet().stream()
         .filter(node -> knowsHistory(node) && isWhole(node))
         .map(this::position)
-        .filter(log -> log.highWatermark() >= log.endOffset())
-        .mapToInt(ReplicaPosition::lastEpoch)
+        .mapToInt(
+            log -> log.highWatermark() >= log.endOffset() ? log.lastEpoch() : log.committedEpoch())
         .max()
         .orElse(-1);
   }

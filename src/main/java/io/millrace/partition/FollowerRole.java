@@ -7,6 +7,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.Removal.Cut;
 import io.millrace.model.Removal.Trim;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.BatchIdentity;
 import io.millrace.replication.FollowerReplica;
 import io.millrace.replication.FollowerStep;
 import io.millrace.replication.ReplicaFetch;
@@ -23,14 +24,21 @@ import java.util.Optional;
 final class FollowerRole {
   private final NodeId leader;
   private final PartitionLog log;
+  private final UncomparedTail tail;
   private final FollowerReplica replica;
   private final Cut divergence;
   private Optional<String> newCopyReason = Optional.empty();
 
   FollowerRole(
-      NodeId leader, int leaderEpoch, boolean leaderUnclean, PartitionLog log, long highWatermark) {
+      NodeId leader,
+      int leaderEpoch,
+      boolean leaderUnclean,
+      PartitionLog log,
+      UncomparedTail tail,
+      long highWatermark) {
     this.leader = leader;
     this.log = log;
+    this.tail = tail;
     this.divergence = leaderUnclean ? Cut.UNCLEAN : Cut.DIVERGED;
     this.replica = new FollowerReplica(leaderEpoch, leaderUnclean, new LogView(log), highWatermark);
   }
@@ -53,8 +61,14 @@ final class FollowerRole {
     return new Result.Next(new FollowerAction.Stop());
   }
 
-  ReplicaFetch nextFetch() {
-    return replica.nextFetch();
+  /**
+   * @param isCopied whether the last batch is of a mirror's source, whose gaps each leader fills in
+   *     its own way
+   */
+  ReplicaFetch nextFetch(boolean isCopied) {
+    boolean compares =
+        !isCopied && log.endOffset() > log.startOffset() && tail.at(log.endOffset()).isPresent();
+    return compares ? replica.nextFetch().asComparison() : replica.nextFetch();
   }
 
   /** The result of applying a reply of the leader. */
@@ -71,7 +85,11 @@ final class FollowerRole {
 
   Result onAnswer(ReplicaReply answer, ByteBuffer batches) {
     FollowerStep step = replica.onAnswer(answer);
+    if (step instanceof FollowerStep.Append && answer.isComparison()) {
+      step = compare(batches);
+    }
     if (step instanceof FollowerStep.Append) {
+      tail.clear(); // The leader has no batch to compare, or is of an earlier release.
       return append(answer, batches);
     }
     if (step instanceof FollowerStep.TruncateTo truncate) {
@@ -94,6 +112,18 @@ final class FollowerRole {
         step instanceof FollowerStep.Retry retry
             ? new FollowerAction.BackOff(retry.reason())
             : new FollowerAction.Fetch());
+  }
+
+  /** Compares the leader's batch with the last one here; a full reply has no room for it. */
+  private FollowerStep compare(ByteBuffer batches) {
+    BatchIdentity own = tail.at(log.endOffset()).orElse(null);
+    if (own != null && batches.remaining() >= BatchHeader.SIZE_BYTES) {
+      if (own.contradicts(BatchIdentity.of(batches, batches.position()))) {
+        return replica.onOtherLastBatch();
+      }
+      tail.clear();
+    }
+    return new FollowerStep.Ignore();
   }
 
   /** An unclean leader may never have had the records that its log starts after. */

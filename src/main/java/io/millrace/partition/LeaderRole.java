@@ -127,7 +127,7 @@ final class LeaderRole {
     EpochEnd end = log.endOfEpoch(fetch.lastFetchedEpoch());
     return end.leaderEpoch() == fetch.lastFetchedEpoch() && end.endOffset() >= fetch.fetchOffset()
         ? Optional.empty()
-        : Optional.of(answer(fetch, Optional.of(end)));
+        : Optional.of(answer(fetch, replica.highWatermark(), Optional.of(end)));
   }
 
   /** Records an accepted fetch; returns whether the high watermark moved. */
@@ -160,17 +160,28 @@ final class LeaderRole {
 
   /** The reply to an accepted fetch, without the batches. */
   ReplicaReply accept(ReplicaFetch fetch) {
-    return answer(fetch, Optional.empty());
+    return answer(fetch, replica.highWatermark(), Optional.empty());
   }
 
-  private ReplicaReply answer(ReplicaFetch fetch, Optional<EpochEnd> diverging) {
+  /**
+   * The batch before the fetch offset. The follower's records do not count until it has compared.
+   */
+  ReplicaRead showLastBatch(ReplicaFetch fetch, int maxBytes) {
+    ReplicaReply answer = answer(fetch, ReplicaFetch.COMPARISON, Optional.empty());
+    return maxBytes <= 0
+        ? ReplicaRead.without(answer)
+        : new ReplicaRead(answer, log.readForReplica(fetch.fetchOffset() - 1, 1));
+  }
+
+  private ReplicaReply answer(
+      ReplicaFetch fetch, long highWatermark, Optional<EpochEnd> diverging) {
     return new ReplicaReply(
         ErrorCode.NONE,
         "",
         replica.leaderEpoch(),
         fetch.fetchOffset(),
         fetch.lastFetchedEpoch(),
-        replica.highWatermark(),
+        highWatermark,
         log.startOffset(),
         diverging);
   }

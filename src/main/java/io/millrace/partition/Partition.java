@@ -95,8 +95,7 @@ public final class Partition {
     this.flush = new FlushState(log, settings);
     this.reader = new PartitionReader(this, log);
     this.appender = new PartitionAppender(this, environment, acknowledgements);
-    this.role =
-        new ReplicaRole(id, environment, log, Math.max(log.startOffset(), opened.highWatermark()));
+    this.role = new ReplicaRole(id, environment, opened);
     this.closedProgress = progress();
     if (log.damagedFrom().isEmpty()) { // Otherwise the other replicas decide.
       checkHealth();

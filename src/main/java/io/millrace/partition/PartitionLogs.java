@@ -134,7 +134,12 @@ public interface PartitionLogs {
    *
    * @param highWatermark as last checkpointed; not above the log's end
    */
-  record OpenedLog(PartitionLog log, long highWatermark) {}
+  record OpenedLog(PartitionLog log, long highWatermark, UncomparedTail tail) {
+    /** A log with nothing to compare. */
+    public OpenedLog(PartitionLog log, long highWatermark) {
+      this(log, highWatermark, new UncomparedTail());
+    }
+  }
 
   /**
    * The progress of a partition: the offsets that a checkpoint stores.

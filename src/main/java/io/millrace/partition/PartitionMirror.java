@@ -54,6 +54,11 @@ public final class PartitionMirror {
     return readOnly().filter(mirror -> partition.leading() != null);
   }
 
+  /** Whether the records of this leader epoch are those of a source. */
+  boolean isCopied(int leaderEpoch) {
+    return image != null && image.ending().map(end -> leaderEpoch < end.firstEpoch()).orElse(true);
+  }
+
   Optional<MirrorImage> readOnly() {
     return Optional.ofNullable(image).filter(MirrorImage::isReadOnly);
   }

@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
+import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.RecordLoss;
@@ -102,7 +103,21 @@ public final class PartitionReplication {
         loss.isEmpty() && damagedFrom.isPresent()
             ? Optional.of(new RecordLoss(damagedFrom.getAsLong(), end, end, highWatermark, false))
             : loss,
-        partition.tier().keepsHistory() ? 0 : log.startOffset());
+        partition.tier().keepsHistory() ? 0 : log.startOffset(),
+        truncating ? -1 : epochBefore(highWatermark));
+  }
+
+  /** The leader epoch of the record before this offset; -1 if the log does not know it. */
+  private int epochBefore(long offset) {
+    int epoch = partition.log().latestEpoch();
+    while (epoch >= 0) {
+      EpochEnd earlier = partition.log().endOfEpoch(epoch - 1);
+      if (earlier.endOffset() < offset) {
+        break;
+      }
+      epoch = earlier.leaderEpoch();
+    }
+    return epoch;
   }
 
   /** Whether it leads alone, and its election has set its log start offset. */
@@ -135,7 +150,7 @@ public final class PartitionReplication {
     }
     return partition.repair().isDamaged()
         ? partition.repair().fetch(following.replica())
-        : following.nextFetch();
+        : following.nextFetch(partition.mirror().isCopied(partition.log().latestEpoch()));
   }
 
   /**
@@ -287,6 +302,8 @@ public final class PartitionReplication {
         leading.refuse(replica, brokerEpoch, fetch, partition.tier().endsAtPointer(fetch));
     if (refused.isPresent()) {
       return ReplicaRead.without(refused.get());
+    } else if (fetch.isComparison() && fetch.fetchOffset() > partition.log().firstOffset()) {
+      return leading.showLastBatch(fetch, maxBytes);
     }
     if (leading.onFetch(replica, brokerEpoch, fetch)) {
       partition.onHighWatermark(leading.replica());

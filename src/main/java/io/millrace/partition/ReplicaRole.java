@@ -19,18 +19,19 @@ final class ReplicaRole {
   private final PartitionId id;
   private final PartitionEnvironment environment;
   private final PartitionLog log;
+  private final UncomparedTail tail;
   private int leaderEpoch = -1;
   private long lastHighWatermark;
   private @Nullable LeaderRole leader;
   private @Nullable FollowerRole follower;
   private Optional<LogTask<?>> missedDeletion = Optional.empty();
 
-  ReplicaRole(
-      PartitionId id, PartitionEnvironment environment, PartitionLog log, long highWatermark) {
+  ReplicaRole(PartitionId id, PartitionEnvironment environment, PartitionLogs.OpenedLog opened) {
     this.id = id;
     this.environment = environment;
-    this.log = log;
-    this.lastHighWatermark = highWatermark;
+    this.log = opened.log();
+    this.tail = opened.tail();
+    this.lastHighWatermark = Math.max(log.startOffset(), opened.highWatermark());
   }
 
   /** The leader epoch of the newest image; -1 before the first. */
@@ -75,11 +76,12 @@ final class ReplicaRole {
     }
     long known = Math.min(lastHighWatermark, log.endOffset());
     if (leads) {
+      tail.clear();
       leader = new LeaderRole(id, environment, log, image, known);
     } else if (follows) {
       follower =
           new FollowerRole(
-              image.leader().orElseThrow(), leaderEpoch, image.leaderUnclean(), log, known);
+              image.leader().orElseThrow(), leaderEpoch, image.leaderUnclean(), log, tail, known);
       if (!keepsHistory && !image.mayLead(environment.self())) {
         follower.replica().doubtStart();
       }

@@ -182,6 +182,11 @@ public final class BatchHeader {
     return buffer.getInt(at + RECORD_COUNT);
   }
 
+  /** Whether compaction has removed records from the batch. */
+  public static boolean isCompacted(ByteBuffer buffer, int at) {
+    return recordCount(buffer, at) <= lastOffsetDelta(buffer, at);
+  }
+
   /** The sequence {@code increment} places after this one, wrapping to 0 (never negative). */
   public static int sequenceAfter(int sequence, int increment) {
     return (int) (((long) sequence + increment) & Integer.MAX_VALUE);

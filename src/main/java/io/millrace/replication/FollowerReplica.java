@@ -136,6 +136,14 @@ public final class FollowerReplica {
         : new FollowerStep.TruncateTo(target);
   }
 
+  /** The step if the leader has other records in the last epoch, which was therefore used twice. */
+  public FollowerStep onOtherLastBatch() {
+    long epochStart = log.endOfEpoch(log.latestEpoch() - 1).endOffset();
+    return epochStart < log.startOffset()
+        ? new FollowerStep.CopyAnew("the leader has other records in epoch " + log.latestEpoch())
+        : new FollowerStep.SetAsideFrom(epochStart);
+  }
+
   /** Called after the reply's batches were appended; returns whether the high watermark moved. */
   public boolean onAppended(long leadersHighWatermark) {
     long next = Math.min(leadersHighWatermark, log.endOffset());

@@ -9,11 +9,25 @@ package io.millrace.replication;
  *     offset
  * @param lastFetchedEpoch the epoch of the follower's last record, -1 if it has none (KIP-320,
  *     KIP-595)
- * @param highWatermark as the follower knows it
+ * @param highWatermark as the follower knows it, or {@link #COMPARISON}
  */
 public record ReplicaFetch(
     int leaderEpoch,
     long fetchOffset,
     long durableOffset,
     int lastFetchedEpoch,
-    long highWatermark) {}
+    long highWatermark) {
+  /**
+   * The high watermark of a fetch that only asks for the batch before its offset, and of the reply
+   * with that batch. Earlier releases answer it like any fetch.
+   */
+  public static final long COMPARISON = -2;
+
+  public ReplicaFetch asComparison() {
+    return new ReplicaFetch(leaderEpoch, fetchOffset, durableOffset, lastFetchedEpoch, COMPARISON);
+  }
+
+  public boolean isComparison() {
+    return highWatermark == COMPARISON;
+  }
+}

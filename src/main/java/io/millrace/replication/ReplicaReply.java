@@ -27,6 +27,11 @@ public record ReplicaReply(
     long highWatermark,
     long logStartOffset,
     Optional<EpochEnd> diverging) {
+  /** See {@link ReplicaFetch#COMPARISON}. */
+  public boolean isComparison() {
+    return highWatermark == ReplicaFetch.COMPARISON;
+  }
+
   /** A reply without batches, for this reason. */
   public static ReplicaReply failed(
       ErrorCode error, String reason, int leaderEpoch, ReplicaFetch fetch) {

@@ -80,7 +80,8 @@ class ReplicaComparisonTest {
             rules.partition().leaderEpoch(),
             false,
             Optional.empty(),
-            startOffset));
+            startOffset,
+            -1));
     rules.elect();
   }
 
@@ -604,5 +605,21 @@ class ReplicaComparisonTest {
 
     // then
     assertThat(rules.partition().leader()).contains(THREE);
+  }
+
+  @Test
+  void shouldNotElectALogThatEndsBeforeTheEpochOfACommittedRecord() {
+    // given
+    stopFollowerThenLeader(rules);
+    rules.unfence(TWO);
+    rules.unfence(ONE);
+
+    // when
+    int epoch = rules.partition().leaderEpoch();
+    rules.tellPosition(TWO, new ReplicaPosition(1, 22, 20, epoch, false, Optional.empty(), 0, 1));
+    report(ONE, 30, 10);
+
+    // then
+    assertThat(rules.partition().leader()).isNotEqualTo(Optional.of(ONE));
   }
 }

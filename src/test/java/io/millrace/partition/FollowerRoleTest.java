@@ -20,7 +20,7 @@ final class FollowerRoleTest {
     // given
     InMemoryLog log = new InMemoryLog();
     log.startOverAt(5, Cut.LEFT_BEHIND).run();
-    FollowerRole role = new FollowerRole(new NodeId(2), 1, false, log, 5);
+    FollowerRole role = new FollowerRole(new NodeId(2), 1, false, log, new UncomparedTail(), 5);
 
     // when
     role.onAnswer(
@@ -36,7 +36,8 @@ final class FollowerRoleTest {
   void shouldNotTrustTheStartOfAnUncleanLeader(boolean isLeaderUnclean, Cut expected) {
     // given
     FollowerRole follower =
-        new FollowerRole(new NodeId(2), 1, isLeaderUnclean, new InMemoryLog(), 0);
+        new FollowerRole(
+            new NodeId(2), 1, isLeaderUnclean, new InMemoryLog(), new UncomparedTail(), 0);
 
     // when
     FollowerAction next = follower.startOverAt(5, ByteBuffer.allocate(0), Cut.LEFT_BEHIND);

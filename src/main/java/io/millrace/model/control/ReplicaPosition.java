@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param isOffline whether the log cannot be used, so that its end is not known
  * @param loss the records that it has lost with its files and not fetched again
  * @param startOffset the records below are deleted; 0 if they may be in an object store
+ * @param committedEpoch the leader epoch of the record before the high watermark; -1 if not known
  */
 public record ReplicaPosition(
     int lastEpoch,
@@ -23,7 +24,8 @@ public record ReplicaPosition(
     int leaderEpoch,
     boolean isOffline,
     Optional<RecordLoss> loss,
-    long startOffset)
+    long startOffset,
+    int committedEpoch)
     implements Comparable<ReplicaPosition> {
   /** The leader epoch in the heartbeats of earlier releases. */
   public static final int UNKNOWN_EPOCH = -1;
@@ -32,7 +34,7 @@ public record ReplicaPosition(
       Comparator.comparingInt(ReplicaPosition::lastEpoch)
           .thenComparingLong(ReplicaPosition::endOffset);
 
-  /** A position without the log's start. */
+  /** A position as metadata version 7 reports it. */
   public ReplicaPosition(
       int lastEpoch,
       long endOffset,
@@ -40,7 +42,7 @@ public record ReplicaPosition(
       int leaderEpoch,
       boolean isOffline,
       Optional<RecordLoss> loss) {
-    this(lastEpoch, endOffset, highWatermark, leaderEpoch, isOffline, loss, 0);
+    this(lastEpoch, endOffset, highWatermark, leaderEpoch, isOffline, loss, 0, -1);
   }
 
   /** A position as earlier releases report it. */

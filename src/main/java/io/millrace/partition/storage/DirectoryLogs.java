@@ -9,6 +9,7 @@ import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.KeptDirectories.Kept;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
+import io.millrace.log.segment.BatchLookup;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.segment.OpenRequest;
@@ -27,6 +28,7 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.partition.PartitionLogs;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -94,9 +96,10 @@ public final class DirectoryLogs implements PartitionLogs {
       throws IOException {
     PartitionId id = place.id();
     Optional<PartitionCheckpoint> known = directory.checkpoints().of(id);
-    boolean isLeaderUnclean = image.partition(id).orElseThrow().leaderUnclean();
+    PartitionImage partition = image.partition(id).orElseThrow();
     ReplicaExit exit =
-        new ReplicaExit(stored.disposal(), place, directory.checkpointOf(id), isLeaderUnclean);
+        new ReplicaExit(
+            stored.disposal(), place, directory.checkpointOf(id), partition.leaderUnclean());
     long began = time.monotonicNanos();
     SegmentedLog log =
         SegmentedLog.open(
@@ -113,6 +116,9 @@ public final class DirectoryLogs implements PartitionLogs {
                 known.map(PartitionCheckpoint::logStartOffset).orElse(0L),
                 exit));
     long tookNanos = time.monotonicNanos() - began;
+    if (image.brokers().size() > 1 || partition.replicas().size() > 1) {
+      readTail(exit, log);
+    }
     log.recovered()
         .ifPresent(
             found -> recoveries.add(place.name(), found, log.damage().isPresent(), tookNanos));
@@ -126,9 +132,18 @@ public final class DirectoryLogs implements PartitionLogs {
     exit.onOpened(stored.lastStop(id), log.endOffset());
     exits.put(id, exit);
     onSize(id, log.sizeBytes());
-    stored.onOpened(id, exit::endAtCrash);
+    stored.onOpened(id, exit);
     long highWatermark = known.map(PartitionCheckpoint::highWatermark).orElse(0L);
-    return new OpenedLog(log, Math.min(highWatermark, log.endOffset()));
+    return new OpenedLog(log, Math.min(highWatermark, log.endOffset()), exit.tail());
+  }
+
+  private void readTail(ReplicaExit exit, SegmentedLog opened) throws IOException {
+    try {
+      exit.readTail(stored.disk(), opened);
+    } catch (IOException e) {
+      opened.close().run();
+      throw e;
+    }
   }
 
   /** Above the recovery point, damage would pass for a torn write after the next power loss. */
@@ -244,7 +259,8 @@ public final class DirectoryLogs implements PartitionLogs {
 
   /**
    * A log has the same records as a former one from its own start on, as far as their leader epochs
-   * agree (KIP-101). The former high watermark excuses nothing, since its checkpoint lags.
+   * agree (KIP-101), unless its last batch shows that an epoch was used twice. The former high
+   * watermark excuses nothing, since its checkpoint lags.
    */
   private boolean hasRecordsOf(
       Kept former, long neededFromOffset, long startOffset, IntFunction<EpochEnd> endOfEpoch)
@@ -260,9 +276,13 @@ public final class DirectoryLogs implements PartitionLogs {
         && !(reachesEnd && shared.leaderEpoch() == survey.lastEpoch())) {
       return false; // What the partition no longer needs may have been other records.
     }
-    return survey.lastEpoch() < 0
-        || from >= survey.endOffset()
-        || (startOffset <= from && reachesEnd);
+    if (survey.lastEpoch() < 0 || from >= survey.endOffset()) {
+      return true;
+    }
+    Path present = directory.partition(former.id()).orElseThrow().path();
+    return startOffset <= from
+        && reachesEnd
+        && !BatchLookup.differ(stored.disk(), former.path().get(), present, survey.endOffset() - 1);
   }
 
   /**
@@ -287,7 +307,14 @@ public final class DirectoryLogs implements PartitionLogs {
       }
       damaged.remove(id);
       checkpoint(Map.of(id, after)).run();
-      return isDamaged ? id : truncation.run();
+      if (!isDamaged) {
+        truncation.run();
+      }
+      SegmentedLog log = open.get(id);
+      if (log != null && exit.tail().isPending()) {
+        exit.readTail(stored.disk(), log);
+      }
+      return id;
     };
   }
 

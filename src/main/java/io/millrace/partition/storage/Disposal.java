@@ -28,6 +28,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.image.TopicImage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -287,18 +288,27 @@ final class Disposal {
     }
   }
 
-  /** The same before the new copy is whole; files that {@link #mayBeForgotten} stay. */
-  void removeUncomparedRepairs(PartitionId id) throws IOException {
+  /** Removes the former files of a replica whose records other former files have too. */
+  void removeRedundantRepairs(PartitionId id) throws IOException {
+    List<FormerCopy> copies = new ArrayList<>();
     for (Kept former : kept.repairsOf(id)) {
-      if (!mayBeForgotten(id, lastEpochOf(former))) {
-        removeRepair(former);
+      copies.add(FormerCopy.of(disk, former));
+    }
+    for (FormerCopy copy : List.copyOf(copies)) {
+      if (copy.isRedundant(disk, copies, mayBeForgotten(id, copy.survey().lastEpoch()))) {
+        removeRepair(copy.kept());
+        copies.remove(copy);
       }
     }
   }
 
-  private int lastEpochOf(Kept former) throws IOException {
-    Path path = former.path().orElse(null);
-    return path != null && disk.exists(path) ? LogSurvey.of(disk, path).lastEpoch() : -1;
+  /** Removes them when the copying is called off; files that {@link #mayBeForgotten} stay. */
+  private void removeUncomparedRepairs(PartitionId id) throws IOException {
+    for (Kept former : kept.repairsOf(id)) {
+      if (!mayBeForgotten(id, FormerCopy.of(disk, former).survey().lastEpoch())) {
+        removeRepair(former);
+      }
+    }
   }
 
   private void removeRepair(Kept former) throws IOException {

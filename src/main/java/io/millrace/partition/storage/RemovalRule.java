@@ -21,7 +21,7 @@ final class RemovalRule {
     DELETE,
     /** The directory is set aside until the metadata names it again. */
     STRAY,
-    /** The directory is set aside: no leader has compared it since a crash or a skip of epochs. */
+    /** The directory is set aside: no leader has compared it since its node started. */
     UNCONFIRMED,
     /** The directory is set aside for good: a forced recovery went on without its records. */
     OVERRULED
@@ -34,15 +34,14 @@ final class RemovalRule {
 
   /**
    * @param wasAssigned whether an earlier image of this process had assigned the partition here
-   * @param hasCrashed whether no leader has confirmed the log since the node was killed or lost
-   *     power
+   * @param isInDoubt whether no leader has confirmed the records that the log was opened with
    */
   static Decision decide(
       ClusterImage image,
       NodeId self,
       PartitionId id,
       boolean wasAssigned,
-      boolean hasCrashed,
+      boolean isInDoubt,
       LastEpoch lastEpoch)
       throws IOException {
     PartitionImage partition = image.partition(id).orElse(null);
@@ -62,8 +61,6 @@ final class RemovalRule {
     if (!sawRemoval && partition.leaderEpoch() <= last) {
       return Decision.STRAY;
     }
-    boolean mayBeForgotten =
-        !wasAssigned && RecoveryEpochs.mayBeForgotten(last, partition.leaderEpoch());
-    return (hasCrashed && last >= 0) || mayBeForgotten ? Decision.UNCONFIRMED : Decision.DELETE;
+    return last >= 0 && (isInDoubt || !wasAssigned) ? Decision.UNCONFIRMED : Decision.DELETE;
   }
 }

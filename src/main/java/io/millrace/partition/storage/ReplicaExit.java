@@ -1,13 +1,18 @@
 package io.millrace.partition.storage;
 
+import io.millrace.log.Disk;
+import io.millrace.log.PartitionLog;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
+import io.millrace.log.segment.BatchLookup;
 import io.millrace.log.segment.Departure;
 import io.millrace.log.segment.LastStop;
 import io.millrace.log.segment.SegmentExit;
 import io.millrace.model.Removal;
 import io.millrace.model.Removal.Cut;
+import io.millrace.partition.UncomparedTail;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * The way from one open log to the {@link Disposal}. It adds what the log and its follower do not
@@ -19,6 +24,7 @@ import java.io.IOException;
 final class ReplicaExit implements SegmentExit {
   private final Disposal disposal;
   private final PartitionDirectory place;
+  private final UncomparedTail tail = new UncomparedTail();
   private PartitionCheckpoint known;
   private boolean opensUnderUncleanLeader;
   private volatile boolean hasCrashed;
@@ -39,6 +45,17 @@ final class ReplicaExit implements SegmentExit {
     opensUnderUncleanLeader = false;
     hasCrashed = lastStop != LastStop.CLEAN;
     unconfirmedEnd = endOffset;
+  }
+
+  UncomparedTail tail() {
+    return tail;
+  }
+
+  /** Reads the batch that the leader must have too, after the log was opened or cut. */
+  void readTail(Disk disk, PartitionLog log) throws IOException {
+    long last = log.endOffset() - 1;
+    tail.set(
+        last < log.startOffset() ? Optional.empty() : BatchLookup.find(disk, place.path(), last));
   }
 
   /** The end of the records that the log had at a crash; 0 without one. Thread-safe. */

@@ -37,7 +37,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +66,7 @@ public final class StoredPartitions {
   private final Map<PartitionId, Long> assigned = new HashMap<>();
 
   private final Set<PartitionId> unexamined = ConcurrentHashMap.newKeySet();
-  private final Map<PartitionId, LongSupplier> unconfirmedEnds = new ConcurrentHashMap<>();
+  private final Map<PartitionId, ReplicaExit> exits = new ConcurrentHashMap<>();
   private boolean hasLostRecords;
   private volatile boolean isRecovered;
 
@@ -196,7 +195,7 @@ public final class StoredPartitions {
     if (allClosed
         && (isRecovered || !needsRecovery)
         && !losses.hasUnknownEnd()
-        && unconfirmedEnds.keySet().stream().noneMatch(this::isUnconfirmed)) {
+        && exits.keySet().stream().noneMatch(this::isUnconfirmed)) {
       directory.closeCleanly(Map.of());
     } else {
       directory.close();
@@ -205,10 +204,10 @@ public final class StoredPartitions {
 
   /** Whether the log has records from before a crash that no leader has confirmed or cut since. */
   private boolean isUnconfirmed(PartitionId id) {
-    LongSupplier end = unconfirmedEnds.get(id);
-    return end == null
+    ReplicaExit exit = exits.get(id);
+    return exit == null
         ? lastStops.getOrDefault(id, LastStop.CLEAN) != LastStop.CLEAN
-        : end.getAsLong() > directory.checkpointOf(id).highWatermark();
+        : exit.endAtCrash() > directory.checkpointOf(id).highWatermark();
   }
 
   /** Removes partitions whose logs are closed, and which this image does not assign here. */
@@ -230,10 +229,11 @@ public final class StoredPartitions {
   private synchronized void remove(PartitionId id, ClusterImage image, NodeId self)
       throws IOException {
     PartitionDirectory partition = directory.partition(id).orElse(null);
-    boolean hasCrashed = isUnconfirmed(id);
+    ReplicaExit exit = exits.get(id);
+    boolean isInDoubt = isUnconfirmed(id) || (exit != null && exit.tail().isPending());
     RemovalRule.Decision decision =
         RemovalRule.decide(
-            image, self, id, assigned.remove(id) != null, hasCrashed, () -> lastEpoch(id));
+            image, self, id, assigned.remove(id) != null, isInDoubt, () -> lastEpoch(id));
     if (decision == RemovalRule.Decision.KEEP) {
       return;
     }
@@ -270,7 +270,7 @@ public final class StoredPartitions {
   private void settle(PartitionId id) throws IOException {
     directory.replay().settle(id);
     losses.forget(id);
-    unconfirmedEnds.remove(id);
+    exits.remove(id);
     lastStops.remove(id);
     unexamined.remove(id);
     directory.lacksCommitted(id, false);
@@ -309,16 +309,17 @@ public final class StoredPartitions {
     if (loss.isPresent()) {
       copyAnew(id, name, partition, loss.get());
     } else if (isAdded && hasRecords(id)) {
-      if (partition.leader().isPresent() && !partition.leaderUnclean()) {
-        // Or each restart during a long copy would keep one more.
-        disposal.removeUncomparedRepairs(id);
-      }
+
       // Compaction may have removed tombstones for these records while the replica did not count.
       copyAnew(
           id,
           name,
           partition,
           "it is being added, and its files may be those of an earlier assignment");
+      if (partition.leader().isPresent() && !partition.leaderUnclean()) {
+        // Or each restart during a long copy would keep one more.
+        disposal.removeRedundantRepairs(id);
+      }
     }
     PartitionDirectory place = directory.createPartition(id, name);
     Optional<Long> end = losses.endAfterPowerLoss(id);
@@ -411,8 +412,8 @@ public final class StoredPartitions {
   }
 
   /** Called when a log is open, and so recovered. */
-  void onOpened(PartitionId id, LongSupplier unconfirmedEnd) throws IOException {
-    unconfirmedEnds.put(id, unconfirmedEnd);
+  void onOpened(PartitionId id, ReplicaExit exit) throws IOException {
+    exits.put(id, exit);
     losses.forget(id);
     if (lastStops.remove(id) == LastStop.MACHINE_DIED) {
       directory.lacksCommitted(id, false);

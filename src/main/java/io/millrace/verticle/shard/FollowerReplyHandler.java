@@ -64,7 +64,7 @@ final class FollowerReplyHandler {
         fetch.fetchOffset(),
         fetch.durableOffset(),
         fetch.lastFetchedEpoch(),
-        confirmsStart ? fetch.highWatermark() : 0);
+        confirmsStart || fetch.isComparison() ? fetch.highWatermark() : 0);
   }
 
   /**

@@ -194,7 +194,8 @@ class ControllerWireTest {
                 5,
                 true,
                 false,
-                Map.of(PARTITION, new ReplicaPosition(3, 40, 30, 4, false, Optional.empty(), 20)))),
+                Map.of(
+                    PARTITION, new ReplicaPosition(3, 40, 30, 4, false, Optional.empty(), 20, 2)))),
         new ControllerCommand.BrokerStatus(
             new HeartbeatRequest(
                 NODE,

@@ -140,6 +140,18 @@ final class ForgottenRecordsTest {
     assertThat(node.logs.inRepair()).isEmpty();
   }
 
+  @Test
+  void shouldKeepOneFolderWhileRestartedCopiesEndBeforeTheSkip() throws IOException {
+    // when
+    for (int restart = 0; restart < 4; restart++) {
+      append(node.start(ADDING), 2 + restart, EPOCH);
+      node.stop();
+    }
+
+    // then
+    assertThat(node.valuesBelow(ROOT.resolve("repair"))).isEqualTo(values(0, 35));
+  }
+
   private void startOver() throws IOException {
     LogTask<?> reset = node.log(ID).startOverAt(50, Cut.LEFT_BEHIND);
     Progress after = new Progress(node.log(ID).durableEndOffset(), 50, 50);

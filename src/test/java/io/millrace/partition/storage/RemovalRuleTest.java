@@ -36,8 +36,7 @@ final class RemovalRuleTest {
     node.stop();
 
     // when
-    node.start(
-        StorageNode.image(ID, OTHER, EPOCH + 999, List.of(OTHER), List.of(OTHER), List.of()));
+    node.start(StorageNode.image(ID, OTHER, EPOCH + 1, List.of(OTHER), List.of(OTHER), List.of()));
 
     // then
     assertThat(node.valuesBelow(ROOT.resolve("stray"))).hasSize(35);

@@ -178,11 +178,8 @@ final class RemovalTest {
   @CsvSource({"2, 35", "3, 35", "4, 0"})
   void shouldDeleteAMovedReplicaOnlyInAnEpochAfterItsLastRecord(int leaderEpoch, int recordsLeft)
       throws IOException {
-    // given
-    node.stop();
-
     // when
-    node.start(movedAway(leaderEpoch));
+    node.remove(movedAway(leaderEpoch));
 
     // then
     assertThat(node.disk.exists(FOLDER)).isFalse();

@@ -52,6 +52,7 @@ final class StorageNode {
   static final Path FOLDER = ROOT.resolve("orders-0");
   static final PartitionId ID = new PartitionId(new TopicId(1, 1), 0);
   static final int EPOCH = 3;
+  static final long WRITTEN_MS = System.currentTimeMillis();
   static final long RESERVE_BYTES = 100_000;
 
   /** Holds ten of the batches of {@link #append}. */
@@ -65,6 +66,7 @@ final class StorageNode {
   DataDirectory directory;
   StoredPartitions stored;
   DirectoryLogs logs;
+  PartitionLogs.OpenedLog lastOpened;
   long reserveBytes;
 
   /** Null for a node without a trash. */
@@ -112,10 +114,13 @@ final class StorageNode {
 
   /** Appends and flushes batches of one record, whose value is its offset. */
   static void append(PartitionLog log, int count, int leaderEpoch) {
+    append(log, count, leaderEpoch, WRITTEN_MS);
+  }
+
+  /** Logs have the same batches only if they were written at the same time. */
+  static void append(PartitionLog log, int count, int leaderEpoch, long timeMs) {
     for (int i = 0; i < count; i++) {
-      assertThat(
-              log.append(
-                  Batches.of(System.currentTimeMillis(), value(log.endOffset())), leaderEpoch))
+      assertThat(log.append(Batches.of(timeMs, value(log.endOffset())), leaderEpoch))
           .isInstanceOf(AppendOutcome.Appended.class);
     }
     Batches.flush(log);
@@ -163,7 +168,8 @@ final class StorageNode {
   }
 
   PartitionLog open(PartitionId id, ClusterImage image) throws IOException {
-    open.put(id, logs.open(id, NAME, SETTINGS, image).run().log());
+    lastOpened = logs.open(id, NAME, SETTINGS, image).run();
+    open.put(id, lastOpened.log());
     return log(id);
   }
 
