@@ -49,7 +49,7 @@ class ControllerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, 0, 0", "1002, 1000, 1000000"})
+  @CsvSource({"2, 0, 0", "1002, 1001, 1001000"})
   void shouldSkipEpochsAndProducerIdsIfTermsWereSkipped(long term, int epoch, long producerId) {
     // given
     start();
