@@ -5,14 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.metadata.LogMembers;
+import io.millrace.metadata.MemberId;
 import io.millrace.metadata.RegistrationRecord;
 import io.millrace.metadata.raft.MemberHistory;
+import io.millrace.metadata.raft.RaftConfig;
+import io.millrace.metadata.raft.RaftMetadataLog;
+import io.millrace.metadata.raft.RaftTransport;
 import io.millrace.model.NodeId;
 import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.control.NodeIdentity;
+import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ProcessIncarnation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -21,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -265,6 +273,53 @@ class ClusterStartTest {
     // then
     assertThat(withoutOne).isGreaterThanOrEqualTo(RecoveryEpochs.SKIP);
     assertThat(history.termsToSkip(new Random(1))).isBetween(1, RecoveryEpochs.SKIP / 2 - 2);
+  }
+
+  @Test
+  void shouldRefuseASoleVoterBesideAControllerThatKnowsALaterRegistration() throws IOException {
+    // given
+    StoredNode node = StoredNode.released("one-node", scratch);
+    MemberId self = node.startInCluster().founder();
+    RaftConfig config =
+        new RaftConfig(
+            StoredNode.DATA,
+            self,
+            new LogMembers(Set.of(self), Set.of()),
+            BrokerSettings.of(Map.of()),
+            MemberHistory.NONE);
+    RaftTransport nobody =
+        new RaftTransport() {
+          @Override
+          public void send(String member, ByteBuffer message) {}
+
+          @Override
+          public void onReceive(Consumer<ByteBuffer> handler) {}
+        };
+    RaftMetadataLog.open(config, node.place().metadata(), nobody, Runnable::run)
+        .close()
+        .toCompletableFuture()
+        .join();
+    ClusterStart start = node.startInCluster();
+
+    // when // then
+    assertThat(start.mayOpenLog(List.of(controller(start, 0)))).isTrue();
+    assertThatThrownBy(() -> start.mayOpenLog(List.of(controller(start, 1))))
+        .hasMessageContaining("has lost metadata");
+  }
+
+  private static NodeIdentity controller(ClusterStart start, int laterEpochs) {
+    BrokerImage known = start.brokers().get(0);
+    Optional<NodeId> id = Optional.of(new NodeId(7));
+    return new NodeIdentity(
+        start.clusterId(),
+        id,
+        "other",
+        id,
+        Set.of(),
+        start.founder().key(),
+        List.of(
+            new NodeIdentity.Broker(
+                known.id(), known.directoryId(), known.incarnation() + laterEpochs, "host", 1)));
   }
 
   /** One of three voters, which was last registered in epoch 7. */
