@@ -172,17 +172,18 @@ if [[ -f target/millrace.jar ]]; then
 
   # Nodes start with less CPU by it, and about ten are started from here on.
   scripts/class-archive.sh --if-needed || result=1
+  brief_nodes="$brief ${MILLRACE_JAVA_OPTS:-}"
 
   step 'One group of four kinds of members'
-  noted scripts/compat/run.sh group || result=1
+  MILLRACE_JAVA_OPTS=$brief_nodes noted scripts/compat/run.sh group || result=1
 
   # Before the faults, whose times are held against goals.
   step 'Simulations, properties and architecture'
   show computing
 
-  start clients 0 scripts/compat/run.sh light
+  MILLRACE_JAVA_OPTS=$brief_nodes start clients 0 scripts/compat/run.sh light
   step 'Faults on a cluster of three nodes'
-  noted faults || result=1
+  MILLRACE_JAVA_OPTS=$brief_nodes noted faults || result=1
 
   step 'Clients that others wrote'
   show clients
