@@ -134,7 +134,7 @@ final class ClientOptions {
     int end = command.indexOf(" -- ");
     return ShellCommand.quoted(System.getProperty("millrace.program", PROGRAM.strip()))
         + command.substring(PROGRAM.length() - 1, end < 0 ? command.length() : end)
-        + options
+        + (command.startsWith(PROGRAM + "log ") ? "" : options) // It reads files.
         + (end < 0 ? "" : command.substring(end));
   }
 

@@ -80,4 +80,13 @@ class LoginOptionsTest {
         .allMatch(text -> text.contains("tok"))
         .noneMatch(text -> text.contains("secret"));
   }
+
+  @Test
+  void shouldGiveNoBrokerToACommandThatReadsFiles() {
+    // given
+    ClientOptions client = CommandLine.populateCommand(new ClientOptions(), "-b", "broker:1");
+
+    // when // then
+    assertThat(client.forCopying("millrace log export /a")).isEqualTo("millrace log export /a");
+  }
 }
