@@ -49,6 +49,8 @@ final class VoterPlan {
     Set<NodeId> unableToLearn = nodesOf(image, founders);
     if (wanted == 1) {
       addFrom(voters, unableToLearn, healthy, wanted);
+      // A controller is fenced while it starts, and the other node may be down without being so.
+      addFrom(voters, now.controller().stream().toList(), candidates, wanted);
     }
     addFrom(voters, now.controller().stream().toList(), healthy, wanted);
     addFrom(voters, now.voters(), healthy, wanted);

@@ -97,6 +97,11 @@ class VoterPlanTest {
     assertThat(next(List.of(broker(1), gone(2)), founder, voters(1))).isEqualTo(quorum(voters(1)));
   }
 
+  @Test
+  void shouldLeaveTheOnlyVoteWithAControllerThatIsStillStarting() {
+    assertThat(next(List.of(gone(1), broker(2)), voters(1), 2)).isEqualTo(quorum(voters(1), 2));
+  }
+
   private static QuorumImage next(List<BrokerImage> brokers, Set<NodeId> voters, int... learners) {
     return next(brokers, Set.of(), voters, learners);
   }
