@@ -374,7 +374,9 @@ class OperatorMutationSimulationTest {
             "forgotten leader epochs are used again",
             RESTORE_UNNOTICED,
             2_003_296,
-            piece("metadata/BrokerRules", "new EpochsSkipped(skip),", "")),
+            piece("metadata/BrokerRules", "new EpochsSkipped(skip),", ""),
+            piece("partition/UncomparedTail", "batch = last;", ""),
+            piece("partition/storage/RemovalRule", "isInDoubt || !wasAssigned", "isInDoubt")),
         mistake(
             "a cut above a stale checkpoint is not reported",
             RESTORE_UNNOTICED,
