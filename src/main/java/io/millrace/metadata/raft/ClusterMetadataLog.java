@@ -371,14 +371,16 @@ public final class ClusterMetadataLog implements MetadataLog {
     @Override
     public void onState(MetadataState newState) {
       RaftMetadataLog own = member;
-      if (awaitsMatch && comparison.showsFork(newState, from == null) && own != null) {
+      if (from == null
+          && own != null
+          && (!own.admitsTerm(newState.controllerTerm()) || own.isSoleVoter())) {
+        return; // What a sole voter does not have is of a history that it has forgotten.
+      } else if (awaitsMatch && comparison.showsFork(newState, from == null) && own != null) {
         own.onFork();
         return;
       }
       if (from == null && own != null) {
-        if (!own.admitsTerm(newState.controllerTerm())) {
-          return;
-        }
+
         own.onObserved(newState);
       }
       if (from == null && needsMatch(newState)) {
@@ -418,7 +420,16 @@ public final class ClusterMetadataLog implements MetadataLog {
 
     @Override
     public void onFailure(Throwable cause) {
-      fail(cause);
+      RaftMetadataLog own = member;
+      if (from == null && own != null && own.isSoleVoter()) {
+        LOGGER.warn("another node has had other metadata than this one, which is the only voter");
+        observer.startOver();
+      } else {
+        if (from == null) {
+          LOGGER.error("cannot follow the metadata log; shutting down", cause);
+        }
+        fail(cause);
+      }
     }
   }
 

@@ -101,6 +101,14 @@ public final class ObserverMetadataLog implements MetadataLog {
     return CompletableFuture.completedFuture(null);
   }
 
+  /** Forgets all that it has read, and reads anew; called when it reports its failure. */
+  void startOver() {
+    closed = false;
+    applied.restore(MetadataState.empty());
+    forgetParts();
+    owner.after(intervalMs.getAsLong(), this::fetch);
+  }
+
   private void fetch() {
     if (closed) {
       return;
@@ -200,7 +208,7 @@ public final class ObserverMetadataLog implements MetadataLog {
   }
 
   private void fail(Exception cause) {
-    LOGGER.error("cannot follow the metadata log; shutting down", cause);
+
     closed = true;
     if (listener != null) {
       listener.onFailure(cause);

@@ -55,6 +55,7 @@ public final class RaftMetadataLog implements MetadataLog {
   private final int maxPending;
   private final Set<Request<?>> pending = new LinkedHashSet<>();
   private CompletionStage<?> lastChange = CompletableFuture.completedFuture(null);
+  private volatile boolean isStarted;
   private @Nullable StreamException ended;
   private @Nullable CompletableFuture<Void> closing;
 
@@ -115,6 +116,8 @@ public final class RaftMetadataLog implements MetadataLog {
   private void onStarted(@Nullable Object started, @Nullable Throwable error) {
     if (error != null) {
       fuse.blow(error);
+    } else {
+      isStarted = true;
     }
   }
 
@@ -138,13 +141,18 @@ public final class RaftMetadataLog implements MetadataLog {
     boolean isForked =
         (observedTerm > replica.node().getTerm().getTerm()
                 || replica.skipped().contains(observedTerm))
-            && replica.node().getStatus() != RaftNodeStatus.INITIAL
-            && RaftMember.idsOf(replica.node().getEffectiveMembers().getVotingMembers())
-                .equals(Set.of(config.self()));
+            && isSoleVoter();
     if (isForked) {
       onFork();
     }
     return !isForked;
+  }
+
+  /** False during the start, which replays former memberships. Thread-safe. */
+  boolean isSoleVoter() {
+    return isStarted
+        && RaftMember.idsOf(replica.node().getEffectiveMembers().getVotingMembers())
+            .equals(Set.of(config.self()));
   }
 
   /** Ends this member, since the cluster follows other entries. Thread-safe. */

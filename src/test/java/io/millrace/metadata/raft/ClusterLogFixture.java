@@ -50,6 +50,7 @@ abstract class ClusterLogFixture {
     MetadataState state = MetadataState.empty();
     LogMembers members = new LogMembers(Set.of(), Set.of());
     boolean leads;
+    boolean isObserved;
     int opened;
     boolean dead;
     boolean failed;
@@ -84,7 +85,7 @@ abstract class ClusterLogFixture {
 
     private CompletionStage<MetadataSource.Fetched> fetch(MetadataSource.Request request) {
       return nodes.stream()
-          .filter(node -> node != this && !node.dead && node.leads)
+          .filter(node -> node != this && !node.dead && (node.leads || node.isObserved))
           .findFirst()
           .map(node -> node.log.source().fetch(request))
           .orElseGet(() -> CompletableFuture.failedFuture(LogErrors.notLeader()));

@@ -673,6 +673,44 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
     assertThat(back.state.index()).isEqualTo(leader.state.index());
   }
 
+  @Test
+  void shouldNotLetASoleVoterFollowTheEntriesThatItHasForgotten() {
+    // given
+    Node founder = founder();
+    SimulatedDirectory older = founder.directory.afterKill();
+    Node learner = learnerOf(founder, 1);
+    founder.propose();
+    founder.propose();
+    time.runMs(2_000);
+    founder.kill();
+    histories.remove(founder.id);
+    Node restored = new Node(founder.id, older);
+    assertThat(time.runUntil(() -> restored.leads, DEADLINE_MS)).isTrue();
+
+    // when
+    learner.isObserved = true;
+    time.runMs(3_000);
+    learner.kill();
+    restored.propose();
+    learnerOf(restored, 2).isObserved = true;
+    restored.propose();
+    restored.propose();
+    time.runMs(5_000);
+
+    // then
+    assertThat(restored.failed).isFalse();
+    assertThat(restored.state.controllerTerm()).isEqualTo(2);
+    assertThat(restored.state.nextProducerId()).isEqualTo(530);
+  }
+
+  private Node learnerOf(Node voter, int number) {
+    Node learner = new Node(number);
+    LogMembers both = new LogMembers(Set.of(voter.id), Set.of(learner.id));
+    voter.log.changeMembers(both);
+    assertThat(time.runUntil(() -> learner.members.equals(both), DEADLINE_MS)).isTrue();
+    return learner;
+  }
+
   private void leadAgain(Node wanted, List<Node> three) {
     for (int i = 0; i < 50 && !wanted.leads; i++) {
       network.heal();

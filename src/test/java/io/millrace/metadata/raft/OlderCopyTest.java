@@ -194,6 +194,41 @@ class OlderCopyTest {
     assertThat(admitted).containsExactly(true, true, false);
   }
 
+  @Test
+  void shouldAdmitALaterTermWhileItReplaysATimeAsTheSoleVoter() throws IOException {
+    // given
+    SimulatedMember former = soleVoter();
+    MemberId id = new MemberId(new NodeId(1), "other");
+    new SimulatedMember(
+            id,
+            time,
+            network,
+            new SplittableRandom(1),
+            BrokerSettings.of(Map.of()),
+            former.members(),
+            history)
+        .start();
+    for (LogMembers next :
+        List.of(
+            new LogMembers(Set.of(former.id()), Set.of(id)),
+            former.members(),
+            new LogMembers(Set.of(former.id(), id), Set.of()))) {
+      former.log().changeMembers(next);
+      assertThat(time.runUntil(() -> former.members().equals(next), 30_000)).isTrue();
+      former.propose();
+    }
+    former.crash();
+    List<Boolean> admitted = new ArrayList<>();
+    former.whenApplied = () -> admitted.add(former.log().admitsTerm(50));
+
+    // when
+    former.start();
+    time.runMs(100);
+
+    // then
+    assertThat(admitted).hasSizeGreaterThan(2).containsOnly(true);
+  }
+
   private SimulatedMember soleVoter() throws IOException {
     MemberId id = new MemberId(new NodeId(0), "dir");
     SimulatedMember sole =

@@ -37,6 +37,7 @@ final class SimulatedMember implements MetadataLog.Listener {
   private boolean mayPropose;
   private String begun = "";
   private SimulatedScheduler scheduler;
+  Runnable whenApplied = () -> {};
 
   SimulatedMember(
       MemberId id,
@@ -163,6 +164,7 @@ final class SimulatedMember implements MetadataLog.Listener {
   @Override
   public void onState(MetadataState newState) {
     state = newState;
+    whenApplied.run();
     history.applied(id, newState);
   }
 
