@@ -55,7 +55,8 @@ final class StartRefusal {
         String.format(
             "data directory %s, or its %s, is an older copy: %s. It may lack records and votes that"
                 + " the node has promised. Put the newer files back, or run 'millrace node rejoin"
-                + " --data %s'",
+                + " --data %s'. If this is the only voter, first run 'millrace cluster recover' on"
+                + " the other node",
             directory, NodeManifest.FILE, evidence, directory));
   }
 }
