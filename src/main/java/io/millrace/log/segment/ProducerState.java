@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of all idempotent producers of one partition (KIP-98). A batch is accepted only if its
  * first sequence number follows the producer's last one, or is 0 for a new producer id or epoch; a
- * batch that equals one of the last five is a duplicate.
+ * batch that equals one of the last five is a duplicate, unless its transaction has ended.
  *
  * <p>An unknown producer must begin at 0, unlike in Kafka, where it may begin with any number: so
  * after a producer was removed, by age or for lack of memory, a resend may be refused but is never

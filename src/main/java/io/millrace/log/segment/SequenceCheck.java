@@ -56,7 +56,10 @@ final class SequenceCheck {
     int last = BatchHeader.lastSequence(batch, at);
     for (int i = entry.count() - 1; i >= 0; i--) {
       ProducerEntry.Batch known = entry.batch(i);
-      if (known.firstSequence() == first && known.lastSequence() == last) {
+      // After an abort, librdkafka gives the sequence of an unanswered batch to other records.
+      boolean hasEnded =
+          BatchHeader.isTransactional(batch, at) && known.lastOffset() < entry.lastMarkerOffset();
+      if (!hasEnded && known.firstSequence() == first && known.lastSequence() == last) {
         return new Duplicate(known.baseOffset(), known.lastOffset(), known.appendTimeMs());
       }
     }

@@ -565,6 +565,19 @@ class TransactionLogTest {
     assertThat(writeOld(9, first + 1)).isInstanceOf(Appended.class);
   }
 
+  @Test
+  void shouldNotCallABatchADuplicateOfOneThatWasAborted() {
+    // given
+    writeOld(9, 0);
+    end(AppendOrigin.OLD_MARKER, 9, 0, false, 1);
+
+    // when // then
+    assertThat(error(writeOld(9, 0))).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(writeOld(9, 1)).isInstanceOf(Appended.class);
+    assertThat(writeOld(9, 1)).isInstanceOf(AppendOutcome.Duplicate.class);
+    assertThat(error(writeOld(9, 0))).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+  }
+
   /** Clients take DUPLICATE_SEQUENCE_NUMBER for success, and would commit without the batch. */
   @Test
   void shouldNotCallABatchADuplicateThatWasOvertakenOnItsWay() {
