@@ -380,7 +380,6 @@ public final class ClusterMetadataLog implements MetadataLog {
         return;
       }
       if (from == null && own != null) {
-
         own.onObserved(newState);
       }
       if (from == null && needsMatch(newState)) {
@@ -422,7 +421,7 @@ public final class ClusterMetadataLog implements MetadataLog {
     public void onFailure(Throwable cause) {
       RaftMetadataLog own = member;
       if (from == null && own != null && own.isSoleVoter()) {
-        LOGGER.warn("another node has had other metadata than this one, which is the only voter");
+        LOGGER.warn("the only voter ignores what it has read from another node", cause);
         observer.startOver();
       } else {
         if (from == null) {

@@ -309,7 +309,6 @@ public final class StoredPartitions {
     if (loss.isPresent()) {
       copyAnew(id, name, partition, loss.get());
     } else if (isAdded && hasRecords(id)) {
-
       // Compaction may have removed tombstones for these records while the replica did not count.
       copyAnew(
           id,
