@@ -131,7 +131,8 @@ final class KnownDifferences {
             d -> d.isError("Produce", "NONE|OUT_OF_ORDER_SEQUENCE_NUMBER", "UNKNOWN_PRODUCER_ID")),
         row("A batch that is sent again",
             d -> d.is("Produce .*log_append_time_ms", "\\d+", "-1"),
-            d -> d.isError("Produce", "INVALID_TXN_STATE|TRANSACTION_ABORTABLE", "NONE") && d.after("sent again"),
+            d -> d.isError("Produce", "NONE", "OUT_OF_ORDER_SEQUENCE_NUMBER") && d.after("sent again")
+                && d.request().toString().contains("transactional=true"),
             d -> d.isError("Produce", "NONE", "INVALID_TXN_STATE") && d.after("sent again")
                 && d.request().toString().contains("transactional=false")),
         row("Fetch sessions", d -> d.isError("Fetch", ANY, "FETCH_SESSION_ID_NOT_FOUND") && d.asked("same_connection", false)));
