@@ -6,7 +6,7 @@ package io.millrace.model.group;
  *
  * @param logEpoch the leader epoch of the log's newest batch, by which a later leader notices that
  *     records below the end were lost; -1 for none
- * @param longestLockMs of the records that are given
+ * @param longestLockMs of the records that are given, or were given last; 0 before the first
  * @param unfinished the number of records in runs
  * @param deadLetters the number of records that have ended as dead letters
  */
@@ -20,6 +20,19 @@ public record ShareProgress(
   /** The progress of a queue that begins at this offset. */
   public static ShareProgress at(long offset) {
     return new ShareProgress(offset, offset, -1, 0, 0, 0);
+  }
+
+  /** Whether records behind the start are finished. */
+  public boolean hasFinishedAhead() {
+    return endOffset - startOffset > unfinished;
+  }
+
+  /**
+   * Whether records were given out or finished out of turn since the start was set. A leader also
+   * stores the progress of a queue that it has only looked at.
+   */
+  public boolean isInUse() {
+    return longestLockMs > 0 || deadLetters > 0 || hasFinishedAhead();
   }
 
   /**

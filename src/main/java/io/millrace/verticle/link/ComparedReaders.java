@@ -214,13 +214,11 @@ final class ComparedReaders {
               for (ShareOffset each : reply.offsets()) {
                 ShareProgress progress = each.progress();
                 // Behind its start, workers here may have finished records that wait at the source.
-                boolean hasFinishedMore =
-                    progress.endOffset() - progress.startOffset() > progress.unfinished();
                 put(
                     name,
                     byIdHere.get(each.partition()),
-                    hasFinishedMore ? progress.endOffset() : progress.startOffset());
-                if (!progress.equals(ShareProgress.at(progress.startOffset()))) {
+                    progress.hasFinishedAhead() ? progress.endOffset() : progress.startOffset());
+                if (progress.isInUse()) {
                   haveReadHere.add(name);
                 }
               }

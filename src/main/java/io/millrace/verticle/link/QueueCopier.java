@@ -75,7 +75,7 @@ final class QueueCopier {
       }
       long wanted = Math.min(theirs.getValue(), end.offset());
       ShareProgress here = own.getOrDefault(end.id(), ShareProgress.at(-1));
-      if (here.startOffset() > wanted && !here.equals(ShareProgress.at(here.startOffset()))) {
+      if (here.startOffset() > wanted && here.isInUse()) {
         round.onAhead(name, end.partition(), here.startOffset(), wanted);
       } else if (here.startOffset() != wanted) {
         due.put(end.id(), wanted);

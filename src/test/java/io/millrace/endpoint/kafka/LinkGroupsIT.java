@@ -8,12 +8,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -48,8 +46,9 @@ class LinkGroupsIT {
           LinkSite west = site(target)) {
         west.link("old", east, "--prefix e. --groups-exclude tr.*,other");
         west.awaitCommitted("billing", "e.jobs", 3);
-        awaitQueueAt(west, 0, 2);
-        awaitQueueAt(west, 1, 0);
+        west.awaitQueue("workers", new TopicPartition("e.jobs", 0), 2);
+        west.awaitQueue("workers", new TopicPartition("e.jobs", 1), 0);
+        west.command("queue describe workers");
       }
 
       // when
@@ -60,7 +59,7 @@ class LinkGroupsIT {
       try (KafkaBroker target = broker("west");
           LinkSite west = site(target)) {
         west.awaitCommitted("billing", "e.jobs", 1);
-        awaitQueueAt(west, 0, 1);
+        west.awaitQueue("workers", new TopicPartition("e.jobs", 0), 1);
         awaitOfQueue(west, "share.order", "key");
         awaitOfQueue(west, DEAD_LETTERS, "e.failed");
         assertThat(await(west.admin().listGroups().all()))
@@ -185,20 +184,5 @@ class LinkGroupsIT {
                     .get(WORKERS)
                     .get(name)
                     .value()));
-  }
-
-  private static void awaitQueueAt(LinkSite site, int partition, long offset) {
-    until(
-        "the queue starts at " + offset,
-        () ->
-            Optional.ofNullable(
-                    await(
-                            site.admin()
-                                .listShareGroupOffsets(
-                                    Map.of("workers", new ListShareGroupOffsetsSpec()))
-                                .partitionsToOffsetInfo("workers"))
-                        .get(new TopicPartition("e.jobs", partition)))
-                .filter(found -> found.startOffset() == offset)
-                .isPresent());
   }
 }

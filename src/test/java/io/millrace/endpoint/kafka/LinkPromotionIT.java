@@ -211,6 +211,9 @@ class LinkPromotionIT {
     startQueue(east, "mail", "events", 1);
     west.link("events", east, "--topics events");
     west.awaitDescription("events", "offsets of 2 groups");
+    west.awaitCommitted("report", "events", 1);
+    west.awaitQueue("mail", new TopicPartition("events", 0), 1);
+    west.command("queue describe mail"); // Looking at a queue is no reading.
     try (KafkaConsumer<String, String> member = member(west, "own", "events")) {
       member.commitSync(Map.of(new TopicPartition("events", 0), new OffsetAndMetadata(2)));
     }
@@ -377,6 +380,23 @@ class LinkPromotionIT {
     refused.assertFailed(1, "'millrace link failover two --topic goes'");
     west.command("link failover two --topic goes");
     assertThat(west.command("link promote two")).startsWith("promoted stays; ");
+  }
+
+  @Test
+  void shouldNotMoveBackAQueueWhoseWorkersHaveReadHere() {
+    // given
+    east.create("tasks", 1, Map.of());
+    east.write("tasks", "a", "b", "c");
+    startQueue(east, "early", "tasks", 1);
+    west.link("tasks", east, "--topics tasks");
+    west.awaitQueue("early", new TopicPartition("tasks", 0), 1);
+    west.awaitValues("tasks", "a", "b", "c");
+
+    // when
+    west.command("consume tasks --queue early");
+
+    // then
+    west.awaitDescription("tasks", "it has read tasks-0 up to offset 3 here, and up to 1");
   }
 
   private static void startQueue(LinkSite site, String queue, String topic, long offset) {

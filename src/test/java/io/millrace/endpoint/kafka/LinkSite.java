@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -163,6 +164,21 @@ record LinkSite(Properties client, Admin admin, int tcpPort) implements AutoClos
                     .returns(offset, OffsetAndMetadata::offset)
                     .returns("kept", OffsetAndMetadata::metadata)
                 != null);
+  }
+
+  void awaitQueue(String queue, TopicPartition partition, long offset) {
+    until(
+        queue + " starts at " + offset,
+        () ->
+            Optional.ofNullable(
+                    await(
+                            admin
+                                .listShareGroupOffsets(
+                                    Map.of(queue, new ListShareGroupOffsetsSpec()))
+                                .partitionsToOffsetInfo(queue))
+                        .get(partition))
+                .filter(found -> found.startOffset() == offset)
+                .isPresent());
   }
 
   @Override
