@@ -140,17 +140,7 @@ public final class ReplicationRules {
         "'millrace topic accept-loss %s --partition %s'"
             .formatted(topic.name(), partition.partition());
     if (partition.awaitsAcceptedLoss()) {
-      return problem(
-          Kind.NO_LEADER,
-          topic,
-          partition,
-          "has no leader: nobody can read or write it.",
-          able.isEmpty()
-              ? "No replica is known to have all of its acknowledged records."
-              : "All of its records were only on %s, and the data directory there is another one now."
-                  .formatted(nodes(able)),
-          "If a disk that has them can be brought back, do that first. Otherwise %s goes on without them; --dry-run tells what is lost."
-              .formatted(acceptLoss));
+      return afterLoss(topic, partition, acceptLoss);
     }
     boolean isAnyBack = able.stream().anyMatch(node -> !isAway(node));
     return problem(
@@ -174,6 +164,39 @@ public final class ReplicationRules {
             + " with "
             + acceptLoss
             + ".");
+  }
+
+  private Problem afterLoss(TopicImage topic, PartitionImage partition, String acceptLoss) {
+    List<NodeId> emptied = partition.lastKnownInSync();
+    List<NodeId> others =
+        partition.replicas().stream().filter(node -> !emptied.contains(node)).toList();
+    List<NodeId> away = others.stream().filter(this::isAway).toList();
+    String cause;
+    if (emptied.isEmpty()) {
+      cause = "No replica is known to have all of its acknowledged records.";
+    } else if (others.isEmpty()) {
+      cause =
+          "All of its records were only on %s, and the data directory there is another one now."
+              .formatted(nodes(emptied));
+    } else {
+      cause =
+          "It was last in sync on %s, and the data directory there is another one now. What is on %s may lack the last records."
+              .formatted(nodes(emptied), nodes(others));
+    }
+    String todo =
+        "If a disk that has them can be brought back, do that first. Otherwise %s goes on %s; --dry-run tells what is lost."
+            .formatted(
+                acceptLoss,
+                others.isEmpty() ? "without them" : "with the longest log of a running node");
+    return problem(
+        Kind.NO_LEADER,
+        topic,
+        partition,
+        "has no leader: nobody can read or write it.",
+        cause,
+        away.isEmpty()
+            ? todo
+            : "Start %s, which may have some of its records. %s".formatted(nodes(away), todo));
   }
 
   private Problem outOfSync(TopicImage topic, PartitionImage partition, List<NodeId> missing) {

@@ -50,6 +50,39 @@ class ReplicationRulesTest {
         .examine(subject);
   }
 
+  private static Problem ofEmptiedNodeOne(NodeId... replicas) {
+    List<NodeId> none = List.of();
+    PartitionImage emptied =
+        new PartitionImage(
+            0,
+            Optional.empty(),
+            1,
+            1,
+            List.of(replicas),
+            none,
+            none,
+            none,
+            List.of(ONE),
+            false,
+            none,
+            List.of(ONE),
+            -1,
+            0);
+    TopicImage topic =
+        new TopicImage(
+            TOPIC, new TopicName("t"), List.of(emptied), TopicSettings.of(Map.of()), false);
+    ClusterImage image =
+        TestImage.of(
+            3,
+            "c",
+            List.of(TestImage.broker(ONE, 1, false), TestImage.broker(TWO, 1, false)),
+            List.of(topic));
+    return new ReplicationRules(
+            image, Set.of(), new NodeSettings(BrokerSettings.of(Map.of()), ClusterImage::empty), 50)
+        .examine("")
+        .get(0);
+  }
+
   private static PartitionImage partition(
       int number,
       @org.jspecify.annotations.Nullable NodeId leader,
@@ -87,39 +120,8 @@ class ReplicationRulesTest {
 
   @Test
   void shouldNameTheCommandForAPartitionThatHasLostRecords() {
-    // given
-    List<NodeId> none = List.of();
-    PartitionImage emptied =
-        new PartitionImage(
-            0,
-            Optional.empty(),
-            1,
-            1,
-            List.of(ONE),
-            none,
-            none,
-            none,
-            List.of(ONE),
-            false,
-            none,
-            List.of(ONE),
-            -1,
-            0);
-    TopicImage topic =
-        new TopicImage(
-            TOPIC, new TopicName("t"), List.of(emptied), TopicSettings.of(Map.of()), false);
-    ClusterImage image =
-        TestImage.of(3, "c", List.of(TestImage.broker(ONE, 1, false)), List.of(topic));
-
     // when
-    Problem ofEmptied =
-        new ReplicationRules(
-                image,
-                Set.of(),
-                new NodeSettings(BrokerSettings.of(Map.of()), ClusterImage::empty),
-                50)
-            .examine("")
-            .get(0);
+    Problem ofEmptied = ofEmptiedNodeOne(ONE);
     Problem ofUnserved = examine(false, "partition t 0", new PartitionId(TOPIC, 0)).get(0);
 
     // then
@@ -164,5 +166,17 @@ class ReplicationRulesTest {
     assertThat(problems.get(0).text())
         .isEqualTo("Topic t has partitions with 1 of its 2 replicas.");
     assertThat(problems.get(0).todo()).contains("millrace topic alter t --replication-factor 1");
+  }
+
+  @Test
+  void shouldNameTheOtherReplicasOfAPartitionThatHasLostRecords() {
+    // when
+    Problem problem = ofEmptiedNodeOne(ONE, TWO, new NodeId(3));
+
+    // then
+    assertThat(problem.cause())
+        .contains("last in sync on node 1", "on nodes 2, 3 may lack")
+        .doesNotContain("only on");
+    assertThat(problem.todo()).contains("Start node 3", "goes on with the longest log");
   }
 }
