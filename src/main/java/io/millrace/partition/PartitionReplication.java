@@ -305,6 +305,7 @@ public final class PartitionReplication {
     } else if (fetch.isComparison() && fetch.fetchOffset() > partition.log().firstOffset()) {
       return leading.showLastBatch(fetch, maxBytes);
     }
+    partition.role().onFollowed();
     if (leading.onFetch(replica, brokerEpoch, fetch)) {
       partition.onHighWatermark(leading.replica());
     }

@@ -140,6 +140,7 @@ final class ReplicaRepair {
     boolean isAnswered =
         answer.error() == ErrorCode.NONE || answer.error() == ErrorCode.OFFSET_OUT_OF_RANGE;
     if (!isAnswered
+        || answer.isComparison()
         || answer.leaderEpoch() != following.replica().leaderEpoch()
         || answer.fetchOffset() != claimedEnd) {
       return new FollowerAction.BackOff(answer.error() + ": " + answer.reason());

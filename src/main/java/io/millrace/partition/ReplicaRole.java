@@ -76,7 +76,6 @@ final class ReplicaRole {
     }
     long known = Math.min(lastHighWatermark, log.endOffset());
     if (leads) {
-      tail.clear();
       leader = new LeaderRole(id, environment, log, image, known);
     } else if (follows) {
       follower =
@@ -86,6 +85,11 @@ final class ReplicaRole {
         follower.replica().doubtStart();
       }
     }
+  }
+
+  /** Called with a follower's accepted fetch, which shows that this replica really leads. */
+  void onFollowed() {
+    tail.clear();
   }
 
   Optional<LogTask<?>> takeMissedDeletion() {

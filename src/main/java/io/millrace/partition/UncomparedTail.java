@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /**
  * The last batch of a log that was opened with records, until a leader has shown the same batch or
- * this replica leads. Equal leader epochs prove equal records only if no epoch is used twice, and a
- * cluster whose disks were put back may have forgotten some.
+ * this replica is followed. Equal leader epochs prove equal records only if no epoch is used twice,
+ * and a cluster whose disks were put back may have forgotten some.
  *
  * <p>Threading: safe from any thread.
  */
@@ -23,7 +23,9 @@ public final class UncomparedTail {
   }
 
   void clear() {
-    batch = Optional.empty();
+    if (isPending()) { // Spares each fetch a volatile write.
+      batch = Optional.empty();
+    }
   }
 
   /** The batch to compare, if the log still ends with it. */

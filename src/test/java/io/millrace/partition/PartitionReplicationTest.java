@@ -238,6 +238,22 @@ class PartitionReplicationTest {
     assertThat(read(0, true).slice()).isPresent();
   }
 
+  @Test
+  void shouldNotCutDamageOnTheAnswerToAnEarlierComparison() {
+    // given
+    follow(OTHER, 2);
+    partition.replication().onReplicaAnswer(answer(2, 0, 2), batchOf(2, 2));
+    log.damageFrom(0);
+    partition.checkHealth();
+
+    // when
+    FollowerAction next =
+        partition.replication().onReplicaAnswer(answer(2, 0, ReplicaFetch.COMPARISON), NOTHING);
+
+    // then
+    assertThat(next).isInstanceOf(FollowerAction.BackOff.class);
+  }
+
   /** Or it would resign at each election until the log had grown to its former length. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

@@ -39,6 +39,10 @@ final class ReusedEpochTest {
   private static final List<NodeId> BOTH = List.of(OTHER, SELF);
   private static final ClusterImage FOLLOWING =
       StorageNode.image(ID, OTHER, EPOCH + 5, BOTH, BOTH, List.of());
+  private static final ClusterImage LEADING =
+      StorageNode.image(ID, SELF, EPOCH + 4, BOTH, BOTH, List.of());
+  private static final ClusterImage MOVED_AWAY =
+      StorageNode.image(ID, OTHER, EPOCH + 6, List.of(OTHER), List.of(OTHER), List.of());
   private static final long LATER_MS = WRITTEN_MS + 1;
   private StorageNode own;
   private StorageNode other;
@@ -125,7 +129,7 @@ final class ReusedEpochTest {
     }
 
     // when
-    own.remove(StorageNode.image(ID, OTHER, EPOCH + 6, List.of(OTHER), List.of(OTHER), List.of()));
+    own.remove(MOVED_AWAY);
 
     // then
     assertThat(inStray()).hasSize(isCompared ? 0 : 40);
@@ -153,24 +157,57 @@ final class ReusedEpochTest {
   @CsvSource({"0, -1", "35, 3", "36, 4"})
   void shouldReportTheEpochOfItsLastCommittedRecord(long highWatermark, int epoch) {
     // when
-    Partition replica = partition(SELF, new OpenedLog(own.log(ID), highWatermark));
+    Partition replica = partition(SELF, new OpenedLog(own.log(ID), highWatermark), FOLLOWING);
 
     // then
     assertThat(replica.replication().position(Optional.empty()).committedEpoch()).isEqualTo(epoch);
   }
 
-  private void restart() throws IOException {
-    own.stop();
-    own.start(FOLLOWING);
-    follower = partition(SELF, own.lastOpened);
-    leader = partition(OTHER, other.lastOpened);
+  @Test
+  void shouldCompareAfterLeadingByAnOutdatedImage() throws IOException {
+    // given
+    append(other.log(ID), 5, EPOCH + 1, LATER_MS);
+    restart(LEADING);
+
+    // when
+    follower.follow(FOLLOWING.partition(ID).orElseThrow(), follower.settings());
+    replicate();
+
+    // then
+    assertThat(inStray()).containsExactlyInAnyOrderElementsOf(values(35, 40));
   }
 
-  private static Partition partition(NodeId node, OpenedLog opened) {
+  @Test
+  void shouldKeepNoReplicaThatMovesAwayAfterItWasFollowed() throws IOException {
+    // given
+    restart(LEADING);
+    follower
+        .replication()
+        .onReplicaFetch(OTHER, 1, new ReplicaFetch(EPOCH + 4, 40, 40, EPOCH + 1, 40), 0);
+
+    // when
+    own.remove(MOVED_AWAY);
+
+    // then
+    assertThat(inStray()).isEmpty();
+  }
+
+  private void restart() throws IOException {
+    restart(FOLLOWING);
+  }
+
+  private void restart(ClusterImage image) throws IOException {
+    own.stop();
+    own.start(image);
+    follower = partition(SELF, own.lastOpened, image);
+    leader = partition(OTHER, other.lastOpened, FOLLOWING);
+  }
+
+  private static Partition partition(NodeId node, OpenedLog opened, ClusterImage image) {
     PartitionEnvironment environment = PartitionEnvironment.alone(node, TimeSource.SYSTEM, 10);
     Partition partition =
         new Partition(ID, StorageNode.NAME, environment, opened, TopicSettings.of(Map.of()));
-    partition.follow(FOLLOWING.partition(ID).orElseThrow(), partition.settings());
+    partition.follow(image.partition(ID).orElseThrow(), partition.settings());
     return partition;
   }
 
