@@ -94,6 +94,8 @@ final class KnownDifferences {
             d -> d.isError(ALTER, "INVALID_REQUEST", "INVALID_CONFIG") && (d.asked("resource_type", 4) || d.after("null value")),
             d -> d.isAt("AlterClientQuotas entries") && d.after("entity") && d.request().fields().first("entries").list("entity").size() == 2,
             d -> d.isError("AlterClientQuotas", "NONE", "INVALID_REQUEST") && d.after("key") && d.asked("remove", true)),
+        row("`remote.storage.enable=true` without a configured store",
+            d -> d.isError(ALTER + "|CreateTopics", "INVALID_CONFIG", "NONE") && d.after("remote.storage.enable=true")),
         row("A new password for one SCRAM mechanism", d -> d.is("DescribeUserScramCredentials results(.credential_infos)?", ANY, "absent")
             && d.asked("both_mechanisms", true)),
         row("ACLs on users and tokens", d -> d.isError("CreateAcls", "NONE", "INVALID_REQUEST") && d.after("resource type")),
@@ -131,7 +133,7 @@ final class KnownDifferences {
             d -> d.isError("Produce", "NONE|OUT_OF_ORDER_SEQUENCE_NUMBER", "UNKNOWN_PRODUCER_ID")),
         row("A batch that is sent again",
             d -> d.is("Produce .*log_append_time_ms", "\\d+", "-1"),
-            d -> d.isError("Produce", "NONE", "OUT_OF_ORDER_SEQUENCE_NUMBER") && d.after("sent again")
+            d -> d.isError("Produce", "NONE", "OUT_OF_ORDER_SEQUENCE_NUMBER") && (d.after("sent again") || d.asked("same_sequences", true))
                 && d.request().toString().contains("transactional=true"),
             d -> d.isError("Produce", "NONE", "INVALID_TXN_STATE") && d.after("sent again")
                 && d.request().toString().contains("transactional=false")),

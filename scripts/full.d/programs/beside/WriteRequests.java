@@ -14,11 +14,19 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** Requests of plain, idempotent and transactional producers. */
 final class WriteRequests {
 
+  /** A request that was accepted, with the key of its partition. */
+  private record Sent(String key, Batch batch, Fields request) {
+    boolean hasSequencesOf(String partition, Batch other) {
+      return key.equals(partition) && batch.epoch() == other.epoch() && batch.sequence() == other.sequence()
+          && batch.times().size() == other.times().size();
+    }
+  }
+
   /** A producer as its client knows it. */
   private static final class Producer {
     final String transactionalId;
     final Map<String, Integer> sequences = new HashMap<>();
-    final List<Fields> sent = new ArrayList<>();
+    final List<Sent> sent = new ArrayList<>();
     /** The partitions whose last batch was refused. */
     final Set<String> refused = new HashSet<>();
     Object id = -1L;
@@ -126,7 +134,10 @@ final class WriteRequests {
   private void produce(Producer producer) {
     int version = version(PRODUCE, producer, 12);
     if (!producer.sent.isEmpty() && s.errs("sent again")) {
-      s.send(PRODUCE, version, producer.sent.get(Math.max(0, producer.sent.size() - 1 - s.any(0, 0, 1, 4, 9))));
+      Sent again = producer.sent.get(Math.max(0, producer.sent.size() - 1 - s.any(0, 0, 1, 4, 9)));
+      if (!s.send(PRODUCE, version, again.request()).has("error_code", "NONE")) {
+        producer.refused.add(again.key());
+      }
       return;
     }
     String topic = s.anyOf(topics.names());
@@ -143,14 +154,16 @@ final class WriteRequests {
         s.or("outside the transaction", isTransactional, false), Batch.Flaw.NONE);
     Fields request = request(topic, partition, batch).with("acks", s.or("acks", isTransactional ? -1 : s.any(-1, 1), 1),
         "transactional_id", s.or("no transactional id", identity.get("transactional_id"), (Object) null));
-    if (!s.send(PRODUCE, version, request.with("after_refusal", producer.refused.contains(key))).has("error_code", "NONE")) {
+    Fields noted = request.with("after_refusal", producer.refused.contains(key),
+        "same_sequences", producer.sent.stream().anyMatch(earlier -> earlier.hasSequencesOf(key, batch)));
+    if (!s.send(PRODUCE, version, noted).has("error_code", "NONE")) {
       producer.refused.add(key);
       if (isTransactional && producer.isNew) {
         s.endIfDifferent(DESCRIBE_TRANSACTIONS, "transactional_ids", List.of(producer.transactionalId), "after_refusal", true);
       }
     } else {
       producer.refused.remove(key);
-      producer.sent.add(request);
+      producer.sent.add(new Sent(key, batch, request));
       producer.sequences.put(key, batch.sequence() + batch.times().size());
       producer.epoch = isTransactional ? producer.epoch : batch.epoch();
     }
