@@ -310,10 +310,10 @@ public final class KeptDirectories {
   }
 
   /** Ends a repair by moving the former files to {@code stray/}. */
-  public synchronized void strayRepairs(PartitionId id) throws IOException {
+  public synchronized void strayRepairs(PartitionId id, Reason reason) throws IOException {
     for (Kept kept : repairsOf(id)) {
       if (kept.path().isPresent() && disk.exists(kept.holder())) {
-        Path holder = nextHolder(STRAY, id, Reason.REPLACED);
+        Path holder = nextHolder(STRAY, id, reason);
         AtomicFile.move(disk, kept.holder(), holder);
         add(STRAY, read(holder).orElseThrow());
         LOGGER.warn(

@@ -24,12 +24,7 @@ public final class BatchLookup {
       return Optional.empty();
     }
     BatchPosition beginning = new BatchPosition(segment.baseOffset(), 0);
-    BatchPosition indexed =
-        segment
-            .offsets()
-            .floorOffset(offset)
-            .filter(entry -> entry.position() > 0 && entry.position() < segment.sizeBytes())
-            .orElse(beginning);
+    BatchPosition indexed = indexedBefore(segment, offset).orElse(beginning);
     try (DiskFile file = disk.open(segment.log().path(), false)) {
       Optional<BatchIdentity> found = scan(file, indexed, segment.sizeBytes(), offset);
       // An index is only a hint.
@@ -44,6 +39,21 @@ public final class BatchLookup {
     Optional<BatchIdentity> batch = find(disk, one, offset);
     return batch.isPresent()
         && find(disk, other, offset).filter(batch.get()::contradicts).isPresent();
+  }
+
+  /** Whether two logs both have an intact batch at this offset, and those do not differ. */
+  public static boolean agree(Disk disk, Path one, Path other, long offset) throws IOException {
+    Optional<BatchIdentity> batch = find(disk, one, offset);
+    return batch.isPresent()
+        && find(disk, other, offset).filter(found -> !batch.get().contradicts(found)).isPresent();
+  }
+
+  /** The index's last entry up to this offset, if it points into the segment. */
+  static Optional<BatchPosition> indexedBefore(Segment segment, long offset) throws IOException {
+    return segment
+        .offsets()
+        .floorOffset(offset)
+        .filter(entry -> entry.position() > 0 && entry.position() < segment.sizeBytes());
   }
 
   private static Optional<BatchIdentity> scan(

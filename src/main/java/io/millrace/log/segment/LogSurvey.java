@@ -190,12 +190,7 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
     private void readEnd(Segment segment) throws IOException {
       Path path = segment.log().path();
       BatchPosition beginning = new BatchPosition(segment.baseOffset(), 0);
-      BatchPosition indexed =
-          segment
-              .offsets()
-              .floorOffset(Long.MAX_VALUE)
-              .filter(entry -> entry.position() > 0 && entry.position() < segment.sizeBytes())
-              .orElse(beginning);
+      BatchPosition indexed = BatchLookup.indexedBefore(segment, Long.MAX_VALUE).orElse(beginning);
       try (DiskFile file = disk.open(path, false)) {
         String damage = readHeaders(file, indexed, segment.sizeBytes());
         if (!damage.isEmpty() && !indexed.equals(beginning)) {

@@ -20,6 +20,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordLoss;
 import io.millrace.model.Removal.Cut;
+import io.millrace.model.StrayDirectory;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
@@ -251,7 +252,7 @@ public final class DirectoryLogs implements PartitionLogs {
       if (hasAll) {
         stored.disposal().removeRepairs(id);
       } else {
-        directory.kept().strayRepairs(id);
+        directory.kept().strayRepairs(id, StrayDirectory.Reason.REPLACED);
       }
       return id;
     };

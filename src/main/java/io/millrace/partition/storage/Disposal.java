@@ -236,7 +236,7 @@ final class Disposal {
     return path;
   }
 
-  /** Removes a closed log for good, with its former files in {@code repair/}. */
+  /** Removes a closed log for good. Its former files go only with a deleted topic. */
   void remove(PartitionId id, Folder reason, boolean isTorn) throws IOException {
     PartitionDirectory place = directory.partition(id).orElse(null);
     if (place == null) {
@@ -259,8 +259,7 @@ final class Disposal {
       removeRepairs(id);
       removeUnconfirmed(id, 0);
     } else {
-      removeUncomparedRepairs(id);
-      kept.strayRepairs(id);
+      strayRepairs(id);
     }
   }
 
@@ -288,27 +287,44 @@ final class Disposal {
     }
   }
 
-  /** Removes the former files of a replica whose records other former files have too. */
-  void removeRedundantRepairs(PartitionId id) throws IOException {
-    List<FormerCopy> copies = new ArrayList<>();
-    for (Kept former : kept.repairsOf(id)) {
-      copies.add(FormerCopy.of(disk, former));
+  /**
+   * Compares a log that was just set aside with the replica's earlier files, and removes what the
+   * other one has too.
+   *
+   * @param wholeLog a directory that has lost no files
+   */
+  void removeRedundantRepairs(PartitionId id, Path wholeLog) throws IOException {
+    List<Kept> earlier = new ArrayList<>(kept.repairsOf(id));
+    Kept last =
+        earlier.stream().filter(each -> wholeLog.startsWith(each.holder())).findAny().orElse(null);
+    if (last == null) {
+      return; // It is in stray/.
     }
-    for (FormerCopy copy : List.copyOf(copies)) {
-      if (copy.isRedundant(disk, copies, mayBeForgotten(id, copy.survey().lastEpoch()))) {
-        removeRepair(copy.kept());
-        copies.remove(copy);
+    earlier.remove(last);
+    FormerCopy newest = FormerCopy.of(disk, last);
+    boolean isNeeded = false;
+    boolean isCovered = false;
+    for (Kept former : earlier) {
+      FormerCopy copy = FormerCopy.of(disk, former);
+      if (copy.isReplacedBy(disk, newest, mayBeForgotten(id, copy.survey().lastEpoch()))) {
+        removeRepair(former);
+        isNeeded = true;
+      } else {
+        isCovered |= newest.isWithin(disk, copy);
       }
+    }
+    if (isCovered && !isNeeded) {
+      removeRepair(last);
     }
   }
 
-  /** Removes them when the copying is called off; files that {@link #mayBeForgotten} stay. */
-  private void removeUncomparedRepairs(PartitionId id) throws IOException {
+  /** Keeps the former files of a copy that is called off, since nobody has compared them. */
+  private void strayRepairs(PartitionId id) throws IOException {
+    boolean mayBeUnique = false;
     for (Kept former : kept.repairsOf(id)) {
-      if (!mayBeForgotten(id, FormerCopy.of(disk, former).survey().lastEpoch())) {
-        removeRepair(former);
-      }
+      mayBeUnique |= mayBeForgotten(id, FormerCopy.of(disk, former).survey().lastEpoch());
     }
+    kept.strayRepairs(id, mayBeUnique ? Reason.REPLACED : Reason.UNCONFIRMED);
   }
 
   private void removeRepair(Kept former) throws IOException {

@@ -2,6 +2,7 @@ package io.millrace.partition.storage;
 
 import io.millrace.log.Disk;
 import io.millrace.log.directory.KeptDirectories.Kept;
+import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.segment.BatchLookup;
 import io.millrace.log.segment.LogSurvey;
 import java.io.IOException;
@@ -19,31 +20,32 @@ record FormerCopy(Kept kept, LogSurvey survey) {
   }
 
   /**
-   * Whether another copy has all these records that the partition still needs. A newer copy begins
-   * where the leader's log did.
+   * Whether the log that took this one's place has all its records that are still needed.
    *
-   * @param mayBeForgotten whether the leader may have deleted other records at the same offsets
+   * @param later a log without lost files, which therefore begins after a committed deletion
+   * @param mayBeForgotten whether that deletion may have been of other records at these offsets
    */
-  boolean isRedundant(Disk disk, List<FormerCopy> all, boolean mayBeForgotten) throws IOException {
-    for (FormerCopy other : all) {
-      boolean isNewer = other.kept.number() > kept.number();
-      boolean isDeleted =
-          isNewer && !mayBeForgotten && survey.endOffset() <= other.survey.firstOffset();
-      boolean hasStart = isNewer || other.survey.firstOffset() <= survey.firstOffset();
-      if (isDeleted || (!other.equals(this) && hasStart && endsWithin(disk, other))) {
-        return true;
-      }
-    }
-    return false;
+  boolean isReplacedBy(Disk disk, FormerCopy later, boolean mayBeForgotten) throws IOException {
+    return (!mayBeForgotten && endOffset() <= later.survey.firstOffset())
+        || endsWithin(disk, later);
+  }
+
+  /** Whether another copy reaches from this one's start to its last batch. */
+  boolean isWithin(Disk disk, FormerCopy other) throws IOException {
+    return other.survey.firstOffset() <= survey.firstOffset() && endsWithin(disk, other);
+  }
+
+  /** The end of the records, also of those that damage hides. */
+  private long endOffset() {
+    long synced = kept.checkpoint().map(PartitionCheckpoint::recoveryPoint).orElse(-1L);
+    return survey.firstOffset() < 0 ? -1 : Math.max(survey.endOffset(), synced);
   }
 
   private boolean endsWithin(Disk disk, FormerCopy other) throws IOException {
-    long last = survey.endOffset() - 1;
     return survey.lastEpoch() >= 0
         && other.survey.gaps().isEmpty()
-        && other.survey.firstOffset() <= last
-        && other.survey.endOffset() > last
-        && !BatchLookup.differ(
-            disk, kept.path().orElseThrow(), other.kept.path().orElseThrow(), last);
+        && other.survey.endOffset() >= endOffset()
+        && BatchLookup.agree(
+            disk, kept.path().orElseThrow(), other.kept.path().orElseThrow(), endOffset() - 1);
   }
 }

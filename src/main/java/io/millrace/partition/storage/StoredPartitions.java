@@ -254,7 +254,7 @@ public final class StoredPartitions {
             "setting a directory aside that the metadata does not assign to this node: {}",
             setAside(KeptDirectories.STRAY, id, partition.name(), reason));
       }
-      kept.strayRepairs(id);
+      kept.strayRepairs(id, Reason.REPLACED);
     }
     disposal.forget(id);
     checkpoints.forget(id);
@@ -310,14 +310,15 @@ public final class StoredPartitions {
       copyAnew(id, name, partition, loss.get());
     } else if (isAdded && hasRecords(id)) {
       // Compaction may have removed tombstones for these records while the replica did not count.
-      copyAnew(
-          id,
-          name,
-          partition,
-          "it is being added, and its files may be those of an earlier assignment");
+      Path former =
+          copyAnew(
+              id,
+              name,
+              partition,
+              "it is being added, and its files may be those of an earlier assignment");
       if (partition.leader().isPresent() && !partition.leaderUnclean()) {
         // Or each restart during a long copy would keep one more.
-        disposal.removeRedundantRepairs(id);
+        disposal.removeRedundantRepairs(id, former);
       }
     }
     PartitionDirectory place = directory.createPartition(id, name);
@@ -386,8 +387,10 @@ public final class StoredPartitions {
   /**
    * Makes room for a copy from the leader. A directory of an unknown topic, or one from before a
    * forced recovery, is never deleted.
+   *
+   * @return where the directory is now
    */
-  synchronized void copyAnew(
+  synchronized Path copyAnew(
       PartitionId id, TopicPartition name, PartitionImage partition, String why)
       throws IOException {
     boolean mayBeUnique =
@@ -403,6 +406,7 @@ public final class StoredPartitions {
         name.partition(),
         former,
         why);
+    return former;
   }
 
   /** The way in which the log was left; one that this process had open has lost nothing. */
@@ -441,7 +445,7 @@ public final class StoredPartitions {
   void acceptLoss(PartitionId id, TopicPartition name, int leaderEpoch) throws IOException {
     PartitionCheckpoint known = checkpoints.of(id).orElse(PartitionCheckpoint.NONE);
     long end = Math.max(known.recoveryPoint(), loss(id).map(RecordLoss::logEndOffset).orElse(0L));
-    kept.strayRepairs(id);
+    kept.strayRepairs(id, Reason.REPLACED);
     PartitionDirectory partition = directory.claimPartition(id, name);
     new LossAcceptance(disk, partition.path(), disposal.toStray(partition, Cut.ACCEPTED_LOSS))
         .run(known.logStartOffset(), end, leaderEpoch);

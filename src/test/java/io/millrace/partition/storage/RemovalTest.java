@@ -187,6 +187,21 @@ final class RemovalTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"2, UNKNOWN", "3, UNKNOWN", "4, UNCONFIRMED"})
+  void shouldSetAsideAReplicaThatMovedAwayBeforeTheStart(
+      int leaderEpoch, StrayDirectory.Reason reason) throws IOException {
+    // given
+    node.stop();
+
+    // when
+    node.start(movedAway(leaderEpoch));
+
+    // then
+    assertThat(node.strays()).extracting(StrayDirectory::reason).containsExactly(reason);
+    assertThat(node.valuesBelow(ROOT)).hasSize(35);
+  }
+
+  @ParameterizedTest
   @CsvSource({"6, 0", "7, 35"})
   void shouldTrustARemovalThatItSawOnlyWhileControllersMayKeepTheEpoch(
       int metadataVersion, int recordsLeft) throws IOException {
