@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -306,6 +307,8 @@ final class LinkCommand extends CommandGroup {
   void failover(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       LinksAdmin links = session.admin().links();
+      // The link forgets what it could not copy for topics that are no mirrors any more.
+      List<String> notes = LinkText.notes(AdminSession.await(links.describe(target.name)));
       AdminSession.await(links.switchTo(target.name, MirrorState.FAILING_OVER, target.topics));
       LinkDescription link =
           await(
@@ -315,7 +318,7 @@ final class LinkCommand extends CommandGroup {
               now -> !target.has(now, MirrorState.FAILING_OVER::equals));
       print("failed over " + target);
       LinkText.mirrors(target.mirrors(link)).forEach(this::print);
-      LinkText.notes(link).forEach(this::print);
+      Stream.concat(notes.stream(), LinkText.notes(link).stream()).distinct().forEach(this::print);
       printSwitch(session, link, link.status().groups());
     }
   }

@@ -420,6 +420,9 @@ final class SharePartition {
     long count =
         backlog.finishExcept(first, last, IN_HAND) + Math.max(0, last + 1 - Math.max(first, end));
     backlog.extendTo(last + 1);
+    if (count > 0) {
+      longestLockMs = Math.max(longestLockMs, 1); // See ShareProgress.isInUse.
+    }
     meters.add(Event.PURGED, count);
     return count;
   }

@@ -6,7 +6,8 @@ package io.millrace.model.group;
  *
  * @param logEpoch the leader epoch of the log's newest batch, by which a later leader notices that
  *     records below the end were lost; -1 for none
- * @param longestLockMs of the records that are given, or were given last; 0 before the first
+ * @param longestLockMs of the records that are given, or were given last; 0 until one is given or
+ *     purged
  * @param unfinished the number of records in runs
  * @param deadLetters the number of records that have ended as dead letters
  */
@@ -28,8 +29,8 @@ public record ShareProgress(
   }
 
   /**
-   * Whether records were given out or finished out of turn since the start was set. A leader also
-   * stores the progress of a queue that it has only looked at.
+   * Whether records were given out, purged or finished out of turn since the start was set. A
+   * leader also stores the progress of a queue that it has only looked at.
    */
   public boolean isInUse() {
     return longestLockMs > 0 || deadLetters > 0 || hasFinishedAhead();

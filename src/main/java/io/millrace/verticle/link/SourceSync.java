@@ -63,6 +63,10 @@ final class SourceSync {
     /** An obstacle to a promotion that is known without a comparison. */
     String pending = "";
 
+    void noteGroups() {
+      offsets.notCopied().forEach((group, why) -> note("group " + group, why));
+    }
+
     void note(String topic, String sentence) {
       if (notes.size() < MAX_NOTES) {
         notes.put(topic, sentence);
@@ -107,7 +111,11 @@ final class SourceSync {
     round.notes.remove(LinkStatus.PROMOTION);
     promotion.calledOff().ifPresent(why -> round.note(LinkStatus.PROMOTION, why));
     return (copies ? sync(link, round) : Future.<Void>succeededFuture())
-        .onFailure(failure -> round.problem = String.valueOf(failure.getMessage()))
+        .onFailure(
+            failure -> {
+              round.problem = String.valueOf(failure.getMessage());
+              round.noteGroups(); // A failover from a lost source has to name them.
+            })
         .transform(synced -> publish(round, status.stillWritten()))
         .compose(published -> watch.stillWritten())
         .compose(written -> publish(round, written));
@@ -139,7 +147,7 @@ final class SourceSync {
               round.syncedMs = node.time().wallClockMs();
               round.groups = copied.groups();
               round.problem = copied.problem();
-              offsets.notCopied().forEach((group, why) -> round.note("group " + group, why));
+              round.noteGroups();
               round.leftOut.forEach((topic, why) -> round.note(topic, LinkStatus.LEFT_OUT + why));
               node.mirrorsOf(name, MirrorState.PROMOTING::equals).stream()
                   .flatMap(mirror -> offsets.obstacle(link, mirror).stream())

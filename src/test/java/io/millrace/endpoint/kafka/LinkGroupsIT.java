@@ -133,6 +133,33 @@ class LinkGroupsIT {
     }
   }
 
+  @Test
+  void shouldKeepAPurgeOfAQueuesCopyAndNameItAtAFailover() {
+    try (KafkaBroker target = broker("west");
+        LinkSite west = site(target)) {
+      // given
+      try (KafkaBroker source = broker("east");
+          LinkSite east = site(source)) {
+        east.create("jobs", 1, Map.of());
+        east.write("jobs", "a", "b", "c");
+        startQueueAt(east, 1);
+        west.link("old", east, "--topics jobs");
+        west.awaitValues("jobs", "a", "b", "c");
+        west.awaitQueue("workers", new TopicPartition("jobs", 0), 1);
+        west.command("queue purge workers --topic jobs --partition 0 --offset 1");
+        west.awaitDescription("old", "group workers: offsets not copied");
+      }
+      west.awaitDescription("old", "problem: ");
+
+      // when
+      String report = west.command("link failover old");
+
+      // then
+      assertThat(report).containsOnlyOnce("group workers: offsets not copied");
+      assertThat(west.command("consume jobs --queue workers")).isEqualTo("0@2\tc\tc\n");
+    }
+  }
+
   private static KafkaConsumer<String, String> memberWithoutCommits(LinkSite site) {
     Properties all = new Properties();
     all.putAll(site.client());
