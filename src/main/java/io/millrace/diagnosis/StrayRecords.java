@@ -97,7 +97,7 @@ public final class StrayRecords implements ProblemSource {
               + " records off a log.";
       case UNCONFIRMED ->
           "The leader lacked the node's last records after a crash or stop, or its replica moved"
-              + " away meanwhile. They may be the only copy of acknowledged records"
+              + " away before they were compared. They may be the only copy of acknowledged records"
               + " if another node has lost data too, as by an older copy of its disk. If none has,"
               + " you can delete them.";
       case REPLACED ->
