@@ -50,6 +50,11 @@ final class AdoptionRules {
                 topics.create(
                     draft.state(), wanted.name(), wanted.partitions(), placed, wanted.settings()));
     List<PartitionImage> partitions = new ArrayList<>(checked.partitions());
+    int least = image.deletedTopics().nextLeaderEpoch();
+    partitions.replaceAll(
+        each ->
+            new PartitionImage(
+                each.partition(), each.leader(), least, 0, each.replicas(), each.inSyncReplicas()));
     for (AdoptedLog log : wanted.logs()) {
       if (image.broker(log.nodeId()).map(BrokerImage::fenced).orElse(true)) {
         throw new StreamException(
@@ -58,10 +63,10 @@ final class AdoptionRules {
                 .formatted(log.nodeId(), log.partition()));
       }
       List<NodeId> only = List.of(log.nodeId());
+      int epoch = Math.max(log.leaderEpoch(), least);
       partitions.set(
           log.partition(),
-          new PartitionImage(
-              log.partition(), Optional.of(log.nodeId()), log.leaderEpoch(), 0, only, only));
+          new PartitionImage(log.partition(), Optional.of(log.nodeId()), epoch, 0, only, only));
     }
     boolean grows = checked.replicationGrows();
     draft.add(

@@ -51,6 +51,8 @@ public sealed interface MetadataRecord {
 
     R on(DeletedTopicsListed record);
 
+    R on(DeletedEpochsNoted record);
+
     R on(RetentionDeclared record);
 
     R on(TopicReplicationChanged record);
@@ -339,6 +341,14 @@ public sealed interface MetadataRecord {
 
   /** A link was created, or changed as a whole. */
   record LinkChanged(LinkImage link) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** The first leader epoch above those of all deleted topics, in a snapshot. */
+  record DeletedEpochsNoted(int nextLeaderEpoch) implements MetadataRecord {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.on(this);

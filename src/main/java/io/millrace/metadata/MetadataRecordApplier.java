@@ -10,6 +10,7 @@ import io.millrace.metadata.MetadataRecord.BrokerRegistered;
 import io.millrace.metadata.MetadataRecord.BrokerSettingsChanged;
 import io.millrace.metadata.MetadataRecord.ClusterFounded;
 import io.millrace.metadata.MetadataRecord.ControllerElected;
+import io.millrace.metadata.MetadataRecord.DeletedEpochsNoted;
 import io.millrace.metadata.MetadataRecord.DeletedTopicsListed;
 import io.millrace.metadata.MetadataRecord.EpochsSkipped;
 import io.millrace.metadata.MetadataRecord.GroupSettingsChanged;
@@ -201,6 +202,19 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
     TopicImage topic = topic(record.topicId());
     cluster = cluster.withTiers(cluster.tiers().without(topic)).withoutTopic(topic.id());
     rememberDeleted(record.topicId());
+    if (cluster.supports(Feature.SAFE_REMOVAL)) {
+      int last =
+          topic.partitions().stream().mapToInt(PartitionImage::leaderEpoch).max().orElseThrow();
+      on(new DeletedEpochsNoted(last + 1));
+    }
+    return true;
+  }
+
+  @Override
+  public Boolean on(DeletedEpochsNoted record) {
+    cluster =
+        cluster.withDeletedTopics(
+            cluster.deletedTopics().withEpochsBelow(record.nextLeaderEpoch()));
     return true;
   }
 

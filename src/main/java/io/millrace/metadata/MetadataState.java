@@ -5,6 +5,7 @@ import io.millrace.metadata.MetadataRecord.BrokerForgotten;
 import io.millrace.metadata.MetadataRecord.BrokerRegistered;
 import io.millrace.metadata.MetadataRecord.BrokerSettingsChanged;
 import io.millrace.metadata.MetadataRecord.ClusterFounded;
+import io.millrace.metadata.MetadataRecord.DeletedEpochsNoted;
 import io.millrace.metadata.MetadataRecord.DeletedTopicsListed;
 import io.millrace.metadata.MetadataRecord.GroupSettingsChanged;
 import io.millrace.metadata.MetadataRecord.KeyStored;
@@ -99,6 +100,9 @@ public record MetadataState(
     addRecords(cluster.tiers(), records);
     if (cluster.supports(Feature.SAFE_OPERATIONS) && !cluster.deletedTopics().ids().isEmpty()) {
       records.add(new DeletedTopicsListed(List.copyOf(cluster.deletedTopics().ids())));
+    }
+    if (cluster.deletedTopics().nextLeaderEpoch() > 0) {
+      records.add(new DeletedEpochsNoted(cluster.deletedTopics().nextLeaderEpoch()));
     }
     cluster
         .groups()

@@ -176,8 +176,7 @@ final class RestoreRules {
     return topic.id();
   }
 
-  private static List<PartitionImage> withEpochs(
-      List<PartitionImage> placed, RestorePartitions wanted) {
+  private List<PartitionImage> withEpochs(List<PartitionImage> placed, RestorePartitions wanted) {
     List<PartitionImage> partitions = new ArrayList<>();
     for (RestoredPartition restored : wanted.partitions()) {
       PartitionImage next = placed.get(partitions.size());
@@ -185,7 +184,7 @@ final class RestoreRules {
           new PartitionImage(
               next.partition(),
               next.leader(),
-              restored.leaderEpoch(),
+              Math.max(restored.leaderEpoch(), draft.image().deletedTopics().nextLeaderEpoch()),
               0,
               next.replicas(),
               next.inSyncReplicas()));

@@ -56,4 +56,22 @@ class AdoptionRulesTest {
     assertThat(refusal(adopt(1))).contains("was deleted");
     assertThat(refusal(adopt(2))).contains("node 2", "is down");
   }
+
+  @Test
+  void shouldBeginAboveTheEpochsOfADeletedTopic() {
+    // given
+    fixture.rules.brokers(TWO);
+    fixture.rules.take(adopt(1));
+    fixture.rules.take(fixture.controller.deleteTopic(FLIGHTS));
+
+    // when
+    fixture.rules.take(adopt(2));
+
+    // then
+    assertThat(fixture.topic().partitions())
+        .extracting(PartitionImage::leaderEpoch)
+        .containsExactly(71, 71);
+    MetadataState snapshot = ImageApplier.restore(1, fixture.rules.state().toRecords());
+    assertThat(snapshot.cluster().deletedTopics().nextLeaderEpoch()).isEqualTo(71);
+  }
 }

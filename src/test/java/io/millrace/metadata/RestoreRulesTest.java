@@ -178,4 +178,18 @@ class RestoreRulesTest {
                 .encode(records, MetadataState.SUPPORTED_VERSION))
         .hasSizeLessThan(RaftConfig.MAX_MESSAGE_BYTES / 2);
   }
+
+  @Test
+  void shouldBeginAboveTheEpochsOfADeletedTopic() {
+    // given
+    List.of(BEGIN, part(FLIGHTS, 0, POINTER)).forEach(fixture::change);
+    fixture.rules.take(fixture.controller.deleteTopic(FLIGHTS));
+
+    // when
+    fixture.change(part(FLIGHTS, 0, POINTER));
+
+    // then
+    assertThat(fixture.topic().partitions().get(0).leaderEpoch()).isEqualTo(71);
+    assertThat(fixture.change(part(FLIGHTS, 0, POINTER))).isZero();
+  }
 }

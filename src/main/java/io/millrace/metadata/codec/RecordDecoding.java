@@ -10,6 +10,7 @@ import io.millrace.metadata.record.BrokerRegistered;
 import io.millrace.metadata.record.BrokerSettingsChanged;
 import io.millrace.metadata.record.ClusterFounded;
 import io.millrace.metadata.record.ControllerElected;
+import io.millrace.metadata.record.DeletedEpochsNoted;
 import io.millrace.metadata.record.DeletedTopicsListed;
 import io.millrace.metadata.record.EpochsSkipped;
 import io.millrace.metadata.record.GroupSettingsChanged;
@@ -92,6 +93,9 @@ final class RecordDecoding {
               new Kind<>(TopicDeleted::new, RecordDecoding::topicDeleted),
               new Kind<>(RetentionDeclared::new, RecordDecoding::retentionDeclared),
               new Kind<>(DeletedTopicsListed::new, RecordDecoding::deletedTopicsListed),
+              new Kind<>(
+                  DeletedEpochsNoted::new,
+                  record -> new MetadataRecord.DeletedEpochsNoted(record.getNextLeaderEpoch())),
               new Kind<>(TopicReplicationChanged::new, RecordDecoding::topicReplicationChanged),
               new Kind<>(TopicSettingsChanged::new, RecordDecoding::topicSettingsChanged),
               new Kind<>(GroupSettingsChanged::new, RecordDecoding::groupSettingsChanged),

@@ -10,6 +10,7 @@ import io.millrace.metadata.record.BrokerRegistered;
 import io.millrace.metadata.record.BrokerSettingsChanged;
 import io.millrace.metadata.record.ClusterFounded;
 import io.millrace.metadata.record.ControllerElected;
+import io.millrace.metadata.record.DeletedEpochsNoted;
 import io.millrace.metadata.record.DeletedTopicsListed;
 import io.millrace.metadata.record.EndpointState;
 import io.millrace.metadata.record.EpochsSkipped;
@@ -265,6 +266,11 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
   @Override
   public SpecificRecordBase on(MetadataRecord.EpochsSkipped record) {
     return new EpochsSkipped(record.count());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.DeletedEpochsNoted record) {
+    return new DeletedEpochsNoted(record.nextLeaderEpoch());
   }
 
   @Override

@@ -16,19 +16,37 @@ public final class DeletedTopics {
       new DeletedTopics(
           PersistentMap.empty(TopicsImage.ID_ORDER),
           PersistentMap.empty(Comparator.<Long>naturalOrder()),
+          0,
           0);
 
   private final PersistentMap<TopicId, Long> sequenceById;
   private final PersistentMap<Long, TopicId> idBySequence;
   private final long nextSequence;
+  private final int nextLeaderEpoch;
 
   private DeletedTopics(
       PersistentMap<TopicId, Long> sequenceById,
       PersistentMap<Long, TopicId> idBySequence,
-      long nextSequence) {
+      long nextSequence,
+      int nextLeaderEpoch) {
     this.sequenceById = sequenceById;
     this.idBySequence = idBySequence;
     this.nextSequence = nextSequence;
+    this.nextLeaderEpoch = nextLeaderEpoch;
+  }
+
+  /**
+   * The least leader epoch of a restored topic. A consumer that ran on through a deletion notices
+   * only by a later epoch that its position is of another history.
+   */
+  public int nextLeaderEpoch() {
+    return nextLeaderEpoch;
+  }
+
+  /** A copy in which the epochs below this one count as used. */
+  public DeletedTopics withEpochsBelow(int epoch) {
+    return new DeletedTopics(
+        sequenceById, idBySequence, nextSequence, Math.max(nextLeaderEpoch, epoch));
   }
 
   public boolean contains(TopicId id) {
@@ -50,8 +68,11 @@ public final class DeletedTopics {
     PersistentMap<Long, TopicId> bySequence = idBySequence.with(nextSequence, id, priority);
     TopicId oldest = bySequence.get(nextSequence - LIMIT);
     return oldest == null
-        ? new DeletedTopics(byId, bySequence, nextSequence + 1)
+        ? new DeletedTopics(byId, bySequence, nextSequence + 1, nextLeaderEpoch)
         : new DeletedTopics(
-            byId.without(oldest), bySequence.without(nextSequence - LIMIT), nextSequence + 1);
+            byId.without(oldest),
+            bySequence.without(nextSequence - LIMIT),
+            nextSequence + 1,
+            nextLeaderEpoch);
   }
 }

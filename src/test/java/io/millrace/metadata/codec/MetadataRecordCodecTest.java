@@ -91,6 +91,7 @@ class MetadataRecordCodecTest {
         new MetadataRecord.BrokerSettingsChanged(Optional.of(NODE), Map.of("max.connections", "")),
         new MetadataRecord.LinkChanged(TestLinks.LINK),
         new MetadataRecord.EpochsSkipped(1_000),
+        new MetadataRecord.DeletedEpochsNoted(71),
         new MetadataRecord.LinkDeleted("east"),
         new MetadataRecord.LinkFileBound("east.properties", List.of("east:9092")),
         new MetadataRecord.TierCommitted(
