@@ -330,6 +330,9 @@ final class LinkCommand extends CommandGroup {
           groups > 0
               ? "the offsets of %s groups were copied".formatted(groups)
               : "no group's offsets were copied; a source hides those that the link's user may not describe");
+    } else {
+      print(
+          "it is not known which offsets were copied: this controller has not read them from the source; check the groups and queues before their clients start");
     }
     String addresses = session.kafkaAddresses();
     print(

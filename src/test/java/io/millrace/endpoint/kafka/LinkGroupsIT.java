@@ -160,6 +160,29 @@ class LinkGroupsIT {
     }
   }
 
+  @Test
+  void shouldSayAtAFailoverThatARestartHasForgottenWhatWasCopied() {
+    // given
+    try (KafkaBroker source = broker("east");
+        KafkaBroker target = broker("west");
+        LinkSite east = site(source);
+        LinkSite west = site(target)) {
+      east.create("jobs", 1, Map.of());
+      east.write("jobs", "a");
+      west.link("old", east, "--topics jobs");
+      west.awaitValues("jobs", "a");
+    }
+
+    try (KafkaBroker target = broker("west");
+        LinkSite west = site(target)) {
+      // when
+      String report = west.command("link failover old");
+
+      // then
+      assertThat(report).contains("it is not known which offsets were copied");
+    }
+  }
+
   private static KafkaConsumer<String, String> memberWithoutCommits(LinkSite site) {
     Properties all = new Properties();
     all.putAll(site.client());
