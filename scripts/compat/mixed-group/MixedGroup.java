@@ -1,7 +1,6 @@
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +18,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -41,6 +42,7 @@ final class MixedGroup {
   private static final String TOPIC = "flights";
   private static final String GROUP = "mixed";
   private static final int PARTITIONS = 8;
+  private static final Pattern READY = Pattern.compile("ready: tcp \\S+:(?<tcp>\\d+), http \\S+:(?<http>\\d+), kafka \\S+:(?<kafka>\\d+)");
   private static final long DEADLINE_SECONDS = 60;
   private static final List<String> KINDS = List.of("kafka", "classic", "websocket", "tcp");
 
@@ -52,7 +54,7 @@ final class MixedGroup {
   private final Map<String, ChildProcess> members = new LinkedHashMap<>();
   private final Map<String, Integer> started = new TreeMap<>();
   private final ConcurrentLinkedQueue<String> remarks = new ConcurrentLinkedQueue<>();
-  private final int[] ports = new int[3]; // Kafka, TCP, HTTP.
+  private final int[] ports = new int[3]; // Kafka, TCP, HTTP; 0 until the first broker has chosen them.
   private ChildProcess broker;
 
   private final List<String> flights;
@@ -67,11 +69,6 @@ final class MixedGroup {
     try (BufferedReader lines = new BufferedReader(new InputStreamReader(
         new GZIPInputStream(Files.newInputStream(root.resolve("data/flights.ndjson.gz"))), StandardCharsets.UTF_8))) {
       flights = lines.lines().toList();
-    }
-    for (int i = 0; i < ports.length; i++) {
-      try (ServerSocket free = new ServerSocket(0)) {
-        ports[i] = free.getLocalPort();
-      }
     }
   }
 
@@ -174,7 +171,11 @@ final class MixedGroup {
     }
     broker = new ChildProcess(command, line -> {
       remarks.add("broker: " + line);
-      if (line.contains("ready: ")) {
+      Matcher listens = READY.matcher(line);
+      if (listens.find()) {
+        ports[0] = Integer.parseInt(listens.group("kafka"));
+        ports[1] = Integer.parseInt(listens.group("tcp"));
+        ports[2] = Integer.parseInt(listens.group("http"));
         ready.countDown();
       }
     });

@@ -7,8 +7,6 @@ import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +100,7 @@ public record ClusterConfig(
   }
 
   /**
-   * The port of the setting. For 0 a free one is found here, since the other nodes are told the
+   * The port of the setting. For 0 a free one is reserved here, since the other nodes are told the
    * port before anything listens on it.
    */
   private static int port(SettingValues settings, Setting<Integer> setting, String host) {
@@ -111,9 +109,8 @@ public record ClusterConfig(
       return given;
     }
     InetAddress address = resolve(host);
-    try (ServerSocket free = new ServerSocket()) {
-      free.bind(new InetSocketAddress(address, 0));
-      return free.getLocalPort();
+    try {
+      return PortReservation.reserve(address);
     } catch (IOException e) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,

@@ -7,6 +7,8 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.SettingPairs;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +41,21 @@ class ClusterConfigTest {
     assertThat(config.discovery().port()).isPositive();
     assertThat(config.bus().port()).isPositive().isNotEqualTo(config.discovery().port());
     assertThat(config.tls()).isEmpty();
+  }
+
+  @Test
+  void shouldNotFindAPortAgainBeforeAnybodyListensOnIt() {
+    // given: Linux draws from about 7,000, so that 500 draws would have about 18 twice
+    List<Integer> ports = new ArrayList<>();
+
+    // when
+    while (ports.size() < 500) {
+      ClusterConfig config = of("cluster.port", "0", "cluster.bus.port", "0");
+      ports.addAll(List.of(config.discovery().port(), config.bus().port()));
+    }
+
+    // then
+    assertThat(ports).doesNotHaveDuplicates();
   }
 
   @ParameterizedTest
