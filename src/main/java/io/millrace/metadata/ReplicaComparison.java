@@ -2,7 +2,6 @@ package io.millrace.metadata;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.RecordLoss;
-import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.PartitionImage;
 import java.util.ArrayList;
@@ -216,9 +215,8 @@ final class ReplicaComparison {
   private void lead(NodeId replica, boolean cleanly) {
     long start = Math.max(before.leaderStartOffset(), cleanly ? 0 : missedStart(replica));
     draft.setLeader(replica, cleanly);
-    if (RecoveryEpochs.areSkipped(before.leaderEpoch(), position(replica).lastEpoch())) {
-      draft.raiseLeaderEpoch(position(replica).lastEpoch() + 1); // A forgotten skip was larger.
-    }
+    // A log from a forgotten history may be ahead, and takes no batch of an earlier epoch.
+    draft.raiseLeaderEpoch(position(replica).lastEpoch() + 1);
     draft.setLeaderStart(Math.min(start, position(replica).endOffset()));
   }
 

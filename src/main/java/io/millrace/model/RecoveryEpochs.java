@@ -56,8 +56,7 @@ public final class RecoveryEpochs {
    * @param lastEpoch the leader epoch of the log's last record; -1 if it has none
    */
   public static boolean mayBeForgotten(int lastEpoch, int leaderEpoch) {
-    return lastEpoch >= 0
-        && (areSkipped(lastEpoch, leaderEpoch) || areSkipped(leaderEpoch, lastEpoch));
+    return lastEpoch >= 0 && (lastEpoch > leaderEpoch || areSkipped(lastEpoch, leaderEpoch));
   }
 
   /** Whether a forced recovery may lie between two leader epochs; never after -1, which is none. */

@@ -548,20 +548,22 @@ class ReplicaComparisonTest {
     assertThat(rules.partition().isLedBy(ONE)).isEqualTo(isElected);
   }
 
-  @Test
-  void shouldLeadAboveTheEpochsThatAForgottenHistoryHasLeftInTheLog() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 449, 7_000})
+  void shouldLeadAboveTheEpochsThatAForgottenHistoryHasLeftInTheLog(int ahead) {
     // given
     stopFollowerThenLeader(rules);
     start(ONE, false);
     int epoch = rules.partition().leaderEpoch();
 
     // when
-    rules.tellPosition(ONE, new ReplicaPosition(7_002, 10, 10, epoch, false, Optional.empty()));
+    rules.tellPosition(
+        ONE, new ReplicaPosition(epoch + ahead, 10, 10, epoch, false, Optional.empty()));
     rules.elect();
 
     // then
     assertThat(rules.partition().leader()).contains(ONE);
-    assertThat(rules.partition().leaderEpoch()).isEqualTo(7_003);
+    assertThat(rules.partition().leaderEpoch()).isEqualTo(epoch + ahead + 1);
   }
 
   @Test

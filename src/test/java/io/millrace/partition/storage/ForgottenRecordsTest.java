@@ -52,6 +52,20 @@ final class ForgottenRecordsTest {
   }
 
   @Test
+  void shouldKeepALogWhoseHistoryHasSkippedJustALittleFurther() throws IOException {
+    // given
+    append(node.start(FOLLOWING), 1, LATER + 1);
+    node.stop();
+    node.start(FOLLOWING);
+
+    // when
+    startOver();
+
+    // then
+    assertThat(inStray()).containsAll(values(0, 35));
+  }
+
+  @Test
   void shouldKeepNoLogThatHasRecordsOfTheNewLeader() throws IOException {
     // given
     append(node.start(FOLLOWING), 1, LATER);
