@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,7 @@ final class BrokerLifecycle {
   private final Promise<Void> applied = Promise.promise();
   private final Promise<Void> stopped = Promise.promise();
   private Runnable onRegistered = () -> {};
+  private Consumer<Throwable> onSuperseded = cause -> {};
   private volatile long incarnation = NOT_REGISTERED;
   private boolean registering;
   private boolean naming;
@@ -137,6 +139,11 @@ final class BrokerLifecycle {
   /** Sets the listener for each successful registration. */
   void onRegistered(Runnable listener) {
     onRegistered = listener;
+  }
+
+  /** Sets the listener that ends a running node whose directory turns out to be an older copy. */
+  void onSuperseded(Consumer<Throwable> listener) {
+    onSuperseded = listener;
   }
 
   /**
@@ -259,15 +266,22 @@ final class BrokerLifecycle {
 
   /**
    * Fails the start for an error that a retry cannot change; otherwise the next heartbeat retries.
+   * An older copy ends also after its start, since it must not vote.
    */
   private void onRegistrationFailed(Throwable error) {
-    boolean isFinal = error instanceof StreamException known && !known.code().retriable();
     LOG.warn(
         "cannot register with the controller yet: nodeId={} cause={}",
         registration.nodeId(),
         error.getMessage());
-    if (isFinal) {
+    if (!(error instanceof StreamException known) || known.code().retriable()) {
+      return;
+    }
+    if (!active.future().succeeded()) {
       active.tryFail(error);
+    } else if (known.code() == ErrorCode.DATA_DIRECTORY_INVALID) {
+      Consumer<Throwable> once = onSuperseded;
+      onSuperseded = cause -> {};
+      once.accept(error);
     }
   }
 

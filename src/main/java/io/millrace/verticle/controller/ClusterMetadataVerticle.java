@@ -200,6 +200,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
             environment.settings().get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE);
     broker.declareRetention(RetentionSettings.of(environment.settings().given()));
     broker.shareBudget(environment.memory());
+    broker.onSuperseded(environment.onFailure());
     lifecycle = broker;
     proposals =
         new IsrProposals(

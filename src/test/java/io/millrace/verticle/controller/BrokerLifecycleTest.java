@@ -232,6 +232,29 @@ class BrokerLifecycleTest {
     assertThat(registration(3).unclean()).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({"DATA_DIRECTORY_INVALID, 1", "DUPLICATE_BROKER_REGISTRATION, 0", "NOT_CONTROLLER, 0"})
+  void shouldEndARunningNodeOnlyIfItIsRefusedAsAnOlderCopy(ErrorCode refusal, int ends) {
+    // given
+    List<Throwable> causes = new ArrayList<>();
+    life.onSuperseded(causes::add);
+    registered(1);
+    life.onImageApplied(image(5, 1));
+    life.onHeartbeatDue();
+    answer(heard(false, 5));
+    life.onHeartbeatDue();
+    answers.get(2).fail(new StreamException(ErrorCode.STALE_BROKER_EPOCH));
+
+    // when
+    for (int attempt = 3; attempt <= 4; attempt++) {
+      life.onHeartbeatDue();
+      answers.get(attempt).fail(new StreamException(refusal));
+    }
+
+    // then
+    assertThat(causes).hasSize(ends);
+  }
+
   @Test
   void shouldFailToStartWhereAskingAgainIsOfNoUse() {
     // when
