@@ -342,6 +342,17 @@ public final class ClusterMetadataLog implements MetadataLog {
     heldBack = observed;
   }
 
+  /** Ends this node, also after its removal; false while its member is still being opened. */
+  private boolean endForFork() {
+    RaftMetadataLog own = member;
+    if (own != null) {
+      own.onFork();
+    } else if (hasClosedMember && ended == null) {
+      fail(CommitWatch.noteLoss(config, "a controller"));
+    }
+    return own != null || hasClosedMember;
+  }
+
   private void endMatchWait() {
     MetadataState observed = heldBack;
     awaitsMatch = false;
@@ -375,8 +386,7 @@ public final class ClusterMetadataLog implements MetadataLog {
           && own != null
           && (!own.admitsTerm(newState.controllerTerm()) || own.isSoleVoter())) {
         return; // What a sole voter does not have is of a history that it has forgotten.
-      } else if (awaitsMatch && comparison.showsFork(newState, from == null) && own != null) {
-        own.onFork();
+      } else if (awaitsMatch && comparison.showsFork(newState, from == null) && endForFork()) {
         return;
       }
       if (from == null && own != null) {

@@ -83,10 +83,15 @@ final class CommitWatch {
     return termAt(index, log).filter(own -> own > message.getTerm()).isPresent();
   }
 
-  /** Whether both have committed the entry before an append, but in different terms. */
+  /**
+   * Whether the entry before an append is committed here in another term. A leader that was elected
+   * since must have that entry, also before it knows of any commit.
+   */
   private boolean followsOtherEntry(RaftMessage message, RaftLog log) {
     return message instanceof AppendEntriesRequest append
-        && append.getPreviousLogIndex() <= Math.min(append.getCommitIndex(), last.index())
+        && append.getPreviousLogIndex() <= last.index()
+        && (append.getPreviousLogIndex() <= append.getCommitIndex()
+            || append.getTerm() > last.term())
         && termAt(append.getPreviousLogIndex(), log)
             .filter(own -> own != append.getPreviousLogTerm())
             .isPresent();

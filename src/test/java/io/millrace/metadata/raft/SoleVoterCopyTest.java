@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MemberId;
+import io.millrace.metadata.MetadataRecord.VotersChanged;
 import io.millrace.metadata.file.SimulatedDirectory;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,32 @@ class SoleVoterCopyTest extends ClusterLogFixture {
 
     // then
     assertThat(returnsToFork()).isTrue();
+  }
+
+  @Test
+  void shouldEndItAlsoIfItHasClosedItsMemberBeforeItSeesTheVoter() {
+    // given: it was removed in the forgotten run, and starts while the voter is away
+    learner = learner.restarted();
+    time.runMs(5_000);
+    voter.propose(new VotersChanged(List.of(FOUNDER.nodeId()), List.of()));
+    for (int i = 0; i < 25; i++) {
+      voter.propose(); // Until a snapshot has that.
+    }
+    time.runMs(1_000);
+    voter.kill();
+    learner = learner.restarted();
+    time.runMs(10_000);
+    assertThat(learner.log.members().voters()).as("it has closed its member").isEmpty();
+    learner.dead = true; // Lets it fail.
+    network.unplug(learner.id.key());
+
+    // when
+    restart(snapshot, 300, 0);
+    time.runMs(5_000);
+
+    // then
+    assertThat(learner.failed).isTrue();
+    assertThat(((OlderCopyTest.Runs) histories.get(learner.id)).isForked).isTrue();
   }
 
   @Test
