@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -51,7 +50,7 @@ final class Accidents {
     switch (accident) {
       case REPLACE_DISK -> strike(this::replaceDisk);
       case RESTORE_BACKUP -> restoreBackup();
-      case RESTORE_UNNOTICED -> restoreUnnoticed();
+      case RESTORE_UNNOTICED -> new Forks(world, operator).restoreUnnoticed();
       case LOSE_MACHINE -> loseMachine();
       case LOSE_MAJORITY -> loseMajority(survivor -> {}, () -> {});
       case LOSE_FOLDER, LOSE_SEGMENT, LOSE_CHECKPOINTS ->
@@ -85,7 +84,7 @@ final class Accidents {
     }
   }
 
-  private static SimulatedDisk copy(SimulatedDisk disk) {
+  static SimulatedDisk copy(SimulatedDisk disk) {
     return disk.afterPowerLoss(Loss.NOTHING_LOST, 0);
   }
 
@@ -140,52 +139,6 @@ final class Accidents {
       return;
     }
     strike(this::restoreBackup);
-  }
-
-  /**
-   * Restores a snapshot of one of three voters, from a time since which the second was stopped.
-   * Only the third knows what was acknowledged since, and it returns last: while the others wait
-   * for it, or too late.
-   */
-  private void restoreUnnoticed() {
-    List<OperatedNode> nodes = operator.shuffled(world.nodes());
-    if (nodes.size() != 3
-        || operator.serving().size() != 3
-        || world.history().voters().size() != 3
-        || !nodes.stream().allMatch(world.history()::canLose)) {
-      return;
-    }
-    OperatedNode restored = nodes.get(0);
-    OperatedNode absent = nodes.get(1);
-    NodeProcess copied = restored.serving().orElseThrow();
-    SimulatedDisk snapshot = copy(restored.disk());
-    Set<MemberId> voters = world.history().voters();
-    operator.stop(absent);
-    world.partitions().forEach(id -> world.clients().burst(id, 10));
-    world.pass(1_500 + random.nextInt(3_000));
-    if (!copied.loop().hasEnded()) {
-      nodes.forEach(OperatedNode::disable);
-      nodes.forEach(world.outages()::kill);
-      world.note(
-          "accident: node %s is restored, which only node %s can tell",
-          restored.id(), nodes.get(2).id());
-      nodes.forEach(OperatedNode::onAccident);
-      world.ledger().harm(restored, Ledger.Cause.SILENT, () -> restored.mount(snapshot));
-      world.ledger().onRestored();
-      // A drain may have taken the third's vote meanwhile. It cannot lead then, and only reports.
-      boolean canLead =
-          world.history().voters().stream()
-              .anyMatch(voter -> voter.nodeId().equals(nodes.get(2).id()));
-      boolean isInTime = canLead && world.outages().areOver() && random.nextInt(3) > 0;
-      if (!isInTime) {
-        world.history().onForgotten(nodes.get(2), voters);
-      }
-      restored.enable();
-      absent.enable();
-      world.pass(isInTime ? 4_000 : 20_000);
-    }
-    nodes.forEach(OperatedNode::enable);
-    world.await(() -> operator.serving().size() == 3, 15_000);
   }
 
   private void replaceDisk(OperatedNode node) {

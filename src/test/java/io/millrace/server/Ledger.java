@@ -132,6 +132,9 @@ final class Ledger {
   /** The newest record when a node went back to an older copy. */
   private int forkedAfter = -1;
 
+  /** The newest record when the cluster forgot metadata. Its epochs may be above all later ones. */
+  private int forgottenUpTo = -1;
+
   Ledger(OperatorWorld world) {
     this.world = world;
   }
@@ -407,6 +410,7 @@ final class Ledger {
    */
   void onForgotten(List<ClusterImage> kept) {
     onRestored();
+    forgottenUpTo = newest;
     accounts.forEach(
         (id, account) -> {
           Stream.concat(kept.stream(), Stream.of(world.image()))
@@ -583,10 +587,15 @@ final class Ledger {
       return;
     }
     BitSet missing = account.missingFrom(world.node(leader).stored().present(account.name));
-    if (world.image().awaitsStoreTakeover() && world.image().tier(id).isPresent()) {
+    boolean hasForked = forgottenUpTo >= 0;
+    if ((hasForked || world.image().awaitsStoreTakeover()) && world.image().tier(id).isPresent()) {
       missing.andNot(world.store().records()); // It serves only once it has these; see onServed.
     }
     for (OperatedNode witness : witnesses) {
+      BitSet onlyHere = without(localCopies(world.node(leader), account), copies(witness, account));
+      if (hasForked && onlyHere.stream().anyMatch(account.entries::containsKey)) {
+        continue; // Each has acknowledged records of its own history; see requireOrphansReported.
+      }
       long committed = witness.checkpointOf(id).highWatermark();
       BitSet known = only(missing, copies(witness, account));
       world.check(
@@ -603,6 +612,11 @@ final class Ledger {
     Account account = accounts.get(id);
     if (account == null) {
       return;
+    }
+    if (now.lossAcceptedEpoch() > before.lossAcceptedEpoch() && now.leader().isPresent()) {
+      // Another replica may lead before this one has served, and need not have lost the same.
+      account.owed.andNot(
+          without(account.accepted, copies(world.node(now.leader().get()), account)));
     }
     if (!account.isHarmedInMove && !now.replicas().containsAll(before.inSyncReplicas())) {
       BitSet dropped =
@@ -644,7 +658,7 @@ final class Ledger {
         .filter(number -> account.entries.get(number).offset() < startOffset)
         .forEach(missing::set);
     entries(account, missing).stream()
-        .filter(entry -> entry.leaderEpoch() > leaderEpoch)
+        .filter(entry -> entry.leaderEpoch() > leaderEpoch && entry.number() > forgottenUpTo)
         .forEach(entry -> missing.clear(entry.number()));
     if (missing.isEmpty()) {
       return;

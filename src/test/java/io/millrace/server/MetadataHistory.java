@@ -54,6 +54,15 @@ final class MetadataHistory {
   /** The last entry that this majority has kept, until it writes the next. */
   private long keptIndex = Long.MAX_VALUE;
 
+  /** The voter that can still bring the forgotten entries back, by winning an election. */
+  private MemberId rival;
+
+  /** The last entry that both histories have. */
+  private long forkIndex;
+
+  /** The terms of a history that has lost such an election. */
+  private final Set<Long> overthrownTerms = new HashSet<>();
+
   private ClusterImage committed = ClusterImage.empty();
   private Set<MemberId> voters = Set.of();
   private int voterChanges;
@@ -132,7 +141,13 @@ final class MetadataHistory {
       switch (event) {
         case "onState" -> onState(node, (MetadataState) values[0]);
         case "onMembers" -> known = ((LogMembers) values[0]).voters();
-        case "onElected" -> term = (long) values[0];
+        case "onElected" -> {
+          term = (long) values[0];
+          MemberId self = node.process().flatMap(NodeProcess::member).orElse(null);
+          if (rival != null && rival.equals(self) && term > newestTerm) {
+            onRivalElected();
+          }
+        }
         case "onDeposed" -> term = -1;
         default -> {}
       }
@@ -145,7 +160,7 @@ final class MetadataHistory {
 
   private void onState(OperatedNode node, MetadataState state) {
     ClusterImage image = state.cluster();
-    if (!state.isInitialized()) {
+    if (!state.isInitialized() || overthrownTerms.contains(state.controllerTerm())) {
       return;
     }
 
@@ -163,6 +178,9 @@ final class MetadataHistory {
     }
     if (content.equals(forgotten.get(state.index()))) {
       return;
+    }
+    if (node == keeper && state.index() > forkIndex && rival != null && voters.contains(rival)) {
+      rival = null; // It is a voter of this history now.
     }
     List<Object> first =
         statesByCluster
@@ -321,6 +339,39 @@ final class MetadataHistory {
     keeper = witness;
     forgottenTerm = newestTerm;
     newestTerm = 0;
+    forkIndex = keptIndex;
+    rival =
+        voters.stream().filter(voter -> voter.nodeId().equals(witness.id())).findAny().orElse(null);
+  }
+
+  /**
+   * Notes that the forgotten history has won, as it can if the other has skipped fewer terms. Now
+   * the records of that other history must be kept and reported.
+   */
+  private void onRivalElected() {
+    world.note("the forgotten history returns with node %s", keeper.id());
+    Map<Long, List<Object>> states = statesByCluster.get(committed.clusterId());
+    states.forEach(
+        (index, content) -> {
+          if (index > forkIndex && !content.equals(forgotten.get(index))) {
+            overthrownTerms.add((long) content.get(0));
+          }
+        });
+    states.keySet().removeIf(index -> index > forkIndex);
+    world.ledger().onForgotten(List.of(journal(rival)));
+    world.others(keeper).forEach(this::onLost);
+    lostMembers.remove(rival);
+    keptIndex = forkIndex;
+    rival = null;
+  }
+
+  boolean hasForked() {
+    return keeper != null;
+  }
+
+  /** Whether a voter may go on under its present name. */
+  boolean isKept(MemberId voter) {
+    return !lostMembers.contains(voter);
   }
 
   /** Notes that the node may never vote again under its present name. */
@@ -340,6 +391,8 @@ final class MetadataHistory {
   /** Notes that an operator has forced a new cluster out of one disk. */
   void onRecovered() {
     recovered = true;
+    rival = null;
+    overthrownTerms.clear();
     wantedVoters = Set.of();
     voters = Set.of();
     voterChanges++;

@@ -362,7 +362,7 @@ final class Operator {
     return target;
   }
 
-  private void move(PartitionId id, List<NodeId> target) {
+  void move(PartitionId id, List<NodeId> target) {
     targets.computeIfAbsent(id, none -> new HashSet<>()).add(Set.copyOf(target));
     command(new ControllerCommand.ReassignPartitions(Map.of(id, Optional.of(target))));
   }

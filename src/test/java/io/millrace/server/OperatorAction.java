@@ -64,7 +64,9 @@ enum OperatorAction {
 
   /** The numbers of nodes to begin with, of which a world draws one. */
   List<Integer> sizes() {
-    if (this == RESTORE_UNNOTICED || this == TIER_OFF || this == ROT_AND_LOWER_FACTOR) {
+    if (this == RESTORE_UNNOTICED) {
+      return List.of(2, 3);
+    } else if (this == TIER_OFF || this == ROT_AND_LOWER_FACTOR) {
       return List.of(3);
     }
     return this == CUT_METADATA || this == LOSE_METADATA || this == LOSE_JOURNAL

@@ -368,19 +368,19 @@ class OperatorMutationSimulationTest {
         mistake(
             "a bare majority elects without waiting",
             RESTORE_UNNOTICED,
-            97,
+            31,
             piece("metadata/raft/VoterWait", "this.isOver = waitMs == 0;", "this.isOver = true;")),
         mistake(
             "forgotten leader epochs are used again",
             RESTORE_UNNOTICED,
-            2_003_296,
+            1549,
             piece("metadata/BrokerRules", "new EpochsSkipped(skip),", ""),
             piece("partition/UncomparedTail", "batch = last;", ""),
             piece("partition/storage/RemovalRule", "isInDoubt || !wasAssigned", "isInDoubt")),
         mistake(
             "a cut above a stale checkpoint is not reported",
             RESTORE_UNNOTICED,
-            130,
+            97,
             piece(
                 "partition/storage/ReplicaExit",
                 "reason = Cut.UNCONFIRMED;",
@@ -388,8 +388,9 @@ class OperatorMutationSimulationTest {
         mistake(
             "a sole voter leads beside the controller of a fork",
             RESTORE_UNNOTICED,
-            5_028_637,
-            piece("node/ClusterStart", "known.incarnation() < told.incarnation()", "false")));
+            922,
+            piece("node/ClusterStart", "known.incarnation() < told.incarnation()", "false"),
+            piece("metadata/raft/RaftMetadataLog", "if (isForked) {", "if (false) {")));
   }
 
   private static Stream<Mistake> inTheJournal() {

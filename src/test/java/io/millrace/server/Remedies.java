@@ -45,9 +45,10 @@ final class Remedies {
 
   /** Looks after refused nodes, gone nodes and unserved partitions once. */
   void apply() {
+    recoverForkedMajority();
     for (OperatedNode node : world.nodes()) {
       // A refusal must last: supervisors start a node again by themselves.
-      if (node.refusals() >= 2 && node.hadAccident()) {
+      if (node.refusals() >= 2 && node.hadAccident() && !awaitsChoiceOfHistory(node)) {
         repair(node);
       } else if (world.nodes().stream().anyMatch(OperatedNode::hadAccident)
           && node.serving().filter(NodeProcess::hasOfflineReplica).isPresent()
@@ -81,9 +82,42 @@ final class Remedies {
             ? world.nodes().get(0)
             : world.node(
                 Collections.min(world.image().voters(), Comparator.comparingInt(NodeId::value)));
+    rebuildFrom(survivor, world.ledger()::onUploadsReturning);
+  }
+
+  /** Chooses a history if a fork has stopped a majority of the voters, as the manual says. */
+  private void recoverForkedMajority() {
+    Set<MemberId> voters = world.history().voters();
+    long stopped = voters.stream().filter(voter -> isForked(world.node(voter.nodeId()))).count();
+    if (2 * stopped > voters.size()) {
+      voters.stream()
+          .filter(world.history()::isKept)
+          .map(MemberId::nodeId)
+          .min(Comparator.comparingInt(NodeId::value))
+          .ifPresent(survivor -> rebuildFrom(world.node(survivor), () -> {}));
+    }
+  }
+
+  private boolean isForked(OperatedNode node) {
+    return world.history().hasForked()
+        && node.refusals() > 0
+        && (node.refusal().contains("has lost metadata")
+            || node.refusal().contains("is an older copy"));
+  }
+
+  /** Whether {@code node rejoin} would be refused, since no majority of the voters works. */
+  private boolean awaitsChoiceOfHistory(OperatedNode node) {
+    Set<MemberId> voters = world.history().voters();
+    long serving =
+        voters.stream().filter(voter -> world.node(voter.nodeId()).serving().isPresent()).count();
+    return isForked(node) && 2 * serving <= voters.size();
+  }
+
+  /** Stops all nodes, recovers one, and lets the others rejoin. */
+  private void rebuildFrom(OperatedNode survivor, Runnable whenStopped) {
     world.others(survivor).forEach(operator::stop);
     operator.stop(survivor);
-    world.ledger().onUploadsReturning();
+    whenStopped.run();
     world.others(survivor).forEach(this::rejoin);
     world.check(recover(survivor), "Heals: voter %s cannot be recovered", survivor.id());
     operator.startAll();
