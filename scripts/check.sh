@@ -5,7 +5,7 @@
 # It needs a JDK and Maven. As root on Debian, it installs the other tools.
 #
 #   scripts/check.sh          about 20 minutes on two cores
-#   scripts/check.sh --full   the same, then every long run in scripts/full.d, in the order of their names
+#   scripts/check.sh --full   the same with the tests marked @LongRun, then every long run in scripts/full.d, in the order of their names
 #
 # Settings, as environment variables:
 #   FUZZ_SECONDS   how long each fuzzer also searches (default 0)
@@ -135,6 +135,7 @@ require_maven
 for tool in shellcheck npm kcat curl openssl python3 ps:procps; do has_tool "${tool%:*}" "${tool#*:}" || :; done
 # Several Mavens fill one local repository: each download gets a temporary file of its own.
 export MAVEN_FLAGS="-Daether.connector.resumeDownloads=false ${MAVEN_FLAGS:-}"
+[[ $full == yes ]] || MAVEN_FLAGS="-DexcludedGroups=long $MAVEN_FLAGS"
 
 # No test may ask the machine for AWS credentials.
 export AWS_EC2_METADATA_DISABLED=true
@@ -144,7 +145,10 @@ result=0
 brief=-XX:TieredStopAtLevel=1
 # Large pages spare a JVM most of its page faults, which are costly in a virtual machine.
 if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then brief+=' -XX:+UseTransparentHugePages'; fi
-export MAVEN_OPTS="$brief -XX:ReservedCodeCacheSize=240m ${MAVEN_OPTS:-}"
+# The default collector costs the compilers more CPU time. Java refuses two collectors, so the user's choice stands.
+collector=-XX:+UseSerialGC
+[[ ${MAVEN_OPTS:-}${JAVA_TOOL_OPTIONS:-} != *+Use*GC* ]] || collector=
+export MAVEN_OPTS="$brief $collector -XX:ReservedCodeCacheSize=240m ${MAVEN_OPTS:-}"
 maven --quiet clean
 mkdir target
 offer_browser >target/steps.log

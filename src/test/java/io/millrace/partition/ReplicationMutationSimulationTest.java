@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.mutation.Mutant;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The test of {@link ReplicationSimulationTest}: each of these mistakes in the program must be
  * found by it, within a bounded number of seeds.
  */
+@LongRun
 class ReplicationMutationSimulationTest {
   private static final int SEEDS = Integer.getInteger("millrace.replication.mutant.seeds", 300);
 

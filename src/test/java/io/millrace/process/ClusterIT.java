@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.CommandResult;
 import io.millrace.client.RecordMetadata;
 import io.millrace.process.PlainWebSocketReader.Read;
+import io.millrace.testing.LongRun;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dmillrace.cluster.kills=30} sets how often at least, {@code
  * -Dmillrace.cluster.seconds=300} for how long at least.
  */
+@LongRun
 final class ClusterIT {
   private static final String FLIGHTS = "flights";
   private static final String KAFKA = "kafka";

@@ -3,6 +3,7 @@ package io.millrace.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.mutation.Mutant;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,7 @@ class TransactionSimulationTest {
 
   @ParameterizedTest
   @MethodSource("mistakes")
+  @LongRun
   void shouldFindTheMistake(Mutant mistake) throws IOException {
     assertThat(Mutant.firstSeedThatFails(mistake.load(), TransactionWorld.class, RUNS))
         .as(mistake.name())

@@ -3,6 +3,7 @@ package io.millrace.log.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.mutation.Mutant;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.util.List;
@@ -100,6 +101,7 @@ class TransactionCompactionSimulationTest {
 
   @ParameterizedTest
   @MethodSource("mistakes")
+  @LongRun
   void shouldFindTheMistake(Mutant mistake) throws IOException {
     LongStream seeds =
         LongStream.concat(

@@ -2,6 +2,7 @@ package io.millrace.log.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ final class CompactionCrashSimulationTest {
   }
 
   @Test
+  @LongRun
   void shouldMissEverySyncThatIsLeftOut() throws IOException {
     // given
     CompactionCrashes complete = new CompactionCrashes(0, operation -> false);

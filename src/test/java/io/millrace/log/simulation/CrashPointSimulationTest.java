@@ -8,6 +8,7 @@ import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.simulation.CrashPoints.BrokenPromiseError;
 import io.millrace.log.simulation.CrashPoints.SyncSite;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,7 @@ final class CrashPointSimulationTest {
   }
 
   @Test
+  @LongRun
   void shouldMissEverySyncThatIsLeftOut() throws IOException {
     // given
     List<SyncSite> notMissed = new ArrayList<>();

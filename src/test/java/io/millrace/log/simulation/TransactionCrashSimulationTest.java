@@ -2,6 +2,7 @@ package io.millrace.log.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ final class TransactionCrashSimulationTest {
   }
 
   @Test
+  @LongRun
   void shouldMissEverySyncThatIsLeftOut() throws IOException {
     // given
     TransactionCrashes complete = new TransactionCrashes(0, operation -> false);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.mutation.Mutant;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * it. A seed that is known to find one is tried first, so that a check need not search; with {@code
  * -Dmillrace.cluster.mutant.search=true} each is searched for from seed 0 on.
  */
+@LongRun
 class ClusterMutationSimulationTest {
   private static final int SEEDS = Integer.getInteger("millrace.cluster.mutant.seeds", 200);
   private static final boolean SEARCH = Boolean.getBoolean("millrace.cluster.mutant.search");

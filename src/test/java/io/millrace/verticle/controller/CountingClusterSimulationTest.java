@@ -3,6 +3,7 @@ package io.millrace.verticle.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.mutation.Mutant;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -89,6 +90,7 @@ class CountingClusterSimulationTest {
 
   @ParameterizedTest
   @MethodSource("mistakes")
+  @LongRun
   void shouldFindTheMistake(Mutant mistake) throws IOException {
     // when
     OptionalLong seed = Mutant.firstSeedThatFails(mistake.load(), CountingClusterWorld.class, 300);

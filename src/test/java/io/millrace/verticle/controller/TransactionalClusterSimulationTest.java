@@ -3,6 +3,7 @@ package io.millrace.verticle.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.mutation.Mutant;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -63,6 +64,7 @@ class TransactionalClusterSimulationTest {
 
   @ParameterizedTest
   @MethodSource("mistakes")
+  @LongRun
   void shouldFindTheMistake(Mutant mistake) throws IOException {
     LongStream seeds = LongStream.concat(LongStream.of(OF_RARE_MISTAKES), LongStream.range(0, 200));
     ClassLoader loader = mistake.loadWith(List.of(ClusterMutationSimulationTest.WITHOUT_KEYS));
