@@ -82,7 +82,7 @@ public record Problem(
     LINK_INCOMPLETE("a link does not copy everything", "links do not copy everything"),
     MIRROR_BEHIND("a mirror is behind", "mirrors are behind"),
     MIRROR_MISSED_RECORDS("a mirror missed records", "mirrors missed records"),
-    CLOCK_AHEAD("a node's clock is ahead", "nodes' clocks are ahead"),
+    CLOCK_AHEAD("a node's clock is ahead or unconfirmed", "nodes' clocks are ahead or unconfirmed"),
     RETENTION_DIFFERS(
         "a retention default differs between nodes", "retention defaults differ between nodes"),
     STRAY_FOLDERS("a node has set records aside", "nodes have set records aside"),

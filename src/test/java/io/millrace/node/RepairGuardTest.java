@@ -81,6 +81,17 @@ class RepairGuardTest {
   }
 
   @Test
+  void shouldNotAskTheOnlyVoterToStartOtherVoters() throws IOException {
+    // given
+    node.write(node.newestLog(), new byte[100]);
+    node.write("nodes.properties", "1=127.0.0.1\\:1".getBytes(StandardCharsets.UTF_8));
+
+    // when // then
+    assertThatThrownBy(() -> guard(null).requireMajorityWithout())
+        .hasMessageContainingAll("the only voter", "--force", "cluster recover");
+  }
+
+  @Test
   void shouldNotRecoverBesideARunningNodeEvenAfterARejoin() throws IOException {
     // when
     assertThat(StoppedNode.open(node.place(), StoredNode.MACHINE).rejoin(new Random(1)))
