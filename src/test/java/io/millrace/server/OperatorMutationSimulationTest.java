@@ -241,7 +241,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the leader forgets a removed replica, but trusts its late fetch",
             MOVE_THERE_AND_BACK,
-            3993,
+            4323,
             REMOVAL_KEEPS_EPOCH,
             OLD_FETCHES_COUNT),
         mistake(
