@@ -155,6 +155,7 @@ final class Ledger {
       account.owed.set(entry.number(), !expired.get(entry.number()));
       account.history = history(world.image(), id);
       noteEarlierLosses(account, entry.number());
+      noteEarlierRot(id, account, entry);
       acknowledged++;
       newest = Math.max(newest, entry.number());
     }
@@ -170,6 +171,24 @@ final class Ledger {
             account.possiblyLost.computeIfAbsent(node, none -> new BitSet()).set(number);
           }
         });
+  }
+
+  /** The world may change a bit of a record that is stored, and still waits for a follower. */
+  private void noteEarlierRot(PartitionId id, Account account, Entry entry) {
+    for (OperatedNode node : world.nodes()) {
+      if (node.hadAccident() && hasRotted(node, account, entry.number())) {
+        world.note(
+            "offset %s of %s has rotted before it is acknowledged", entry.offset(), account.name);
+        account.harmed.set(entry.number());
+        account.harmedNodes.add(node.id());
+        world.image().partition(id).ifPresent(partition -> excuse(account, partition));
+      }
+    }
+  }
+
+  private static boolean hasRotted(OperatedNode node, Account account, int number) {
+    return node.stored().present(account.name).get(number)
+        && !node.stored().intact(account.name).get(number);
   }
 
   /** Notes that an operator has asked for the deletion of a topic. */
