@@ -88,7 +88,8 @@ public record Problem(
     STRAY_FOLDERS("a node has set records aside", "nodes have set records aside"),
     SWEEP_FAILS("the object store is not swept", "nodes cannot sweep the object store"),
     UNCONFIRMED_RECORDS(
-        "a node keeps records from before a restart", "nodes keep records from before a restart"),
+        "a node keeps records that no leader has confirmed",
+        "nodes keep records that no leader has confirmed"),
     UNNAMED_FOLDERS("the object store has unnamed folders", "nodes find unnamed folders"),
     NO_BACKUP("there is no backup", "nodes find no backup"),
     NODE_UNKNOWN("a node was not examined", "nodes were not examined"),

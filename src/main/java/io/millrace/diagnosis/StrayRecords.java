@@ -97,9 +97,9 @@ public final class StrayRecords implements ProblemSource {
               + " records off a log.";
       case UNCONFIRMED ->
           "The leader lacked the node's last records after a crash or stop, or its replica moved"
-              + " away before they were compared. They may be the only copy of acknowledged records"
-              + " if another node has lost data too, as by an older copy of its disk. If none has,"
-              + " you can delete them.";
+              + " away before a leader confirmed them. They may be the only copy of acknowledged records"
+              + " if another node has lost data too, as by a power loss or an older copy of its"
+              + " disk. If none has, you can delete them.";
       case REPLACED ->
           "A replica was copied again from a leader that may lack some of its records.";
     };

@@ -28,6 +28,7 @@ final class FollowerRole {
   private final FollowerReplica replica;
   private final Cut divergence;
   private Optional<String> newCopyReason = Optional.empty();
+  private long leadersHighWatermark;
 
   FollowerRole(
       NodeId leader,
@@ -54,6 +55,11 @@ final class FollowerRole {
   /** Why only a new copy of the leader's log can take the place of this one, if so. */
   Optional<String> newCopyReason() {
     return newCopyReason;
+  }
+
+  /** Whether the log may have all committed records, so that a fetch may bring it in sync. */
+  boolean mayBeCaughtUp() {
+    return log.endOffset() >= leadersHighWatermark;
   }
 
   private Result awaitNewCopy(String reason) {
@@ -149,6 +155,7 @@ final class FollowerRole {
   }
 
   private Result append(ReplicaReply answer, ByteBuffer batches) {
+    leadersHighWatermark = answer.highWatermark();
     long bytes = batches.remaining();
     if (bytes > 0) {
       boolean startsWithinBatch =

@@ -84,7 +84,9 @@ final class LeaderRole {
    */
   Optional<ReplicaReply> refuse(
       NodeId follower, long brokerEpoch, ReplicaFetch fetch, boolean isKnownPrefix) {
-    if (!image.replicas().contains(follower)) {
+    if (fetch.fetchOffset() == ReplicaFetch.EPOCH_QUERY) {
+      return diverging(fetch);
+    } else if (!image.replicas().contains(follower)) {
       return failed(
           ErrorCode.NOT_LEADER_OR_FOLLOWER,
           "node " + follower + " is not a replica of this partition",

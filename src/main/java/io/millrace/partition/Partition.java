@@ -88,7 +88,7 @@ public final class Partition {
     configure(settings);
     this.time = environment.time();
     this.acknowledgements = new Acknowledgements(environment.lease());
-    this.replication = new PartitionReplication(this);
+    this.replication = new PartitionReplication(this, environment.self());
     this.mirror = new PartitionMirror(this, time);
     this.tier = new PartitionTier(this);
     this.repair = new ReplicaRepair(this, environment);
@@ -457,7 +457,7 @@ public final class Partition {
 
   /** Whether an fsync must begin now. */
   public boolean isFlushDue() {
-    return offline.isEmpty() && flush.isDue(time.monotonicNanos());
+    return offline.isEmpty() && isDirty() && flush.isDue(time.monotonicNanos());
   }
 
   /** The time at which an fsync must begin unless something changes; only while dirty. */
@@ -465,9 +465,9 @@ public final class Partition {
     return flush.dueNanos();
   }
 
-  /** Whether there are written records that no fsync covers. */
+  /** Whether there are written records that no fsync covers; a truncation syncs by itself. */
   public boolean isDirty() {
-    return flush.isDirty();
+    return flush.isDirty() && !replication.isTruncating();
   }
 
   /** The time of the oldest unflushed write; only while dirty. */
@@ -493,6 +493,7 @@ public final class Partition {
   /** Called when a write or an fsync failed: the bytes since the last good fsync may be lost. */
   public void onFailed(IOException cause) {
     log.failed(cause);
+    replication.onDiskFailure(cause);
     flush.failed(time.monotonicNanos());
     checkHealth();
   }

@@ -3,6 +3,8 @@ package io.millrace.partition;
 import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.TransientDiskException;
+import io.millrace.model.EpochEnd;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordLoss;
 import io.millrace.model.Removal.Cut;
@@ -40,6 +42,17 @@ public interface PartitionLogs {
    * they are not needed, and set aside if it only does not assign them to this node.
    */
   LogTask<?> remove(Collection<PartitionId> ids, ClusterImage image);
+
+  /**
+   * The end of a closed log that its leader must confirm before {@link #remove}; empty if it has no
+   * records, or is set aside anyway. Blocks.
+   */
+  default Optional<EpochEnd> endToConfirm(PartitionId id) {
+    return Optional.empty();
+  }
+
+  /** Notes that no leader has confirmed that end, so {@link #remove} sets the files aside. */
+  default void onUnconfirmed(PartitionId id) {}
 
   /**
    * The records that a replica had and has lost, also while it fetches them again, until {@link
@@ -95,6 +108,9 @@ public interface PartitionLogs {
       return truncation.run();
     };
   }
+
+  /** Notes that such a truncation met a shortage, so the next opening recovers. Does not block. */
+  default void onCutInterrupted(PartitionId id, Cut cut, TransientDiskException cause) {}
 
   /**
    * Wraps a task that deletes a log's oldest segments, so that its new first offset is checkpointed

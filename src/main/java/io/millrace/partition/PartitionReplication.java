@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.TransientDiskException;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
@@ -28,10 +29,13 @@ import java.util.OptionalLong;
 public final class PartitionReplication {
   private final Partition partition;
 
+  private final NodeId self;
   private boolean truncating;
+  private Optional<IOException> shortage = Optional.empty();
 
-  PartitionReplication(Partition partition) {
+  PartitionReplication(Partition partition, NodeId self) {
     this.partition = partition;
+    this.self = self;
   }
 
   boolean isTruncating() {
@@ -140,6 +144,18 @@ public final class PartitionReplication {
     return following == null || truncating || following.newCopyReason().isPresent()
         ? Optional.empty()
         : Optional.of(following.leader());
+  }
+
+  /** Whether the next fetch may bring this replica in sync, and so complete a move. */
+  public boolean mayCompleteMove() {
+    PartitionImage image = partition.image();
+    FollowerRole following = partition.following();
+    return image != null
+        && image.isMoving()
+        && !image.inSyncReplicas().contains(self)
+        && following != null
+        && following.mayBeCaughtUp()
+        && !partition.repair().isDamaged();
   }
 
   /** The next fetch for the leader; only if there is a leader to fetch from. */
@@ -255,8 +271,26 @@ public final class PartitionReplication {
   /** Called when that task has failed: a partly truncated log is unusable, whatever the cause. */
   public void onTruncationFailed(IOException cause) {
     truncating = false;
-    partition.onFailed(cause);
+    PartitionLog log = partition.log();
+    boolean hasDiskFailed = log.damage().isPresent() && log.damagedFrom().isEmpty();
+    partition.onFailed(new IOException("truncating the log failed: " + cause, cause));
+    if (cause instanceof TransientDiskException && !hasDiskFailed) {
+      shortage = Optional.of(cause);
+    }
     partition.followLatest();
+  }
+
+  /** Called when a write or an fsync failed, such as one that began before a truncation. */
+  void onDiskFailure(IOException cause) {
+    shortage = shortage.filter(earlier -> cause instanceof TransientDiskException);
+  }
+
+  /**
+   * The lack of space or of open files at which a truncation failed, until the partition is closed.
+   * The disk is sound, so the log may be opened again.
+   */
+  public Optional<IOException> shortage() {
+    return shortage.filter(cause -> !partition.isClosed());
   }
 
   /** Called once for each fetch of a follower, however often it is then answered anew. */

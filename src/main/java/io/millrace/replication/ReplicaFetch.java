@@ -23,6 +23,12 @@ public record ReplicaFetch(
    */
   public static final long COMPARISON = -2;
 
+  /**
+   * The offset of a fetch that only asks where its last fetched epoch ends in the leader's log.
+   * Earlier releases answer it only for a replica of the partition.
+   */
+  public static final long EPOCH_QUERY = Long.MAX_VALUE;
+
   public ReplicaFetch asComparison() {
     return new ReplicaFetch(leaderEpoch, fetchOffset, durableOffset, lastFetchedEpoch, COMPARISON);
   }

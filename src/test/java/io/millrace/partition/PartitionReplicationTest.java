@@ -186,6 +186,23 @@ class PartitionReplicationTest {
   }
 
   @Test
+  void shouldBeginNoFsyncWhileAnotherThreadTruncatesTheLog() {
+    // given
+    follow(OTHER, 2, List.of(OTHER));
+    partition.replication().onReplicaAnswer(answer(2, 0, 0), batchOf(2, 2));
+    partition.requestFlush();
+    log.damageFrom(0);
+    partition.checkHealth();
+    assertThat(partition.isFlushDue()).isTrue();
+
+    // when
+    partition.replication().onReplicaAnswer(answer(2, 0, 2), NOTHING);
+
+    // then
+    assertThat(partition.isFlushDue()).isFalse();
+  }
+
+  @Test
   void shouldGoOfflineAndKeepApplyingImagesAfterATruncationHasFailed() {
     // given
     follow(OTHER, 2, List.of(OTHER));

@@ -29,9 +29,9 @@ import java.util.stream.Stream;
 
 /**
  * The acknowledged records of an {@link OperatorWorld}, and the invariants on them: LastCopyIsKept,
- * LeaderHasAll, InSyncHasAll, OrphansAreReported and OffsetsAreKept. A record is excused only by
- * what the world itself did to its copies or ordered, and that is decided when the world does it,
- * so a deletion never excuses itself.
+ * LeaderHasAll, InSyncHasAll, MovesAreDurable, OrphansAreReported and OffsetsAreKept. A record is
+ * excused only by what the world itself did to its copies or ordered, and that is decided when the
+ * world does it, so a deletion never excuses itself.
  */
 final class Ledger {
   /** The ways in which a node loses records, by what it can know of that. */
@@ -85,6 +85,9 @@ final class Ledger {
 
     /** Whether a replica was harmed during the present move, which may have read it before. */
     boolean isHarmedInMove;
+
+    /** The records that were owed when the present move began. */
+    BitSet beforeMove = new BitSet();
 
     final Set<NodeId> harmedNodes = new HashSet<>();
     final Map<NodeId, BitSet> possiblyLost = new HashMap<>();
@@ -637,6 +640,9 @@ final class Ledger {
       account.owed.andNot(
           without(account.accepted, copies(world.node(now.leader().get()), account)));
     }
+    if (!before.isMoving()) {
+      account.beforeMove = account.owedValues();
+    }
     if (!account.isHarmedInMove && !now.replicas().containsAll(before.inSyncReplicas())) {
       BitSet dropped =
           without(
@@ -648,8 +654,23 @@ final class Ledger {
           dropped.isEmpty(),
           "LastCopyIsKept: only removed replicas have %s",
           describe(account, dropped));
+      BitSet moved =
+          only(only(account.beforeMove, account.owed), copies(now.inSyncReplicas(), account));
+      BitSet exposed = without(moved, synced(now.replicas(), account), account.history);
+      world.check(
+          exposed.isEmpty() || !exposed.intersects(synced(before.inSyncReplicas(), account)),
+          "MovesAreDurable: only removed replicas have synced %s",
+          describe(account, exposed));
     }
     account.isHarmedInMove &= now.isMoving();
+  }
+
+  private BitSet synced(Collection<NodeId> nodes, Account account) {
+    BitSet all = new BitSet();
+    nodes.stream()
+        .map(node -> world.node(node).disk().afterPowerLoss(Loss.ALL_DROPPED, 0))
+        .forEach(disk -> all.or(new StoredRecords(disk).intact(account.name)));
+    return all;
   }
 
   /** Checks a follower that joins the in-sync replicas of a partition that nothing has harmed. */

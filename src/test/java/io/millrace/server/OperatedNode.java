@@ -34,6 +34,7 @@ final class OperatedNode implements HostMachine, TimeSource {
   private final NodeId id;
   private final Map<String, String> settings;
   private final Removals removals;
+  private final CutShortages shortages;
   private SimulatedDisk disk;
   private boolean isFull;
   private @Nullable StoredRecords stored;
@@ -56,6 +57,7 @@ final class OperatedNode implements HostMachine, TimeSource {
     this.world = world;
     this.id = id;
     this.removals = new Removals(world, this);
+    this.shortages = new CutShortages(world, this, world.fillsDisksInCuts() ? 2 : 0);
     this.settings = new HashMap<>(settings);
     this.settings.put("node.id", id.toString());
     mount(new SimulatedDisk());
@@ -80,7 +82,7 @@ final class OperatedNode implements HostMachine, TimeSource {
 
   /** Whether its disk is full or its date is late. */
   boolean mayEmptyTrash() {
-    return isFull || clockAheadMs > 0;
+    return isFull || shortages.isFull() || clockAheadMs > 0;
   }
 
   NodeDisk place() {
@@ -91,6 +93,7 @@ final class OperatedNode implements HostMachine, TimeSource {
   void mount(SimulatedDisk next) {
     disk = next;
     stored = null;
+    next.fullWhen(operation -> disk == next && shortages.refuses(operation));
     next.observe(
         operation -> {
           if (disk == next) {

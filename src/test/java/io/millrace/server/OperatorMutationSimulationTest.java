@@ -88,6 +88,7 @@ class OperatorMutationSimulationTest {
             inTheController(),
             inClaims(),
             inRemovals(),
+            inMovesAndCuts(),
             afterForks(),
             inTheJournal())
         .flatMap(some -> some)
@@ -361,6 +362,23 @@ class OperatorMutationSimulationTest {
                 "partition/storage/Disposal",
                 "if (fate == Fate.TRASH) {",
                 "if (reason instanceof Trim) { report(records, false); return; } else if (fate == Fate.TRASH) {")));
+  }
+
+  private static Stream<Mistake> inMovesAndCuts() {
+    return Stream.of(
+        mistake(
+            "a move completes before the new copy is synced",
+            MOVE_THERE_AND_BACK,
+            0,
+            piece(
+                "verticle/shard/ReplicaFetcher",
+                "steps.flushForMove(partition.hosted())",
+                "false")),
+        mistake(
+            "a cut on a full disk takes its replica offline for good",
+            ROT,
+            118,
+            piece("partition/PartitionReplication", "shortage = Optional.of(cause);", "")));
   }
 
   private static Stream<Mistake> afterForks() {

@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  * Each node runs the program's own verticles, controller, Raft log, data directory and segments, on
  * a simulated Vert.x, disk, network and object store. The same seed takes the same course.
  *
- * <p>Held all the while: LastCopyIsKept, LeaderHasAll, InSyncHasAll, OrphansAreReported and
- * OffsetsAreKept ({@link Ledger}); OneHistory, ProducerIdsOnce, VotersKeepAMajority and
- * SafetyFallsOnRequest ({@link MetadataHistory}); ClaimsAreTrue ({@link Claims});
- * DeletedStaysDeleted ({@link Deletions}); TrashKeeps and RemovalsAreReported ({@link Removals});
- * AckIsDurable and CutStaysCut ({@link Journals}); TrashCostsNoWrite; RestoreIsTrue ({@link Undo});
- * NoUnexpectedError. At the end it Heals ({@link Remedies}).
+ * <p>Held all the while: LastCopyIsKept, LeaderHasAll, InSyncHasAll, MovesAreDurable,
+ * OrphansAreReported and OffsetsAreKept ({@link Ledger}); OneHistory, ProducerIdsOnce,
+ * VotersKeepAMajority and SafetyFallsOnRequest ({@link MetadataHistory}); ClaimsAreTrue ({@link
+ * Claims}); DeletedStaysDeleted ({@link Deletions}); TrashKeeps and RemovalsAreReported ({@link
+ * Removals}); AckIsDurable and CutStaysCut ({@link Journals}); TrashCostsNoWrite; RestoreIsTrue
+ * ({@link Undo}); NoUnexpectedError. At the end it Heals ({@link Remedies}).
  */
 final class OperatorWorld {
   static final int MAX_NODES = 5;
@@ -40,6 +40,7 @@ final class OperatorWorld {
 
   private final SimulatedTime time;
   private final OperatorAction favoured;
+  private final boolean fillsDisksInCuts;
   private final long beganNanos;
   private final Random random;
   private final SimulatedNetwork network;
@@ -69,6 +70,7 @@ final class OperatorWorld {
   OperatorWorld(long seed, boolean isLinked) {
     time = new SimulatedTime(seed);
     favoured = OperatorAction.favouredBy(seed);
+    fillsDisksInCuts = seed % 4 == 2;
     beganNanos = time.monotonicNanos();
     random = time.random();
     network = new SimulatedNetwork(time);
@@ -121,6 +123,11 @@ final class OperatorWorld {
       threads.forEach(SimulatedThreads::close);
       transcript.close();
     }
+  }
+
+  /** Whether this course has {@link CutShortages}. */
+  boolean fillsDisksInCuts() {
+    return fillsDisksInCuts;
   }
 
   SimulatedTime time() {

@@ -223,9 +223,33 @@ public final class KeptDirectories {
 
     Path holder = createHolder(shelf, id, reason, Optional.of(checkpoint), false);
     Path path = holder.resolve(name.toString());
-    partitions.createAt(id, path);
-    add(shelf, read(holder).orElseThrow());
+    try {
+      partitions.createAt(id, path);
+      add(shelf, read(holder).orElseThrow());
+    } catch (TransientDiskException e) {
+      disk.delete(holder); // Or each attempt would leave one.
+      throw e;
+    }
     return path;
+  }
+
+  /**
+   * Deletes the unfinished copies in such a directory, and one in {@code stray/} that has nothing
+   * else. Returns whether segments have reached it.
+   */
+  public synchronized boolean abandonCut(PartitionId id, Path path) throws IOException {
+    for (String name : disk.list(path)) {
+      if (name.endsWith(AtomicFile.TEMPORARY_SUFFIX)) {
+        disk.delete(path.resolve(name));
+      }
+    }
+    boolean hasSegments = sizeOfSegments(path) > 0;
+    for (Kept kept : strays.getOrDefault(id, List.of())) {
+      if (!hasSegments && path.startsWith(kept.holder())) {
+        deleteStray(kept);
+      }
+    }
+    return hasSegments;
   }
 
   private Path createHolder(

@@ -26,6 +26,11 @@ public final class Verification {
     return log.damage().isEmpty() && offset() >= Math.min(endOffset, log.endOffset());
   }
 
+  /** Whether the records of the pass are on stable storage. */
+  public boolean isDurable() {
+    return log.durableEndOffset() >= Math.min(endOffset, log.endOffset());
+  }
+
   /** The read of the next piece; pass its result to {@link #onRead}. */
   public LogTask<ReadOutcome> next(int maxBytes) {
     ReadOutcome outcome = log.verify(offset(), maxBytes);

@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
  * <p>The new log start offset was checkpointed before: after a crash, {@link LogOpening} finds a
  * log that ends before its start offset, or none, and has the same result.
  *
- * <p>Threading: runs on a pool thread while the owner thread does not use the log. Blocking.
+ * <p>Threading: runs on a pool thread while the owner thread does not use the log, under the
+ * monitor of {@link PendingSync}. Blocking.
  */
 final class LogReset {
   private final LogState state;
@@ -28,12 +29,6 @@ final class LogReset {
   }
 
   void run(Cut reason) throws IOException {
-    synchronized (state.pending()) {
-      reset(reason);
-    }
-  }
-
-  private void reset(Cut reason) throws IOException {
     SegmentList segments = state.segments();
     Segment last = segments.active();
     long windowBase = last.windowBase() + last.sizeBytes();

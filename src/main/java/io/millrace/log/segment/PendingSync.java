@@ -145,13 +145,15 @@ final class PendingSync {
   }
 
   /**
-   * Completes the flush in progress.
+   * Completes the flush in progress. It proves nothing if the log has failed meanwhile.
    *
    * @throws IllegalStateException if none is in progress
    */
   void done(long flushedEnd) {
     Flush flush = running;
-    if (flush == null || flushedEnd != flush.end) {
+    if (failed) {
+      return;
+    } else if (flush == null || flushedEnd != flush.end) {
       throw new IllegalStateException("no flush to offset " + flushedEnd + " is in progress");
     }
     running = null;
@@ -221,6 +223,13 @@ final class PendingSync {
       if (running.aborted != null) {
         running.aborted.retry(); // The flush may not run any more.
       }
+    }
+  }
+
+  /** A truncation or reset has failed, and may have closed the files of a flush in progress. */
+  void truncationFailed() {
+    if (running != null) {
+      running.ceiling = Math.min(running.ceiling, durableEnd);
     }
   }
 

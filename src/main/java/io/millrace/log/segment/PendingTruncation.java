@@ -105,7 +105,14 @@ final class PendingTruncation {
   private LogTask<?> begin(Result next, Change change) {
     result = next;
     return () -> {
-      change.run();
+      synchronized (state.pending()) {
+        try {
+          change.run();
+        } catch (IOException e) {
+          state.pending().truncationFailed();
+          throw e;
+        }
+      }
       result = null;
       return state.endOffset();
     };

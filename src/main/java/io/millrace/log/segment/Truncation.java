@@ -14,7 +14,8 @@ import java.util.Optional;
  * The truncation of a log at an offset: durably removes its end, and restores the producer state at
  * that offset. It removes whole batches, including the one that contains the offset.
  *
- * <p>Threading: runs on a pool thread while the owner thread does not use the log. Blocking.
+ * <p>Threading: runs on a pool thread while the owner thread does not use the log, under the
+ * monitor of {@link PendingSync}. Blocking.
  */
 final class Truncation {
   private final LogState state;
@@ -32,13 +33,11 @@ final class Truncation {
    * for, and has no valid producer state, until that damage is cut off too.
    */
   Optional<LogDamage> run() throws IOException {
-    synchronized (state.pending()) {
-      try {
-        truncate();
-        return Optional.empty();
-      } catch (DamagedSegmentException e) {
-        return Optional.of(e.damage());
-      }
+    try {
+      truncate();
+      return Optional.empty();
+    } catch (DamagedSegmentException e) {
+      return Optional.of(e.damage());
     }
   }
 
@@ -60,7 +59,14 @@ final class Truncation {
     long remainingBytes = segments.sizeBytes() - active.sizeBytes() + end.position();
     int lastEpoch = state.epochs().latest();
     SegmentExit exit = state.request().exit();
-    exit.dispose(new Departure(reason, end.offset(), formerEnd, lastEpoch, remainingBytes, pieces));
+    try {
+      exit.dispose(
+          new Departure(reason, end.offset(), formerEnd, lastEpoch, remainingBytes, pieces));
+    } finally {
+      for (Segment segment : behind) {
+        segment.closeWriter(); // Closing the log no longer reaches them.
+      }
+    }
     for (Segment segment : behind) {
       SegmentDeletion.delete(state.disk(), state.directory(), segment);
     }

@@ -39,6 +39,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The partition logs of a data directory: opens, removes and checkpoints them for the shards.
@@ -46,6 +48,8 @@ import java.util.function.IntFunction;
  * <p>Threading: safe from any thread; the tasks block.
  */
 public final class DirectoryLogs implements PartitionLogs {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryLogs.class);
+
   private final StoredPartitions stored;
   private final DataDirectory directory;
   private final NodeId self;
@@ -177,6 +181,28 @@ public final class DirectoryLogs implements PartitionLogs {
       stored.remove(ids, image, self);
       return ids;
     };
+  }
+
+  @Override
+  public Optional<EpochEnd> endToConfirm(PartitionId id) {
+    PartitionDirectory place = directory.partition(id).orElse(null);
+    try {
+      if (place == null || stored.isInDoubt(id) || !stored.disk().exists(place.path())) {
+        return Optional.empty();
+      }
+      LogSurvey survey = LogSurvey.of(stored.disk(), place.path());
+      return Optional.of(new EpochEnd(survey.lastEpoch(), survey.endOffset()))
+          .filter(end -> end.leaderEpoch() >= 0);
+    } catch (IOException e) {
+      LOG.warn("cannot compare partition {} with its leader, keeping it: {}", id, e.toString());
+      onUnconfirmed(id);
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void onUnconfirmed(PartitionId id) {
+    stored.onUnconfirmed(id);
   }
 
   @Override
@@ -317,6 +343,12 @@ public final class DirectoryLogs implements PartitionLogs {
       }
       return id;
     };
+  }
+
+  @Override
+  public void onCutInterrupted(PartitionId id, Cut cut, TransientDiskException cause) {
+    long copiedBytes = Objects.requireNonNull(exits.get(id), "the log is not open").uncopiedBytes();
+    stored.onInterrupted(id, new InterruptedCut(cause, cut == Cut.DAMAGED, copiedBytes));
   }
 
   @Override

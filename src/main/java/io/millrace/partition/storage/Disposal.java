@@ -3,6 +3,7 @@ package io.millrace.partition.storage;
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
+import io.millrace.log.TransientDiskException;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.KeptDirectories;
 import io.millrace.log.directory.KeptDirectories.Kept;
@@ -129,12 +130,19 @@ final class Disposal {
       removeUnconfirmed(place.id(), EARLIER_UNCONFIRMED);
     }
     Path path = createForCut(fate, records, known);
-    for (Piece piece : departure.pieces()) {
-      if (piece.isTail()) {
-        piece.copyTo(disk, path);
-      } else {
-        AtomicFile.moveOrCopy(disk, piece.file(), piece.in(path));
+    try {
+      for (Piece piece : departure.pieces()) {
+        if (piece.isTail()) {
+          piece.copyTo(disk, path);
+        } else {
+          AtomicFile.moveOrCopy(disk, piece.file(), piece.in(path));
+        }
       }
+    } catch (TransientDiskException e) {
+      if (kept.abandonCut(place.id(), path)) {
+        trash.report(records, fate);
+      }
+      throw e;
     }
     trash.report(records, fate);
   }

@@ -13,6 +13,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.RecordLoss;
 import io.millrace.model.TopicPartition;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -158,6 +159,20 @@ final class Losses {
 
   Optional<RecordLoss> of(PartitionId id) {
     return Optional.ofNullable(found.get(id)).map(Loss::records);
+  }
+
+  /** The records that a replica had before it began to be copied again. */
+  Optional<RecordLoss> ofFormerCopies(PartitionId id) {
+    return directory.kept().repairsOf(id).stream()
+        .flatMap(former -> former.checkpoint().stream())
+        .max(Comparator.comparingLong(PartitionCheckpoint::highWatermark))
+        .map(Losses::asLoss);
+  }
+
+  private static RecordLoss asLoss(PartitionCheckpoint former) {
+    long end = Math.max(former.recoveryPoint(), former.highWatermark());
+    return new RecordLoss(
+        Math.min(former.logStartOffset(), end), end, end, former.highWatermark(), false);
   }
 
   /** The finding about a partition, with the names of its files; empty if it has lost nothing. */

@@ -6,6 +6,7 @@ import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
 import io.millrace.log.segment.BatchLookup;
 import io.millrace.log.segment.Departure;
+import io.millrace.log.segment.Departure.Piece;
 import io.millrace.log.segment.LastStop;
 import io.millrace.log.segment.SegmentExit;
 import io.millrace.model.Removal;
@@ -29,6 +30,7 @@ final class ReplicaExit implements SegmentExit {
   private boolean opensUnderUncleanLeader;
   private volatile boolean hasCrashed;
   private volatile long unconfirmedEnd;
+  private volatile long uncopiedBytes;
 
   ReplicaExit(
       Disposal disposal,
@@ -63,6 +65,11 @@ final class ReplicaExit implements SegmentExit {
     return hasCrashed ? unconfirmedEnd : 0;
   }
 
+  /** The size of the records that a failed disposal had to copy. Thread-safe. */
+  long uncopiedBytes() {
+    return uncopiedBytes;
+  }
+
   /** Notes the checkpoint that the next cut overwrites. */
   void beforeCut(PartitionCheckpoint last, long highWatermark) {
     known =
@@ -80,7 +87,10 @@ final class ReplicaExit implements SegmentExit {
     } else if (isUnconfirmed(departure)) {
       reason = Cut.UNCONFIRMED;
     }
+    uncopiedBytes =
+        departure.pieces().stream().filter(Piece::isTail).mapToLong(Piece::sizeBytes).sum();
     disposal.dispose(place, reason, departure, known);
+    uncopiedBytes = 0;
     if (reason instanceof Cut) {
       unconfirmedEnd = Math.min(unconfirmedEnd, departure.fromOffset());
     }

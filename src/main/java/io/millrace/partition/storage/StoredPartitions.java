@@ -30,7 +30,6 @@ import io.millrace.partition.NameInUseException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -67,6 +66,8 @@ public final class StoredPartitions {
 
   private final Set<PartitionId> unexamined = ConcurrentHashMap.newKeySet();
   private final Map<PartitionId, ReplicaExit> exits = new ConcurrentHashMap<>();
+  private final Map<PartitionId, InterruptedCut> interrupted = new ConcurrentHashMap<>();
+  private final Set<PartitionId> unconfirmed = ConcurrentHashMap.newKeySet();
   private boolean hasLostRecords;
   private volatile boolean isRecovered;
 
@@ -195,6 +196,7 @@ public final class StoredPartitions {
     if (allClosed
         && (isRecovered || !needsRecovery)
         && !losses.hasUnknownEnd()
+        && interrupted.isEmpty()
         && exits.keySet().stream().noneMatch(this::isUnconfirmed)) {
       directory.closeCleanly(Map.of());
     } else {
@@ -208,6 +210,24 @@ public final class StoredPartitions {
     return exit == null
         ? lastStops.getOrDefault(id, LastStop.CLEAN) != LastStop.CLEAN
         : exit.endAtCrash() > directory.checkpointOf(id).highWatermark();
+  }
+
+  /** Whether a closed log may have acknowledged records that its leader lacks. */
+  boolean isInDoubt(PartitionId id) {
+    ReplicaExit exit = exits.get(id);
+    return isUnconfirmed(id)
+        || (exit != null && exit.tail().isPending())
+        || unconfirmed.contains(id)
+        || interrupted.containsKey(id);
+  }
+
+  void onUnconfirmed(PartitionId id) {
+    unconfirmed.add(id);
+  }
+
+  void onInterrupted(PartitionId id, InterruptedCut cut) {
+    interrupted.put(id, cut);
+    unexamined.add(id);
   }
 
   /** Removes partitions whose logs are closed, and which this image does not assign here. */
@@ -229,11 +249,9 @@ public final class StoredPartitions {
   private synchronized void remove(PartitionId id, ClusterImage image, NodeId self)
       throws IOException {
     PartitionDirectory partition = directory.partition(id).orElse(null);
-    ReplicaExit exit = exits.get(id);
-    boolean isInDoubt = isUnconfirmed(id) || (exit != null && exit.tail().isPending());
     RemovalRule.Decision decision =
         RemovalRule.decide(
-            image, self, id, assigned.remove(id) != null, isInDoubt, () -> lastEpoch(id));
+            image, self, id, assigned.remove(id) != null, isInDoubt(id), () -> lastEpoch(id));
     if (decision == RemovalRule.Decision.KEEP) {
       return;
     }
@@ -271,6 +289,8 @@ public final class StoredPartitions {
     directory.replay().settle(id);
     losses.forget(id);
     exits.remove(id);
+    interrupted.remove(id);
+    unconfirmed.remove(id);
     lastStops.remove(id);
     unexamined.remove(id);
     directory.lacksCommitted(id, false);
@@ -291,6 +311,11 @@ public final class StoredPartitions {
         isOut
             && partition.addingReplicas().contains(self)
             && !partition.lastKnownInSync().contains(self);
+    InterruptedCut cut = interrupted.get(id);
+    if (cut != null) {
+      cut.requireSpace(disk, directory.path());
+      checkpoints.store(); // The opening may complete the cut, which its checkpoint must precede.
+    }
     find(id, name, image, self, !isAdded);
     Optional<String> loss = losses.describe(id, name);
     if (loss.isPresent() && !isAdded && !(isOut && partition.leader().isPresent())) {
@@ -308,6 +333,8 @@ public final class StoredPartitions {
     }
     if (loss.isPresent()) {
       copyAnew(id, name, partition, loss.get());
+    } else if (cut != null && cut.wasOfDamage() && isOut && partition.leader().isPresent()) {
+      copyAnew(id, name, partition, "its damage could not be cut off: " + cut.cause().getMessage());
     } else if (isAdded && hasRecords(id)) {
       // Compaction may have removed tombstones for these records while the replica did not count.
       Path former =
@@ -417,6 +444,7 @@ public final class StoredPartitions {
   /** Called when a log is open, and so recovered. */
   void onOpened(PartitionId id, ReplicaExit exit) throws IOException {
     exits.put(id, exit);
+    interrupted.remove(id);
     losses.forget(id);
     if (lastStops.remove(id) == LastStop.MACHINE_DIED) {
       directory.lacksCommitted(id, false);
@@ -425,20 +453,7 @@ public final class StoredPartitions {
 
   /** See {@link PartitionLogs#loss}. */
   Optional<RecordLoss> loss(PartitionId id) {
-    return losses
-        .of(id)
-        .or(
-            () ->
-                kept.repairsOf(id).stream()
-                    .flatMap(former -> former.checkpoint().stream())
-                    .max(Comparator.comparingLong(PartitionCheckpoint::highWatermark))
-                    .map(StoredPartitions::asLoss));
-  }
-
-  private static RecordLoss asLoss(PartitionCheckpoint former) {
-    long end = Math.max(former.recoveryPoint(), former.highWatermark());
-    return new RecordLoss(
-        Math.min(former.logStartOffset(), end), end, end, former.highWatermark(), false);
+    return losses.of(id).or(() -> losses.ofFormerCopies(id));
   }
 
   /** See {@link PartitionLogs#acceptLoss}. */

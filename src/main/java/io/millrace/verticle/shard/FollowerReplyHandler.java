@@ -3,6 +3,7 @@ package io.millrace.verticle.shard;
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.log.LogTask;
+import io.millrace.log.TransientDiskException;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
@@ -72,8 +73,25 @@ final class FollowerReplyHandler {
    * would learn of them too late from a fetch that it holds until there are new records.
    */
   static boolean mustFlushFirst(Partition partition) {
-    return partition.countsDurable()
-        && partition.offline().isEmpty()
+    return partition.countsDurable() && hasUnsynced(partition);
+  }
+
+  /**
+   * Begins the fsync that the next fetch must wait for, if that fetch may complete a move. The
+   * replicas that go then may have the only synced copies.
+   */
+  boolean flushForMove(HostedPartition hosted) {
+    Partition partition = hosted.partition();
+    if (!partition.replication().mayCompleteMove() || !hasUnsynced(partition)) {
+      return false;
+    }
+    partition.requestFlush();
+    flushes.touched(hosted);
+    return true;
+  }
+
+  private static boolean hasUnsynced(Partition partition) {
+    return partition.offline().isEmpty()
         && partition.log().durableEndOffset() < partition.log().endOffset();
   }
 
@@ -187,13 +205,14 @@ final class FollowerReplyHandler {
                 () -> HostedPartition.ignoringResult(truncation),
                 done -> {
                   partition.replication().onTruncated();
+                  flushes.touched(hosted);
                   whenDone.run();
                 },
                 failure -> {
-                  partition
-                      .replication()
-                      .onTruncationFailed(
-                          new IOException("truncating the log failed: " + failure, failure));
+                  if (failure instanceof TransientDiskException shortage) {
+                    logs.onCutInterrupted(partition.id(), truncate.cut(), shortage);
+                  }
+                  partition.replication().onTruncationFailed(failure);
                   whenDone.run();
                 }));
   }

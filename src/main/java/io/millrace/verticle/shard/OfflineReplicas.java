@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas of a shard whose log cannot be opened (KIP-112). They serve nothing, and resign if
- * they are elected leader. If the cause was a full disk or too many open files, the log is opened
- * again every few seconds until it succeeds. One that has lost records is opened again when its
- * topic changes. After any other failure the disk is not trusted before a restart.
+ * The replicas of a shard whose log cannot be opened (KIP-112), or is half cut. They serve nothing,
+ * and resign if they are elected leader. If the cause was a full disk or too many open files, the
+ * log is opened again every few seconds until it succeeds. One that has lost records is opened
+ * again when its topic changes. After any other failure the disk is not trusted before a restart.
  *
  * <p>Threading: the shard's thread; the gauge is read by any thread.
  */

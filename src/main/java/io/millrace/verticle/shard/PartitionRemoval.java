@@ -1,10 +1,14 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.model.EpochEnd;
 import io.millrace.model.PartitionId;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.partition.PartitionLogs;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,21 +24,28 @@ final class PartitionRemoval {
 
   private final PartitionLogs logs;
   private final Tasks tasks;
+  private final RemovedReplicas removed;
 
-  PartitionRemoval(PartitionLogs logs, Tasks tasks) {
+  PartitionRemoval(PartitionLogs logs, Tasks tasks, RemovedReplicas removed) {
     this.logs = logs;
     this.tasks = tasks;
+    this.removed = removed;
   }
 
   /**
    * @param ids the partitions to remove, including those whose log could not be opened
-   * @param open those of them that are open
+   * @param unsure further ones, whose records must be confirmed by their leader first
+   * @param open those of both that are open
    */
   void remove(
-      List<PartitionId> ids, List<HostedPartition> open, ClusterImage image, Runnable whenDone) {
+      List<PartitionId> ids,
+      List<PartitionId> unsure,
+      List<HostedPartition> open,
+      ClusterImage image,
+      Runnable whenDone) {
     Set<HostedPartition> closing = new HashSet<>(open);
     if (open.isEmpty()) {
-      removeFiles(ids, image, whenDone);
+      removeFiles(ids, unsure, image, whenDone);
     }
     for (HostedPartition hosted : open) {
       close(
@@ -42,7 +53,7 @@ final class PartitionRemoval {
           () -> {
             closing.remove(hosted);
             if (closing.isEmpty()) {
-              removeFiles(ids, image, whenDone);
+              removeFiles(ids, unsure, image, whenDone);
             }
           });
     }
@@ -62,17 +73,30 @@ final class PartitionRemoval {
         });
   }
 
-  private void removeFiles(List<PartitionId> ids, ClusterImage image, Runnable whenDone) {
+  private void removeFiles(
+      List<PartitionId> ids, List<PartitionId> unsure, ClusterImage image, Runnable whenDone) {
+    Map<PartitionId, EpochEnd> toConfirm = new LinkedHashMap<>(); // Filled by the task.
     tasks.run(
         Tasks.Pool.MAINTENANCE,
-        HostedPartition.ignoringResult(logs.remove(ids, image)),
-        done -> whenDone.run(),
+        () -> {
+          List<PartitionId> now = new ArrayList<>(ids);
+          for (PartitionId id : unsure) {
+            logs.endToConfirm(id).ifPresentOrElse(end -> toConfirm.put(id, end), () -> now.add(id));
+          }
+          logs.remove(now, image).run();
+          return true;
+        },
+        done -> {
+          removed.add(toConfirm, image);
+          whenDone.run();
+        },
         failure -> {
           LOGGER.warn(
               "cannot remove the files of partitions, the next start tries again: partitions={}"
                   + " cause={}",
-              ids.size(),
+              ids.size() + unsure.size() - toConfirm.size(),
               failure.toString());
+          removed.add(toConfirm, image);
           whenDone.run();
         });
   }

@@ -102,6 +102,11 @@ final class ReplicaFetcher implements ShardListener {
   }
 
   private void makeReady(FollowedPartition partition) {
+    if (steps.flushForMove(partition.hosted())) {
+      partition.toFlushing();
+      waiting.add(partition);
+      return;
+    }
     partition.toReady();
     loops
         .computeIfAbsent(partition.leader(), node -> new FetchLoop(settings, this::forget))

@@ -52,6 +52,11 @@ final class ReplicaHealth {
     return !partition.canLead() || partition.replication().newCopyReason().isPresent();
   }
 
+  /** Those of the last count that are still open after a cut that met a shortage. */
+  List<Partition> interrupted() {
+    return unfit.stream().filter(each -> each.replication().shortage().isPresent()).toList();
+  }
+
   /** Those of the last count that need a new copy, have a leader for it, and cannot be elected. */
   List<Partition> toCopyAnew(ClusterImage image) {
     return unfit.stream()

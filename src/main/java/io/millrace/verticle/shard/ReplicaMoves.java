@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A shard's part in moves of replicas: it verifies the logs that stay before the controller removes
- * the others, one log at a time, and measures the progress of moves.
+ * A shard's part in moves of replicas: it verifies and syncs the logs that stay before the
+ * controller removes the others, one log at a time, and measures the progress of moves.
  *
  * <p>Threading: the shard's thread.
  */
@@ -39,6 +40,7 @@ final class ReplicaMoves implements ShardListener {
 
   private final ShardEnvironment environment;
   private final Tasks tasks;
+  private final FlushScheduler flushes;
   private final Supplier<ClusterImage> cluster;
   private final Map<PartitionId, HostedPartition> hosted = new HashMap<>();
   private final Map<PartitionId, Move> moves = new LinkedHashMap<>();
@@ -61,13 +63,18 @@ final class ReplicaMoves implements ShardListener {
     }
 
     boolean isVerified() {
-      return verification != null && verification.hasPassed();
+      return verification != null && verification.hasPassed() && verification.isDurable();
     }
   }
 
-  ReplicaMoves(ShardEnvironment environment, Tasks tasks, Supplier<ClusterImage> cluster) {
+  ReplicaMoves(
+      ShardEnvironment environment,
+      Tasks tasks,
+      FlushScheduler flushes,
+      Supplier<ClusterImage> cluster) {
     this.environment = environment;
     this.tasks = tasks;
+    this.flushes = flushes;
     this.cluster = cluster;
     this.measuredNanos = environment.time().monotonicNanos();
   }
@@ -126,6 +133,8 @@ final class ReplicaMoves implements ShardListener {
         verified.add(new VerifiedReplica(move.partition.id(), move.image.partitionEpoch()));
       } else {
         unverified.add(move);
+        move.partition.requestFlush();
+        flushes.touched(Objects.requireNonNull(hosted.get(move.partition.id())));
       }
     }
     for (int from = 0; from < verified.size(); from += CONFIRMATIONS_PER_COMMAND) {

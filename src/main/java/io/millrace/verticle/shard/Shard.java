@@ -79,7 +79,7 @@ final class Shard {
     this.outbox = outbox;
     this.time = environment.time();
     this.flushes = flushScheduler(environment, tasks);
-    this.partitions = new ShardPartitions(environment, tasks, verifier(transactions));
+    this.partitions = new ShardPartitions(environment, tasks, peers, verifier(transactions));
     ShardMaintenance upkeep = new ShardMaintenance(environment, tasks, flushes);
     KeyIndexScheduler keyIndexes =
         new KeyIndexScheduler(environment.keyIndexes(), tasks, time, upkeep::isCompacting);
@@ -119,7 +119,7 @@ final class Shard {
     parts.add(new TierScheduler(environment, tasks, partitions, upkeep, replies, handBack));
     parts.addAll(List.of(keyIndexes, upkeep, fetcher));
     parts.add(new MirrorFetcher(environment, tasks, flushes, replies, handBack));
-    parts.add(new ReplicaMoves(environment, tasks, partitions::latestImage));
+    parts.add(new ReplicaMoves(environment, tasks, flushes, partitions::latestImage));
     parts.add(shares);
     if (!environment.isAlone()) {
       parts.add(new InSyncReplicaCheck(environment, partitions, replies, handBack));
@@ -281,8 +281,7 @@ final class Shard {
     reads.expire(time.monotonicNanos());
     sessions.expire(time.monotonicNanos());
     unpark();
-    partitions.countOffline();
-    partitions.retryOffline();
+    partitions.onUpkeepTick();
     parts.forEach(ShardListener::onUpkeepTick);
   }
 

@@ -11,9 +11,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.ClusterImage;
-import io.millrace.model.image.ClusterRetention;
 import io.millrace.model.image.ImageChanges;
-import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.partition.NameInUseException;
@@ -23,16 +21,15 @@ import io.millrace.partition.PartitionLogs.OpenedLog;
 import io.millrace.partition.PartitionLogs.Progress;
 import io.millrace.partition.TransactionVerifier;
 import io.millrace.replication.IsrProposal;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,22 +47,22 @@ final class ShardPartitions {
   private final List<PartitionRound> rounds = new ArrayList<>();
   private final ReplicaHealth health;
   private final OfflineReplicas offline;
+  private final RemovedReplicas removed;
   private final PartitionRemoval removal;
   private final ArrayDeque<Following> waiting = new ArrayDeque<>();
   private @Nullable Following current;
   private final PartitionEnvironment partitionEnvironment;
   private ClusterImage image = ClusterImage.empty();
-  private final NodeSettings nodeSettings;
-  private SettingValues broker;
-  private SettingValues defaults = TopicSettings.of(Map.of());
-  private SettingValues imposed = defaults;
+  private final ShardSettings shardSettings;
 
-  ShardPartitions(ShardEnvironment environment, Tasks tasks, TransactionVerifier transactions) {
+  ShardPartitions(
+      ShardEnvironment environment,
+      Tasks tasks,
+      ReplicaPeers peers,
+      TransactionVerifier transactions) {
     this.environment = environment;
     this.tasks = tasks;
-    this.nodeSettings =
-        NodeSettings.of(environment.settings(), environment::self, this::latestImage);
-    this.broker = environment.settings();
+    this.shardSettings = new ShardSettings(environment, this::latestImage);
     this.partitionEnvironment =
         new PartitionEnvironment(
             environment.self(),
@@ -74,7 +71,8 @@ final class ShardPartitions {
             this::activeEpoch,
             environment.settings().get(ServerSettings.PARTITION_PENDING_ACKS),
             transactions);
-    this.removal = new PartitionRemoval(environment.logs(), tasks);
+    this.removed = new RemovedReplicas(environment, peers, this::runDue);
+    this.removal = new PartitionRemoval(environment.logs(), tasks, removed);
     this.offline =
         new OfflineReplicas(environment.self(), this::activeEpoch, environment.metrics());
     this.health = new ReplicaHealth(environment, newRound(PartitionRound.A_MINUTE), offline);
@@ -138,11 +136,6 @@ final class ShardPartitions {
     return offline.resignations();
   }
 
-  /** Updates the metric and the registry of offline replicas. */
-  void countOffline() {
-    health.count(image);
-  }
-
   /** A round of all partitions that are opened from now on. */
   PartitionRound newRound(long ticks) {
     PartitionRound round = new PartitionRound(ticks);
@@ -168,14 +161,18 @@ final class ShardPartitions {
     Following following = waiting.remove();
     current = following;
     if (following.next.version() > image.version()) {
-      followSettings();
+      shardSettings.followBroker().ifPresent(now -> parts.forEach(part -> part.onSettings(now)));
       ImageChanges changes = following.next.changesSince(image);
       changes.deleted().forEach(topic -> closeAll(topic, following));
       following.next.tiersChangedSince(image).forEach(this::followPointer);
-      toFollow(following.next, changes).forEach(topic -> openOrFollow(topic, following));
-      removeClosed(following);
+      shardSettings
+          .followTopics(following.next, changes)
+          .forEach(topic -> openOrFollow(topic, following));
       image = following.next;
     }
+    following.removed.addAll(removed.takeDecided(image));
+    removeClosed(following);
+    health.interrupted().forEach(partition -> closeInterrupted(partition, following));
     reopenOffline(following);
     health.toCopyAnew(image).forEach(partition -> copyAnew(partition, following));
     following.stepDone();
@@ -189,33 +186,21 @@ final class ShardPartitions {
     }
   }
 
-  private void followSettings() {
-    SettingValues before = broker;
-    broker = nodeSettings.ofBroker();
-    if (!broker.given().equals(before.given())) {
-      parts.forEach(part -> part.onSettings(broker));
-    }
+  /** Called about every second. */
+  void onUpkeepTick() {
+    health.count(image);
+    removed.ask(image);
+    runDue();
   }
 
-  /** The topics that an image changes: all, if it changes the defaults. */
-  private Collection<TopicImage> toFollow(ClusterImage next, ImageChanges changes) {
-    List<SettingValues> before = List.of(defaults, imposed);
-    defaults = nodeSettings.topicDefaults();
-    imposed = new ClusterRetention(next).imposedOn(environment.self());
-    return before.equals(List.of(defaults, imposed))
-        ? Stream.concat(
-                changes.created().stream(),
-                changes.changed().stream().map(ImageChanges.Change::now))
-            .toList()
-        : next.topics();
-  }
-
-  /** Retries logs that met a shortage or need a new copy; applying an image does the same. */
-  void retryOffline() {
+  /** Reopens and removes the logs whose time has come; applying an image does the same. */
+  private void runDue() {
     if (current == null
         && waiting.isEmpty()
-        && !(offline.due(environment.time().monotonicNanos()).isEmpty()
-            && health.toCopyAnew(image).isEmpty())) {
+        && (removed.hasDecided()
+            || !offline.due(environment.time().monotonicNanos()).isEmpty()
+            || !health.toCopyAnew(image).isEmpty()
+            || !health.interrupted().isEmpty())) {
       follow(image, () -> {});
     }
   }
@@ -229,24 +214,28 @@ final class ShardPartitions {
     }
   }
 
+  /** Makes an offline replica of one whose cut met a shortage, so that it is opened again. */
+  private void closeInterrupted(Partition old, Following following) {
+    PartitionId id = old.id();
+    PartitionImage now = image.partition(id).orElseThrow();
+    IOException cause = old.replication().shortage().orElseThrow();
+    offline.add(id, old.name(), now, cause, environment.time().monotonicNanos());
+    afterClosing(id, following, () -> {});
+  }
+
   private void reopenOffline(Following following) {
     for (PartitionId id : offline.due(environment.time().monotonicNanos())) {
       TopicImage topic = image.topic(id.topicId()).orElse(null);
       PartitionImage partition = image.partition(id).orElse(null);
       if (topic != null && partition != null) {
         TopicPartition name = new TopicPartition(topic.name(), id.partition());
-        open(id, name, partition, settingsOf(topic), following);
+        open(id, name, partition, shardSettings.of(topic), following);
       }
     }
   }
 
-  private SettingValues settingsOf(TopicImage topic) {
-    SettingValues settings = imposed.orElse(nodeSettings.ofTopic(topic));
-    return topic.mirror().map(mirror -> mirror.retaining(settings)).orElse(settings);
-  }
-
   private void openOrFollow(TopicImage topic, Following following) {
-    SettingValues settings = settingsOf(topic);
+    SettingValues settings = shardSettings.of(topic);
     for (PartitionImage partition : topic.partitions()) {
       PartitionId id = topic.partitionId(partition.partition());
       HostedPartition hosted = open.get(id);
@@ -317,7 +306,7 @@ final class ShardPartitions {
   private void openAfter(
       LogTask<?> first, PartitionId id, TopicPartition name, Following following) {
     PartitionImage partition = following.next.partition(id).orElseThrow();
-    SettingValues settings = settingsOf(following.next.topic(id.topicId()).orElseThrow());
+    SettingValues settings = shardSettings.of(following.next.topic(id.topicId()).orElseThrow());
     LogTask<OpenedLog> opening = environment.logs().open(id, name, settings, following.next);
     following.steps++;
     tasks.run(
@@ -418,7 +407,7 @@ final class ShardPartitions {
   private void giveUp(PartitionId id, Following following) {
     HostedPartition hosted = open.remove(id);
     if (hosted != null || offline.reason(id).isPresent()) {
-      following.removed.add(id);
+      (mayBeAheadOfLeader(id, following.next) ? following.unsure : following.removed).add(id);
     }
     offline.remove(id);
     if (hosted != null) {
@@ -427,10 +416,21 @@ final class ShardPartitions {
     }
   }
 
+  /** Whether a replica that has moved away was out of sync, perhaps in a skipped image. */
+  private boolean mayBeAheadOfLeader(PartitionId id, ClusterImage next) {
+    PartitionImage before = image.partition(id).orElse(null);
+    PartitionImage now = next.partition(id).orElse(null);
+    return before != null
+        && now != null
+        && (!before.inSyncReplicas().contains(environment.self())
+            || now.leaderEpoch() > before.leaderEpoch() + 1);
+  }
+
   private void removeClosed(Following following) {
-    if (!following.removed.isEmpty()) {
+    if (!following.removed.isEmpty() || !following.unsure.isEmpty()) {
       following.steps++;
-      removal.remove(following.removed, following.closing, following.next, following::stepDone);
+      removal.remove(
+          following.removed, following.unsure, following.closing, image, following::stepDone);
     }
   }
 
@@ -447,6 +447,8 @@ final class ShardPartitions {
     open.clear();
     offline.close();
     Following last = new Following(image, () -> whenClosed.accept(progress, failures));
+    last.removed.addAll(removed.takeAll());
+    removeClosed(last);
     last.steps += closing.size();
     for (HostedPartition hosted : closing) {
       announceClosing(hosted);
@@ -473,6 +475,7 @@ final class ShardPartitions {
     private final ClusterImage next;
     private final Runnable whenFollowed;
     private final List<PartitionId> removed = new ArrayList<>();
+    private final List<PartitionId> unsure = new ArrayList<>();
     private final List<HostedPartition> closing = new ArrayList<>();
     private final ArrayDeque<Runnable> postponed = new ArrayDeque<>();
     private int steps = 1;

@@ -2,6 +2,7 @@ package io.millrace.log.simulation;
 
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
+import io.millrace.log.DiskFullException;
 import io.millrace.log.simulation.DiskOperation.Kind;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -38,6 +39,7 @@ public final class SimulatedDisk implements Disk {
   private Consumer<DiskOperation> observer = operation -> {};
   private Predicate<DiskOperation> failing = operation -> false;
   private Predicate<DiskOperation> ignoredSyncs = operation -> false;
+  private Predicate<DiskOperation> full = operation -> false;
   private long stopAt = Long.MAX_VALUE;
   private long capacityBytes = Long.MAX_VALUE;
   private Space space = Space.UNKNOWN;
@@ -78,6 +80,11 @@ public final class SimulatedDisk implements Disk {
   /** Makes these operations fail with EIO; a failed sync loses what it should have made durable. */
   public synchronized void failWhen(Predicate<DiskOperation> operation) {
     failing = operation;
+  }
+
+  /** Makes these writes and creations throw DiskFullException. */
+  public synchronized void fullWhen(Predicate<DiskOperation> operation) {
+    full = operation;
   }
 
   /** Lets these syncs return without having done anything. */
@@ -252,6 +259,10 @@ public final class SimulatedDisk implements Disk {
     }
     if (failing.test(operation)) {
       throw new IOException("Input/output error (simulated) at " + operation);
+    }
+    boolean needsSpace = kind == Kind.WRITE || kind == Kind.CREATE || kind == Kind.CREATE_DIRECTORY;
+    if (needsSpace && full.test(operation)) {
+      throw new DiskFullException("No space left on device (simulated)", new IOException("ENOSPC"));
     }
     return operation;
   }

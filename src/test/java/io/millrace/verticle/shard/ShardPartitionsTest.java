@@ -42,7 +42,8 @@ class ShardPartitionsTest {
   private final TopicImage topic = TestNode.topic("flights", 1, 1, Map.of());
   private final PartitionId partition = topic.partitionId(0);
   private final ShardPartitions partitions =
-      new ShardPartitions(environment(), tasks, TransactionVerifier.NOBODY);
+      new ShardPartitions(
+          environment(), tasks, (leader, question, listener) -> {}, TransactionVerifier.NOBODY);
 
   private ShardEnvironment environment() {
     return new ShardEnvironment(
@@ -77,13 +78,13 @@ class ShardPartitionsTest {
     // given
     partitions.follow(ClusterImage.empty().withTopic(topic).withVersion(1), () -> {});
     tasks.failNext(new DiskFullException("no space", new IOException("ENOSPC")));
-    partitions.retryOffline();
+    partitions.onUpkeepTick();
     int tasksAtOnce = tasks.waiting();
 
     // when
     time.advanceMs(RETRY_MS);
-    partitions.retryOffline();
-    partitions.retryOffline();
+    partitions.onUpkeepTick();
+    partitions.onUpkeepTick();
 
     // then
     assertThat(tasksAtOnce).isZero();
@@ -108,7 +109,7 @@ class ShardPartitionsTest {
     // when
     time.advanceMs(RETRY_MS);
     partitions.follow(ClusterImage.empty().withTopic(elsewhere).withVersion(2), () -> {});
-    partitions.retryOffline();
+    partitions.onUpkeepTick();
 
     // then
     tasks.runAll();
@@ -131,7 +132,7 @@ class ShardPartitionsTest {
     // when
     logs.logs.get(partition).damageFrom(0);
     partitions.get(partition).orElseThrow().partition().checkHealth();
-    partitions.countOffline();
+    partitions.onUpkeepTick();
 
     // then
     assertThat(unserved.all()).containsExactly(partition);
@@ -185,8 +186,7 @@ class ShardPartitionsTest {
 
     // when
     time.advanceMs(RETRY_MS);
-    partitions.retryOffline();
-    partitions.countOffline();
+    partitions.onUpkeepTick();
 
     // then
     assertThat(tasks.waiting()).isZero();

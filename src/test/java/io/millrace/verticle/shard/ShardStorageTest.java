@@ -3,9 +3,13 @@ package io.millrace.verticle.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.TypedBus;
+import io.millrace.bus.client.ReplicaClient;
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.link.Mirrors;
 import io.millrace.log.Batches;
+import io.millrace.log.Disk;
+import io.millrace.log.Journal;
+import io.millrace.log.LogTask;
 import io.millrace.log.ManualTime;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.compaction.NodeCompaction;
@@ -27,10 +31,13 @@ import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.control.VerifiedReplica;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.MovingReplicas;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.image.UnservedPartitions;
+import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionLogs;
 import io.millrace.partition.TransactionVerifier;
 import io.millrace.partition.storage.DirectoryLogs;
@@ -44,16 +51,19 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shard on a real data directory: what it checkpoints and keeps before it deletes. */
@@ -70,6 +80,12 @@ final class ShardStorageTest {
   private final ManualTime time = new ManualTime();
   private final Vertx vertx = Vertx.vertx();
   private final TypedBus bus = new TypedBus(vertx);
+  private final ArrayDeque<ReplicaClient.Listener> queries = new ArrayDeque<>();
+  private final List<VerifiedReplica> verified = new ArrayList<>();
+  private List<NodeId> replicas = BOTH;
+  private List<NodeId> removing = List.of();
+  private ReplicaMoves moves;
+  private StoredPartitions stored;
   private DataDirectory directory;
   private FlushScheduler flushes;
   private ShardMaintenance upkeep;
@@ -90,9 +106,8 @@ final class ShardStorageTest {
 
   private void openShard() throws IOException {
     SettingValues settings = BrokerSettings.of(Map.of("log.checkpoint.interval.ms", "86400000"));
-    PartitionLogs logs =
-        new DirectoryLogs(
-            StoredPartitions.check(directory, disk, 0), SELF, LogLimits.DEFAULTS, time);
+    stored = StoredPartitions.check(directory, disk, 0);
+    PartitionLogs logs = new DirectoryLogs(stored, SELF, LogLimits.DEFAULTS, time);
     ShardEnvironment environment =
         new ShardEnvironment(
             0,
@@ -106,7 +121,12 @@ final class ShardStorageTest {
             new TopicMeters(Metrics.NONE),
             new NodeCompaction(settings, Metrics.NONE, () -> 1),
             TestKeyIndexes.roomy(),
-            ReplicationEnvironment.ALONE,
+            new ReplicationEnvironment(
+                () -> true,
+                () -> 1,
+                (proposal, whenRefused) -> {},
+                verified::addAll,
+                new MovingReplicas()),
             SlowTransactions::new,
             BatchCheck.NONE,
             new UnservedPartitions(),
@@ -119,14 +139,22 @@ final class ShardStorageTest {
     replies = new FollowerReplyHandler(logs, flushes, upkeep);
     ReplicaFetcher idle =
         new ReplicaFetcher(environment, (leader, question, listener) -> {}, replies, () -> 1);
-    partitions = new ShardPartitions(environment, tasks, TransactionVerifier.NOBODY);
+    partitions =
+        new ShardPartitions(
+            environment,
+            tasks,
+            (leader, question, listener) -> queries.add(listener),
+            TransactionVerifier.NOBODY);
+    moves =
+        new ReplicaMoves(
+            environment, tasks, flushes, () -> ClusterImage.empty().withMetadataVersion(8));
     partitions.reportTo(
         List.of(
             new TierScheduler(environment, tasks, partitions, upkeep, replies, Runnable::run),
             upkeep,
             idle,
             new MirrorFetcher(environment, null, null, null, null),
-            new ReplicaMoves(environment, tasks, ClusterImage::empty)));
+            moves));
   }
 
   @AfterEach
@@ -260,6 +288,223 @@ final class ShardStorageTest {
         .containsExactly(FIRST_SEGMENT.getFileName().toString());
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 3, 0, 0", "1, 9, 0, 0", "-1, 3, 3, 0", "1, 2, 0, 1", "0, 9, 0, 1", "-1, 2, 2, 1"})
+  void shouldKeepAReplicaThatLeavesOutOfSyncIfTheLeaderLacksItsRecords(
+      int epoch, long endOfEpoch, long leadersStart, int strays) throws IOException {
+    // given
+    removeOutOfSync();
+
+    // when
+    answer(ErrorCode.NOT_LEADER_OR_FOLLOWER, 1, 3, 3);
+    tick(1_000);
+    boolean hasWaited = disk.exists(FIRST_SEGMENT);
+    answer(ErrorCode.NONE, epoch, endOfEpoch, leadersStart);
+
+    // then
+    assertThat(hasWaited).isTrue();
+    assertThat(disk.exists(FIRST_SEGMENT)).isFalse();
+    assertThat(directory.kept().strays()).hasSize(strays);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldKeepARemovedReplicaThatNoLeaderConfirms(boolean stops) throws IOException {
+    // given
+    removeOutOfSync();
+    queries.remove().onEnd();
+
+    // when
+    if (stops) {
+      partitions.closeAll((progress, failures) -> {});
+      tasks.runAll();
+    } else {
+      tick(30_000);
+    }
+
+    // then
+    assertThat(directory.kept().unconfirmed(ID)).hasSize(1);
+  }
+
+  @Test
+  void shouldIgnoreTheLateAnswerForAReplicaThatIsAssignedAgain() throws IOException {
+    // given
+    removeOutOfSync();
+    replicas = BOTH;
+    follow(2, List.of(OTHER), false);
+
+    // when
+    answer(ErrorCode.NONE, 1, 3, 0);
+
+    // then
+    assertThat(Batches.valuesFrom(log(), 0)).hasSize(3);
+  }
+
+  @Test
+  void shouldRemoveAReplicaThatLeavesInSyncAtOnce() throws IOException {
+    // given
+    replicas = List.of(OTHER);
+
+    // when
+    follow(2, replicas, false);
+
+    // then
+    assertThat(disk.exists(FIRST_SEGMENT)).isFalse();
+    assertThat(directory.kept().strays()).isEmpty();
+  }
+
+  @Test
+  void shouldSyncTheReplicaThatStaysBeforeItLetsTheOtherGo() {
+    // given
+    reply(3, 0, -1, batch(3));
+    removing = List.of(OTHER);
+    follow(1, BOTH, false);
+
+    // when
+    moves.onUpkeepTick();
+    while (tasks.waiting() > 1) {
+      tasks.runLast(); // The reads, but not the fsync.
+    }
+    moves.onUpkeepTick();
+    int verifiedBeforeSync = verified.size();
+    tasks.runAll();
+    moves.onUpkeepTick();
+
+    // then
+    assertThat(verifiedBeforeSync).isZero();
+    assertThat(verified).hasSize(1);
+    assertThat(log().durableEndOffset()).isEqualTo(4);
+  }
+
+  private void removeOutOfSync() {
+    follow(1, List.of(OTHER), false);
+    replicas = List.of(OTHER);
+    follow(2, replicas, false);
+  }
+
+  private void answer(ErrorCode error, int epoch, long endOfEpoch, long start) {
+    ReplicaClient.Listener query = queries.remove();
+    ReplicaFetchReply.Result result =
+        new ReplicaFetchReply.Result(
+            ID,
+            error,
+            "",
+            2,
+            ReplicaFetch.EPOCH_QUERY,
+            0,
+            start,
+            epoch,
+            endOfEpoch,
+            Optional.empty());
+    query.onPart(new ReplicaFetchReply(0, 0, List.of(result)));
+    query.onEnd();
+    tasks.runAll();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+  void shouldCompleteACutOnceAFullDiskHasSpace(int writesWithSpace) throws IOException {
+    // given
+    interruptCut(writesWithSpace);
+
+    // when
+    disk.fullWhen(operation -> false);
+    tick(5_000);
+    reply(log().endOffset(), 0, log().endOffset() > 3 ? 3 : -1, Optional.empty());
+
+    // then
+    assertThat(partitions.get(ID).orElseThrow().partition().canLead()).isTrue();
+    assertThat(Batches.valuesFrom(log(), 0)).hasSize(3);
+    assertThat(disk.list(ROOT.resolve("stray"))).hasSize(1);
+    Path kept = Path.of(directory.kept().strays().get(0).path());
+    assertThat(LogSurvey.of(disk, kept)).isEqualTo(new LogSurvey(3, 4, 1, List.of()));
+  }
+
+  @Test
+  void shouldNotTryACutAgainWhileTheVolumeIsFull() {
+    // given
+    interruptCut(0);
+    disk.setSpace(new Disk.Space(1 << 30, 4_096));
+    int operations = disk.operations().size();
+
+    // when
+    tick(5_000);
+
+    // then
+    assertThat(partitions.failure(ID)).isPresent();
+    assertThat(disk.operations()).hasSize(operations);
+  }
+
+  @Test
+  void shouldNotStopCleanlyWithAHalfCutLog() throws IOException {
+    // given
+    stored.recovered(image(ID, 1, BOTH, false), SELF);
+    interruptCut(0);
+    disk.fullWhen(operation -> false);
+
+    // when
+    stored.close(true);
+
+    // then
+    assertThat(DataDirectory.open(disk, ROOT, new LockFreeMachine()).previousStop().needsRecovery())
+        .isTrue();
+  }
+
+  @Test
+  void shouldStayOfflineIfAnFsyncFailsBesideACutWithoutSpace() {
+    // given
+    cutWithoutSpace(0);
+    disk.fullWhen(operation -> false);
+
+    // when
+    partitions.get(ID).orElseThrow().partition().onFailed(new IOException("EIO"));
+    tick(1_000);
+    tick(5_000);
+
+    // then
+    assertThat(partitions.get(ID).orElseThrow().partition().offline()).isPresent();
+  }
+
+  @Test
+  void shouldIgnoreAnFsyncThatBeganBeforeAnInterruptedCut() throws IOException {
+    // given
+    reply(3, 0, -1, batch(3));
+    follow(2, List.of(OTHER), true);
+    Partition partition = partitions.get(ID).orElseThrow().partition();
+    LogTask<Long> flush = partition.beginFlush(Journal.TailSink.NONE);
+    disk.fullWhen(operation -> operation.path().toString().contains("stray"));
+    reply(4, 0, 3, Optional.empty());
+    int operations = disk.operations().size();
+
+    // when
+    partition.onFlushed(flush.run());
+
+    // then
+    assertThat(disk.operations()).hasSize(operations);
+    assertThat(partition.replication().shortage()).isPresent();
+  }
+
+  private void interruptCut(int writesWithSpace) {
+    cutWithoutSpace(writesWithSpace);
+    tick(1_000);
+    assertThat(partitions.failure(ID)).isPresent();
+  }
+
+  /** Begins to cut offset 3, which shares its segment and so is copied to stray/. */
+  private void cutWithoutSpace(int writesWithSpace) {
+    reply(3, 0, -1, batch(3, 100));
+    follow(2, List.of(OTHER), true);
+    AtomicInteger left = new AtomicInteger(writesWithSpace);
+    disk.fullWhen(operation -> left.getAndDecrement() <= 0);
+    reply(4, 0, 3, Optional.empty());
+  }
+
+  private void tick(long afterMs) {
+    time.advanceMs(afterMs);
+    partitions.onUpkeepTick();
+    tasks.runAll();
+  }
+
   private PartitionLog log() {
     return partitions.get(ID).orElseThrow().partition().log();
   }
@@ -278,10 +523,10 @@ final class ShardStorageTest {
             Optional.of(OTHER),
             leaderEpoch,
             imageVersion,
-            BOTH,
+            replicas,
             inSync,
             List.of(),
-            List.of(),
+            removing,
             List.of(),
             isUnclean,
             List.of());
@@ -301,7 +546,11 @@ final class ShardStorageTest {
   }
 
   private Optional<RecordSlice> batch(long offset) {
-    ByteBuffer batch = Batches.sized(time.wallClockMs(), 1, 600);
+    return batch(offset, 600);
+  }
+
+  private Optional<RecordSlice> batch(long offset, int sizeBytes) {
+    ByteBuffer batch = Batches.sized(time.wallClockMs(), 1, sizeBytes);
     BatchHeader.setBaseOffset(batch, 0, offset);
     BatchHeader.setLeaderEpoch(batch, 0, 1);
     return Optional.of(BufferSlice.of(batch));
