@@ -75,7 +75,8 @@ public record DiskStatus(
             : "Node %s cannot use its replicas of %s partitions.".formatted(node, offline.size()),
         "Their log cannot be opened, or a write failed: %s.".formatted(reasons.get(first)),
         evidence,
-        "Repair the disk or do what the cause says, then restart the node: it goes on with what it has. Delete"
+        "If space or open files are short, provide them: the replica returns by itself. Otherwise"
+            + " repair the disk or do what the cause says, then restart the node: it goes on with what it has. Delete"
             + " nothing, since this may be the last copy. 'millrace log export' prints what can still be read from a"
             + " partition's folder.",
         "millrace cluster nodes",
@@ -92,7 +93,8 @@ public record DiskStatus(
             ? "The disk of node %s is full: it takes no more records.".formatted(node)
             : "The disk of node %s is %s %% full.".formatted(node, usedPercent),
         otherBytes > recordBytes
-            ? "Most of what is on it, %s, is not Millrace's.".formatted(bytes(otherBytes))
+            ? "Most of what is on it, %s, is not Millrace's, or is in offline or set-aside replicas."
+                .formatted(bytes(otherBytes))
             : "Its topics keep %s of records.".formatted(bytes(recordBytes)),
         List.of(
             new Evidence("free", bytes(usableBytes) + " of " + bytes(totalBytes)),

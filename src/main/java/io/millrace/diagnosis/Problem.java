@@ -62,7 +62,7 @@ public record Problem(
         "a partition has too few replicas for acks=all",
         "partitions have too few replicas for acks=all"),
     NODE_AWAY("a node is away", "nodes are away"),
-    DISK_FAILED("a disk failed", "disks failed"),
+    DISK_FAILED("a node has offline replicas", "nodes have offline replicas"),
     DISK_FULL("a disk fills up", "disks fill up"),
     RESTORE_UNFINISHED("a restore is unfinished", "nodes find a restore unfinished"),
     STORE_NOT_OWNED("the object store is not this cluster's", "nodes find another cluster's store"),

@@ -70,7 +70,7 @@ public final class StrayRecords implements ProblemSource {
             evidence(shown),
             (strays.size() > SHOWN ? "Only " + SHOWN + " are listed; stray/ has them all. " : "")
                 + "They may be the only copy. 'millrace log export' prints them. If they are not needed,"
-                + " delete their folders in stray/, also while the node runs.",
+                + " delete their folders, also while the node runs.",
             "millrace log export " + shown.get(0).path(),
             List.of(Resource.CLUSTER)));
   }

@@ -54,6 +54,11 @@ public interface PartitionLogs {
   /** Notes that no leader has confirmed that end, so {@link #remove} sets the files aside. */
   default void onUnconfirmed(PartitionId id) {}
 
+  /** Whether a shortage has kept {@link #remove} from doing so. Does not block. */
+  default boolean awaitsSpace(PartitionId id) {
+    return false;
+  }
+
   /**
    * The records that a replica had and has lost, also while it fetches them again, until {@link
    * #endRepair}. Does not block.

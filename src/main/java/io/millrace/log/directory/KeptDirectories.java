@@ -71,6 +71,7 @@ public final class KeptDirectories {
   private final Checkpoints checkpoints;
   private final Map<PartitionId, List<Kept>> strays = new ConcurrentHashMap<>();
   private final Map<PartitionId, List<Kept>> repairs = new ConcurrentHashMap<>();
+  private final Set<PartitionId> awaitingSpace = ConcurrentHashMap.newKeySet();
 
   KeptDirectories(Disk disk, Path root, PartitionDirectories partitions, Checkpoints checkpoints)
       throws IOException {
@@ -133,7 +134,19 @@ public final class KeptDirectories {
             (before, next) -> Stream.concat(before.stream(), next.stream()).toList());
   }
 
-  /** The directories in {@code stray/} as they are on the disk now. */
+  /**
+   * Notes whether an unconfirmed replica is still in its place, since a shortage keeps it from
+   * moving to {@code stray/}; returns whether that is news.
+   */
+  public boolean setAwaitsSpace(PartitionId id, boolean isSo) {
+    return isSo ? awaitingSpace.add(id) : awaitingSpace.remove(id);
+  }
+
+  public boolean awaitsSpace(PartitionId id) {
+    return awaitingSpace.contains(id);
+  }
+
+  /** The directories in {@code stray/}, or bound for it, as they are on the disk now. */
   public List<StrayDirectory> strays() throws IOException {
     List<StrayDirectory> found = new ArrayList<>();
     for (Kept kept : strays.values().stream().flatMap(List::stream).toList()) {
@@ -142,6 +155,15 @@ public final class KeptDirectories {
         TopicPartition name =
             PartitionDirectory.parseName(path.getFileName().toString()).orElseThrow();
         found.add(new StrayDirectory(name, path.toString(), kept.reason(), sizeOfSegments(path)));
+      }
+    }
+    for (PartitionId id : awaitingSpace) {
+      PartitionDirectory place = partitions.get(id).orElse(null);
+      if (place != null && disk.exists(place.path())) {
+        long sizeBytes = sizeOfSegments(place.path());
+        found.add(
+            new StrayDirectory(
+                place.name(), place.path().toString(), Reason.UNCONFIRMED, sizeBytes));
       }
     }
     found.sort(Comparator.comparing(StrayDirectory::path));

@@ -206,6 +206,11 @@ public final class DirectoryLogs implements PartitionLogs {
   }
 
   @Override
+  public boolean awaitsSpace(PartitionId id) {
+    return directory.kept().awaitsSpace(id);
+  }
+
+  @Override
   public Optional<Journal> journal() {
     return directory.journal();
   }

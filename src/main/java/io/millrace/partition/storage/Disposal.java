@@ -140,11 +140,11 @@ final class Disposal {
       }
     } catch (TransientDiskException e) {
       if (kept.abandonCut(place.id(), path)) {
-        trash.report(records, fate);
+        reportKept(records, fate, path);
       }
       throw e;
     }
-    trash.report(records, fate);
+    reportKept(records, fate, path);
   }
 
   private static Fate placeOf(Cut cut) {
@@ -198,7 +198,7 @@ final class Disposal {
     return (from, end, size) -> {
       Records records = new Records(place.id(), place.name(), reason, from, end, size);
       Path path = createForCut(Fate.STRAY, records, known);
-      trash.report(records, Fate.STRAY);
+      reportKept(records, Fate.STRAY, path);
       return path;
     };
   }
@@ -207,21 +207,23 @@ final class Disposal {
       throws IOException {
     long from = records.fromOffset();
     Reason inStray = records.reason() == Cut.UNCONFIRMED ? Reason.UNCONFIRMED : Reason.CUT;
-    Path path =
-        kept.createForCut(
-            shelf == Fate.STRAY ? KeptDirectories.STRAY : KeptDirectories.REPAIR,
-            records.id(),
-            records.name(),
-            shelf == Fate.STRAY ? inStray : Reason.REPLACED,
-            new PartitionCheckpoint(known.recoveryPoint(), known.highWatermark(), from));
+    return kept.createForCut(
+        shelf == Fate.STRAY ? KeptDirectories.STRAY : KeptDirectories.REPAIR,
+        records.id(),
+        records.name(),
+        shelf == Fate.STRAY ? inStray : Reason.REPLACED,
+        new PartitionCheckpoint(known.recoveryPoint(), known.highWatermark(), from));
+  }
+
+  private void reportKept(Records records, Fate shelf, Path path) {
     LOG.warn(
         "keeping the records of {} from offset {} on in {}: they may have been acknowledged;"
             + " reason={}",
         records.name(),
-        from,
+        records.fromOffset(),
         path,
         records.reason().label());
-    return path;
+    trash.report(records, shelf);
   }
 
   /**
@@ -242,6 +244,34 @@ final class Disposal {
         read(new PartitionDirectory(id, name, path), why, known, isTorn).records(),
         shelf.equals(KeptDirectories.STRAY) ? Fate.STRAY : Fate.REPAIR);
     return path;
+  }
+
+  /**
+   * Moves the directory of a closed log that is not assigned here to {@code stray/}. Returns false
+   * if it is unconfirmed, and {@link KeptDirectories#awaitsSpace awaits space} for that.
+   */
+  boolean setAsideUnassigned(
+      PartitionDirectory place, RemovalRule.Decision decision, boolean isTorn) throws IOException {
+    Reason reason =
+        switch (decision) {
+          case STRAY -> Reason.UNKNOWN;
+          case UNCONFIRMED -> Reason.UNCONFIRMED;
+          default -> Reason.REPLACED;
+        };
+    try {
+      Path path = setAside(KeptDirectories.STRAY, place.id(), place.name(), reason, isTorn);
+      LOG.warn(
+          "setting a directory aside that the metadata does not assign to this node: {}", path);
+      return true;
+    } catch (TransientDiskException e) {
+      if (reason != Reason.UNCONFIRMED) {
+        throw e;
+      } else if (kept.setAwaitsSpace(place.id(), true)) {
+        LOG.warn(
+            "cannot move {} to stray/ yet, keeping it in place: {}", place.path(), e.toString());
+      }
+      return false;
+    }
   }
 
   /** Removes a closed log for good. Its former files go only with a deleted topic. */

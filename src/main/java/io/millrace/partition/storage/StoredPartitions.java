@@ -179,7 +179,7 @@ public final class StoredPartitions {
 
   private synchronized void removeUnlessAssigned(PartitionId id, ClusterImage image, NodeId self)
       throws IOException {
-    if (!assigned.containsKey(id)) {
+    if (!assigned.containsKey(id) && !kept.awaitsSpace(id)) {
       remove(id, image, self);
     }
   }
@@ -249,9 +249,9 @@ public final class StoredPartitions {
   private synchronized void remove(PartitionId id, ClusterImage image, NodeId self)
       throws IOException {
     PartitionDirectory partition = directory.partition(id).orElse(null);
+    boolean wasAssigned = assigned.remove(id) != null || kept.awaitsSpace(id);
     RemovalRule.Decision decision =
-        RemovalRule.decide(
-            image, self, id, assigned.remove(id) != null, isInDoubt(id), () -> lastEpoch(id));
+        RemovalRule.decide(image, self, id, wasAssigned, isInDoubt(id), () -> lastEpoch(id));
     if (decision == RemovalRule.Decision.KEEP) {
       return;
     }
@@ -259,18 +259,11 @@ public final class StoredPartitions {
       Optional<TopicImage> topic = image.topic(id.topicId());
       topic.ifPresent(living -> disposal.onTopic(id, living));
       Folder reason = topic.isPresent() ? Folder.REPLICA_MOVED : Folder.TOPIC_DELETED;
-      disposal.remove(id, reason, lastStop(id) == LastStop.MACHINE_DIED);
+      disposal.remove(id, reason, isTorn(id));
     } else {
-      if (partition != null) {
-        Reason reason =
-            switch (decision) {
-              case STRAY -> Reason.UNKNOWN;
-              case UNCONFIRMED -> Reason.UNCONFIRMED;
-              default -> Reason.REPLACED;
-            };
-        LOG.warn(
-            "setting a directory aside that the metadata does not assign to this node: {}",
-            setAside(KeptDirectories.STRAY, id, partition.name(), reason));
+      if (partition != null && !disposal.setAsideUnassigned(partition, decision, isTorn(id))) {
+        unconfirmed.remove(id); // Its leader is asked again.
+        return;
       }
       kept.strayRepairs(id, Reason.REPLACED);
     }
@@ -279,15 +272,14 @@ public final class StoredPartitions {
     settle(id);
   }
 
-  private Path setAside(String shelf, PartitionId id, TopicPartition name, Reason reason)
-      throws IOException {
-    boolean isTorn = lastStop(id) == LastStop.MACHINE_DIED;
-    return disposal.setAside(shelf, id, name, reason, isTorn);
+  private boolean isTorn(PartitionId id) {
+    return lastStop(id) == LastStop.MACHINE_DIED;
   }
 
   private void settle(PartitionId id) throws IOException {
     directory.replay().settle(id);
     losses.forget(id);
+    kept.setAwaitsSpace(id, false);
     exits.remove(id);
     interrupted.remove(id);
     unconfirmed.remove(id);
@@ -304,6 +296,7 @@ public final class StoredPartitions {
   synchronized PartitionDirectory prepare(
       PartitionId id, TopicPartition name, ClusterImage image, NodeId self) throws IOException {
     assigned.put(id, image.version());
+    kept.setAwaitsSpace(id, false);
     disposal.onTopic(id, image.topic(id.topicId()).orElseThrow());
     PartitionImage partition = image.partition(id).orElseThrow();
     boolean isOut = !partition.mayLead(self) && !partition.isLedBy(self);
@@ -424,7 +417,7 @@ public final class StoredPartitions {
         directory.whyUnreadable(name).isPresent()
             || RecoveryEpochs.separate(lastEpoch(id), partition.leaderEpoch());
     String shelf = mayBeUnique ? KeptDirectories.STRAY : KeptDirectories.REPAIR;
-    Path former = setAside(shelf, id, name, Reason.REPLACED);
+    Path former = disposal.setAside(shelf, id, name, Reason.REPLACED, isTorn(id));
     checkpoints.store();
     settle(id);
     LOG.warn(

@@ -75,29 +75,34 @@ final class PartitionRemoval {
 
   private void removeFiles(
       List<PartitionId> ids, List<PartitionId> unsure, ClusterImage image, Runnable whenDone) {
-    Map<PartitionId, EpochEnd> toConfirm = new LinkedHashMap<>(); // Filled by the task.
+    Map<PartitionId, EpochEnd> toConfirm = new LinkedHashMap<>(); // The task fills both.
+    List<PartitionId> now = new ArrayList<>(ids);
+    Runnable finish =
+        () -> {
+          now.stream().filter(logs::awaitsSpace).forEach(removed::postpone);
+          removed.add(toConfirm, image);
+          whenDone.run();
+        };
     tasks.run(
         Tasks.Pool.MAINTENANCE,
         () -> {
-          List<PartitionId> now = new ArrayList<>(ids);
           for (PartitionId id : unsure) {
-            logs.endToConfirm(id).ifPresentOrElse(end -> toConfirm.put(id, end), () -> now.add(id));
+            image
+                .partition(id)
+                .flatMap(living -> logs.endToConfirm(id))
+                .ifPresentOrElse(end -> toConfirm.put(id, end), () -> now.add(id));
           }
           logs.remove(now, image).run();
           return true;
         },
-        done -> {
-          removed.add(toConfirm, image);
-          whenDone.run();
-        },
+        done -> finish.run(),
         failure -> {
           LOGGER.warn(
               "cannot remove the files of partitions, the next start tries again: partitions={}"
                   + " cause={}",
-              ids.size() + unsure.size() - toConfirm.size(),
+              now.size(),
               failure.toString());
-          removed.add(toConfirm, image);
-          whenDone.run();
+          finish.run();
         });
   }
 }

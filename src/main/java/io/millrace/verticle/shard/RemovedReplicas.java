@@ -30,11 +30,15 @@ final class RemovedReplicas {
   private static final long WAIT_NANOS = 30_000_000_000L;
 
   private static final long QUERY_TIMEOUT_NANOS = 2_000_000_000L;
+  private static final long RETRY_NANOS = 5_000_000_000L;
 
   private final ShardEnvironment environment;
   private final ReplicaPeers peers;
   private final Runnable whenAnswered;
   private final Map<PartitionId, Replica> waiting = new LinkedHashMap<>();
+
+  /** The replicas that a full disk has kept from being set aside, with the time of the attempt. */
+  private final Map<PartitionId, Long> postponed = new LinkedHashMap<>();
 
   private enum State {
     UNASKED,
@@ -90,17 +94,45 @@ final class RemovedReplicas {
     queries.forEach((leader, query) -> peers.fetch(leader, query.question(nowNanos), query));
   }
 
-  boolean hasDecided() {
+  void postpone(PartitionId id) {
+    postponed.put(id, environment.time().monotonicNanos());
+  }
+
+  /** Takes the postponed ones whose removal begins anew. */
+  List<PartitionId> takePostponed(ClusterImage image) {
+    postponed.keySet().removeIf(id -> isAssigned(id, image));
+    List<PartitionId> due =
+        postponed.entrySet().stream()
+            .filter(each -> isRetryDue(each.getValue()) || image.partition(each.getKey()).isEmpty())
+            .map(Map.Entry::getKey)
+            .toList();
+    due.forEach(postponed::remove);
+    return due;
+  }
+
+  private boolean isRetryDue(long sinceNanos) {
+    return environment.time().monotonicNanos() - sinceNanos >= RETRY_NANOS;
+  }
+
+  private boolean isAssigned(PartitionId id, ClusterImage image) {
+    return image
+        .partition(id)
+        .filter(now -> now.replicas().contains(environment.self()))
+        .isPresent();
+  }
+
+  /** Whether there is one to take. */
+  boolean hasDue() {
+    return hasDecided() || postponed.values().stream().anyMatch(this::isRetryDue);
+  }
+
+  private boolean hasDecided() {
     return waiting.values().stream().anyMatch(Replica::isDecided);
   }
 
   /** Takes those whose files can go now, and forgets those that the image assigns here again. */
   List<PartitionId> takeDecided(ClusterImage image) {
-    NodeId self = environment.self();
-    waiting
-        .keySet()
-        .removeIf(
-            id -> image.partition(id).filter(now -> now.replicas().contains(self)).isPresent());
+    waiting.keySet().removeIf(id -> isAssigned(id, image));
     return take(each -> each.getValue().isDecided() || image.partition(each.getKey()).isEmpty());
   }
 

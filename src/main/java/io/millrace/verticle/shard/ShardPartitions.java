@@ -171,6 +171,7 @@ final class ShardPartitions {
       image = following.next;
     }
     following.removed.addAll(removed.takeDecided(image));
+    following.unsure.addAll(removed.takePostponed(image));
     removeClosed(following);
     health.interrupted().forEach(partition -> closeInterrupted(partition, following));
     reopenOffline(following);
@@ -197,7 +198,7 @@ final class ShardPartitions {
   private void runDue() {
     if (current == null
         && waiting.isEmpty()
-        && (removed.hasDecided()
+        && (removed.hasDue()
             || !offline.due(environment.time().monotonicNanos()).isEmpty()
             || !health.toCopyAnew(image).isEmpty()
             || !health.interrupted().isEmpty())) {

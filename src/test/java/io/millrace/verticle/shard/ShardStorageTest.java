@@ -326,6 +326,28 @@ final class ShardStorageTest {
     assertThat(directory.kept().unconfirmed(ID)).hasSize(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldReportARemovedReplicaThatAFullDiskKeepsInPlaceAndAskAgain(boolean confirms)
+      throws IOException {
+    // given
+    removeOutOfSync();
+    queries.remove().onEnd();
+    disk.fullWhen(operation -> true);
+    tick(30_000);
+    List<String> reported = directory.kept().strays().stream().map(each -> each.path()).toList();
+
+    // when
+    disk.fullWhen(operation -> confirms && operation.path().toString().contains("stray"));
+    tick(5_000);
+    answer(ErrorCode.NONE, 1, confirms ? 3 : 2, 0);
+
+    // then
+    assertThat(reported).containsExactly(FIRST_SEGMENT.getParent().toString());
+    assertThat(disk.exists(FIRST_SEGMENT)).isFalse();
+    assertThat(directory.kept().strays()).hasSize(confirms ? 0 : 1);
+  }
+
   @Test
   void shouldIgnoreTheLateAnswerForAReplicaThatIsAssignedAgain() throws IOException {
     // given
