@@ -19,4 +19,19 @@ public record PartitionCheckpoint(long recoveryPoint, long highWatermark, long l
               .formatted(recoveryPoint, highWatermark, logStartOffset));
     }
   }
+
+  /**
+   * The checkpoint by which to report and export the files of a closed log. A log that starts over
+   * is checkpointed as empty at its new start first, which would hide the records that it still
+   * has. Never open a log with the result: its start must not go back.
+   *
+   * @param firstOffset the base offset of the first segment
+   * @param endOffset the offset after the last whole batch
+   */
+  public PartitionCheckpoint covering(long firstOffset, long endOffset) {
+    boolean isEmpty = Math.max(recoveryPoint, highWatermark) <= logStartOffset;
+    return isEmpty && firstOffset < endOffset && endOffset < logStartOffset
+        ? new PartitionCheckpoint(endOffset, firstOffset, firstOffset)
+        : this;
+  }
 }

@@ -54,7 +54,7 @@ public final class LogExport {
   public record Result(
       long exported, long aborted, long undecided, long firstUndecidedOffset, long damagedRanges) {}
 
-  private final TransactionOutcomes outcomes = new TransactionOutcomes();
+  private final TransactionOutcomes outcomes;
   private final boolean withUndecided;
   private final long logStartOffset;
   private final Sink sink;
@@ -64,7 +64,9 @@ public final class LogExport {
   private long firstUndecidedOffset = -1;
   private long damagedRanges;
 
-  private LogExport(boolean withUndecided, long logStartOffset, Sink sink) {
+  private LogExport(
+      TransactionOutcomes outcomes, boolean withUndecided, long logStartOffset, Sink sink) {
+    this.outcomes = outcomes;
     this.withUndecided = withUndecided;
     this.logStartOffset = logStartOffset;
     this.sink = sink;
@@ -82,16 +84,26 @@ public final class LogExport {
       throws IOException {
     LogSalvage log = new LogSalvage(disk, directory);
     Optional<PartitionCheckpoint> found = checkpoint(disk, directory, partition, sink);
-    PartitionCheckpoint known = found.orElse(PartitionCheckpoint.NONE);
-    LogExport export = new LogExport(withUndecided, known.logStartOffset(), sink);
+    PartitionCheckpoint stored = found.orElse(PartitionCheckpoint.NONE);
+    TransactionOutcomes outcomes = new TransactionOutcomes();
+    long end = log.scan(knownEnd(stored), outcomes);
+    outcomes.rewind();
+    PartitionCheckpoint known = stored.covering(log.startOffset(), end);
+    if (!known.equals(stored)) {
+      sink.note(
+          "this log was about to start over at offset %s: the partition may have deleted its records"
+              .formatted(stored.logStartOffset()));
+    }
+    LogExport export = new LogExport(outcomes, withUndecided, known.logStartOffset(), sink);
     if (found.isPresent() && known.logStartOffset() < log.startOffset()) {
       export.damage(known.logStartOffset(), log.startOffset(), MISSING);
     }
-    long end = export.read(log, Math.max(known.recoveryPoint(), known.highWatermark()));
-    if (found.isPresent() && end > known.highWatermark()) {
+    end = export.read(log, knownEnd(known));
+    long committedEnd = Math.max(known.highWatermark(), known.logStartOffset());
+    if (found.isPresent() && end > committedEnd) {
       sink.note(
           "offsets "
-              + known.highWatermark()
+              + committedEnd
               + " to "
               + (end - 1)
               + " are above the last checkpointed high watermark: they are exported, but may"
@@ -103,6 +115,10 @@ public final class LogExport {
         export.undecided,
         export.firstUndecidedOffset,
         export.damagedRanges);
+  }
+
+  private static long knownEnd(PartitionCheckpoint known) {
+    return Math.max(known.recoveryPoint(), known.highWatermark());
   }
 
   private static Optional<PartitionCheckpoint> checkpoint(
@@ -132,8 +148,6 @@ public final class LogExport {
   }
 
   private long read(LogSalvage log, long knownEnd) throws IOException {
-    log.scan(knownEnd, outcomes);
-    outcomes.rewind();
     return log.scan(
         knownEnd,
         new LogSalvage.Visitor() {

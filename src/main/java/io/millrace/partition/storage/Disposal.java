@@ -405,7 +405,7 @@ final class Disposal {
           origin.id(),
           origin.name(),
           origin.reason(),
-          origin.logStartOffset(),
+          origin.checkpoint().logStartOffset(),
           origin.endOffset(),
           sum(segmentSizes));
     }
@@ -415,12 +415,14 @@ final class Disposal {
   private Content read(
       PartitionDirectory place, Removal reason, PartitionCheckpoint known, boolean isTorn) {
     Map<Long, Long> sizes = Map.of();
-    long end = Math.max(known.logStartOffset(), known.recoveryPoint());
+    PartitionCheckpoint ofFiles = known;
+    long end = -1;
     int lastEpoch = -1;
     try {
       sizes = LogSurvey.segmentSizes(disk, place.path());
       LogSurvey survey = LogSurvey.of(disk, place.path());
-      end = Math.max(end, survey.endOffset());
+      end = survey.endOffset();
+      ofFiles = known.covering(survey.firstOffset(), end);
       lastEpoch = survey.lastEpoch();
     } catch (IOException e) {
       LOG.warn("cannot read {}, which is being removed: {}", place.path(), e.toString());
@@ -432,9 +434,9 @@ final class Disposal {
             reason,
             topics.getOrDefault(place.id(), TrashEntry.Topic.UNKNOWN),
             known.logStartOffset(),
-            end,
+            Math.max(end, Math.max(ofFiles.logStartOffset(), ofFiles.recoveryPoint())),
             lastEpoch,
-            known,
+            ofFiles,
             isTorn),
         sizes);
   }

@@ -27,6 +27,7 @@ import io.millrace.log.directory.TrashLimits;
 import io.millrace.log.inspect.LogExport;
 import io.millrace.log.simulation.DiskOperation.Kind;
 import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Removal.Cut;
 import io.millrace.model.Removal.Trim;
@@ -88,6 +89,10 @@ final class TrashTest {
     node.stop();
     node.trashLimits = limits;
     node.start(image);
+    listen();
+  }
+
+  private void listen() {
     trash()
         .listen(
             new RemovalListener() {
@@ -139,6 +144,10 @@ final class TrashTest {
 
   /** The offsets that an export of all entries has, and its complaints of damage. */
   private List<Object> exported() throws IOException {
+    return exported(trash().entries().stream().map(TrashEntry::path).toList());
+  }
+
+  private List<Object> exported(List<Path> folders) throws IOException {
     List<Object> found = new ArrayList<>();
     LogExport.Sink sink =
         new LogExport.Sink() {
@@ -155,14 +164,48 @@ final class TrashTest {
           @Override
           public void note(String text) {}
         };
-    for (TrashEntry entry : trash().entries()) {
-      LogExport.run(node.disk, entry.path(), 0, false, sink);
+    for (Path folder : folders) {
+      LogExport.run(node.disk, folder, 0, false, sink);
     }
     return found;
   }
 
   private static List<Long> offsets(long from, long toExclusive) {
     return LongStream.range(from, toExclusive).boxed().toList();
+  }
+
+  @Test
+  void shouldReportAndExportAMovedReplicaThatWasAboutToStartOver() throws IOException {
+    // given
+    killBeforeStartingOver();
+    List<NodeId> other = List.of(OTHER);
+
+    // when
+    node.check();
+    listen();
+    node.stored.recovered(image(ID, OTHER, EPOCH + 1, other, other, List.of()), SELF);
+
+    // then
+    assertThat(events).containsExactly("replica-moved 0-35 STRAY");
+    assertThat(exported(List.of(Path.of(node.strays().get(0).path())))).isEqualTo(offsets(0, 35));
+  }
+
+  @Test
+  void shouldListAndExportADeletedReplicaThatWasAboutToStartOver() throws IOException {
+    // given
+    killBeforeStartingOver();
+
+    // when
+    node.start(DELETED);
+
+    // then
+    assertThat(trash().entries()).extracting(TrashEntry::fromOffset).containsExactly(0L);
+    assertThat(exported()).isEqualTo(offsets(0, 35));
+  }
+
+  private void killBeforeStartingOver() throws IOException {
+    node.logs.checkpoint(Map.of(ID, new Progress(50, 50, 50))).run();
+    node.kill();
   }
 
   @Test
