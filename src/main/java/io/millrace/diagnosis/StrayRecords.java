@@ -68,7 +68,11 @@ public final class StrayRecords implements ProblemSource {
                 .map(StrayRecords::cause)
                 .collect(Collectors.joining(" ")),
             evidence(shown),
-            (strays.size() > SHOWN ? "Only " + SHOWN + " are listed; stray/ has them all. " : "")
+            (strays.size() > SHOWN
+                    ? "Only "
+                        + SHOWN
+                        + " are listed; the others are in stray/, or move there once the disk has space. "
+                    : "")
                 + "They may be the only copy. 'millrace log export' prints them. If they are not needed,"
                 + " delete their folders, also while the node runs.",
             "millrace log export " + shown.get(0).path(),

@@ -54,9 +54,12 @@ public interface PartitionLogs {
   /** Notes that no leader has confirmed that end, so {@link #remove} sets the files aside. */
   default void onUnconfirmed(PartitionId id) {}
 
-  /** Whether a shortage has kept {@link #remove} from doing so. Does not block. */
-  default boolean awaitsSpace(PartitionId id) {
-    return false;
+  /**
+   * The partitions of all shards whose files a shortage has kept in place, at {@link #remove} or at
+   * the start. Does not block.
+   */
+  default Set<PartitionId> awaitingSpace() {
+    return Set.of();
   }
 
   /**

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,7 +72,7 @@ public final class KeptDirectories {
   private final Checkpoints checkpoints;
   private final Map<PartitionId, List<Kept>> strays = new ConcurrentHashMap<>();
   private final Map<PartitionId, List<Kept>> repairs = new ConcurrentHashMap<>();
-  private final Set<PartitionId> awaitingSpace = ConcurrentHashMap.newKeySet();
+  private final Map<PartitionId, Reason> awaitingSpace = new ConcurrentHashMap<>();
 
   KeptDirectories(Disk disk, Path root, PartitionDirectories partitions, Checkpoints checkpoints)
       throws IOException {
@@ -134,16 +135,19 @@ public final class KeptDirectories {
             (before, next) -> Stream.concat(before.stream(), next.stream()).toList());
   }
 
-  /**
-   * Notes whether an unconfirmed replica is still in its place, since a shortage keeps it from
-   * moving to {@code stray/}; returns whether that is news.
-   */
-  public boolean setAwaitsSpace(PartitionId id, boolean isSo) {
-    return isSo ? awaitingSpace.add(id) : awaitingSpace.remove(id);
+  /** Notes that a shortage keeps a replica from moving to {@code stray/}; returns if it is news. */
+  public boolean awaitSpace(PartitionId id, Reason reason) {
+    return awaitingSpace.put(id, reason) == null;
   }
 
-  public boolean awaitsSpace(PartitionId id) {
-    return awaitingSpace.contains(id);
+  /** Notes that such a replica has left its place, or stays there for good. */
+  public void endWaitForSpace(PartitionId id) {
+    awaitingSpace.remove(id);
+  }
+
+  /** The replicas that are still in their places for a shortage; a live view. */
+  public Set<PartitionId> awaitingSpace() {
+    return Collections.unmodifiableSet(awaitingSpace.keySet());
   }
 
   /** The directories in {@code stray/}, or bound for it, as they are on the disk now. */
@@ -157,13 +161,13 @@ public final class KeptDirectories {
         found.add(new StrayDirectory(name, path.toString(), kept.reason(), sizeOfSegments(path)));
       }
     }
-    for (PartitionId id : awaitingSpace) {
-      PartitionDirectory place = partitions.get(id).orElse(null);
+    for (Map.Entry<PartitionId, Reason> waiting : awaitingSpace.entrySet()) {
+      PartitionDirectory place = partitions.get(waiting.getKey()).orElse(null);
       if (place != null && disk.exists(place.path())) {
         long sizeBytes = sizeOfSegments(place.path());
         found.add(
             new StrayDirectory(
-                place.name(), place.path().toString(), Reason.UNCONFIRMED, sizeBytes));
+                place.name(), place.path().toString(), waiting.getValue(), sizeBytes));
       }
     }
     found.sort(Comparator.comparing(StrayDirectory::path));

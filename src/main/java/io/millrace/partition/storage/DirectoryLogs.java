@@ -206,8 +206,8 @@ public final class DirectoryLogs implements PartitionLogs {
   }
 
   @Override
-  public boolean awaitsSpace(PartitionId id) {
-    return directory.kept().awaitsSpace(id);
+  public Set<PartitionId> awaitingSpace() {
+    return directory.kept().awaitingSpace();
   }
 
   @Override

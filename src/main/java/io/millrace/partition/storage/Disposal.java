@@ -247,11 +247,11 @@ final class Disposal {
   }
 
   /**
-   * Moves the directory of a closed log that is not assigned here to {@code stray/}. Returns false
-   * if it is unconfirmed, and {@link KeptDirectories#awaitsSpace awaits space} for that.
+   * Moves the directory of a closed log that is not assigned here to {@code stray/}. After a
+   * shortage it {@link KeptDirectories#awaitingSpace awaits space} for that.
    */
-  boolean setAsideUnassigned(
-      PartitionDirectory place, RemovalRule.Decision decision, boolean isTorn) throws IOException {
+  void setAsideUnassigned(PartitionDirectory place, RemovalRule.Decision decision, boolean isTorn)
+      throws IOException {
     Reason reason =
         switch (decision) {
           case STRAY -> Reason.UNKNOWN;
@@ -262,15 +262,12 @@ final class Disposal {
       Path path = setAside(KeptDirectories.STRAY, place.id(), place.name(), reason, isTorn);
       LOG.warn(
           "setting a directory aside that the metadata does not assign to this node: {}", path);
-      return true;
     } catch (TransientDiskException e) {
-      if (reason != Reason.UNCONFIRMED) {
-        throw e;
-      } else if (kept.setAwaitsSpace(place.id(), true)) {
+      if (kept.awaitSpace(place.id(), reason)) {
         LOG.warn(
             "cannot move {} to stray/ yet, keeping it in place: {}", place.path(), e.toString());
       }
-      return false;
+      throw e;
     }
   }
 

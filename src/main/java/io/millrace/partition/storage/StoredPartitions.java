@@ -163,7 +163,10 @@ public final class StoredPartitions {
       try {
         removeUnlessAssigned(id, image, self);
       } catch (IOException e) {
-        LOG.warn("cannot remove partition {}, which this node no longer has: {}", id, e.toString());
+        if (!awaitsSpace(id)) {
+          LOG.warn(
+              "cannot remove partition {}, which this node no longer has: {}", id, e.toString());
+        }
       }
     }
     directory.removeDeleted();
@@ -179,9 +182,14 @@ public final class StoredPartitions {
 
   private synchronized void removeUnlessAssigned(PartitionId id, ClusterImage image, NodeId self)
       throws IOException {
-    if (!assigned.containsKey(id) && !kept.awaitsSpace(id)) {
+    if (!assigned.containsKey(id) && !awaitsSpace(id)) {
       remove(id, image, self);
     }
+  }
+
+  /** Whether a removal has met a shortage, which was logged; the shard tries it again. */
+  private boolean awaitsSpace(PartitionId id) {
+    return kept.awaitingSpace().contains(id);
   }
 
   /**
@@ -216,7 +224,7 @@ public final class StoredPartitions {
   boolean isInDoubt(PartitionId id) {
     ReplicaExit exit = exits.get(id);
     return isUnconfirmed(id)
-        || (exit != null && exit.tail().isPending())
+        || (exit == null ? awaitsSpace(id) : exit.tail().isPending())
         || unconfirmed.contains(id)
         || interrupted.containsKey(id);
   }
@@ -237,7 +245,7 @@ public final class StoredPartitions {
       try {
         remove(id, image, self);
       } catch (IOException e) {
-        failure = e; // The others may free the space that this one lacks.
+        failure = awaitsSpace(id) ? failure : e; // The others may free the space that it lacks.
       }
     }
     directory.removeDeleted();
@@ -249,7 +257,7 @@ public final class StoredPartitions {
   private synchronized void remove(PartitionId id, ClusterImage image, NodeId self)
       throws IOException {
     PartitionDirectory partition = directory.partition(id).orElse(null);
-    boolean wasAssigned = assigned.remove(id) != null || kept.awaitsSpace(id);
+    boolean wasAssigned = assigned.remove(id) != null || (awaitsSpace(id) && exits.containsKey(id));
     RemovalRule.Decision decision =
         RemovalRule.decide(image, self, id, wasAssigned, isInDoubt(id), () -> lastEpoch(id));
     if (decision == RemovalRule.Decision.KEEP) {
@@ -261,9 +269,9 @@ public final class StoredPartitions {
       Folder reason = topic.isPresent() ? Folder.REPLICA_MOVED : Folder.TOPIC_DELETED;
       disposal.remove(id, reason, isTorn(id));
     } else {
-      if (partition != null && !disposal.setAsideUnassigned(partition, decision, isTorn(id))) {
-        unconfirmed.remove(id); // Its leader is asked again.
-        return;
+      unconfirmed.remove(id); // After a shortage, its leader is asked again.
+      if (partition != null) {
+        disposal.setAsideUnassigned(partition, decision, isTorn(id));
       }
       kept.strayRepairs(id, Reason.REPLACED);
     }
@@ -279,7 +287,7 @@ public final class StoredPartitions {
   private void settle(PartitionId id) throws IOException {
     directory.replay().settle(id);
     losses.forget(id);
-    kept.setAwaitsSpace(id, false);
+    kept.endWaitForSpace(id);
     exits.remove(id);
     interrupted.remove(id);
     unconfirmed.remove(id);
@@ -296,7 +304,7 @@ public final class StoredPartitions {
   synchronized PartitionDirectory prepare(
       PartitionId id, TopicPartition name, ClusterImage image, NodeId self) throws IOException {
     assigned.put(id, image.version());
-    kept.setAwaitsSpace(id, false);
+    kept.endWaitForSpace(id);
     disposal.onTopic(id, image.topic(id.topicId()).orElseThrow());
     PartitionImage partition = image.partition(id).orElseThrow();
     boolean isOut = !partition.mayLead(self) && !partition.isLedBy(self);

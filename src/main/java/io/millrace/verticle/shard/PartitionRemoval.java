@@ -79,7 +79,6 @@ final class PartitionRemoval {
     List<PartitionId> now = new ArrayList<>(ids);
     Runnable finish =
         () -> {
-          now.stream().filter(logs::awaitsSpace).forEach(removed::postpone);
           removed.add(toConfirm, image);
           whenDone.run();
         };

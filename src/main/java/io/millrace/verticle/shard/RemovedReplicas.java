@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The closed replicas that were removed while out of sync, until the leader tells whether it has
@@ -36,9 +37,7 @@ final class RemovedReplicas {
   private final ReplicaPeers peers;
   private final Runnable whenAnswered;
   private final Map<PartitionId, Replica> waiting = new LinkedHashMap<>();
-
-  /** The replicas that a full disk has kept from being set aside, with the time of the attempt. */
-  private final Map<PartitionId, Long> postponed = new LinkedHashMap<>();
+  private long retriedNanos;
 
   private enum State {
     UNASKED,
@@ -66,6 +65,7 @@ final class RemovedReplicas {
     this.environment = environment;
     this.peers = peers;
     this.whenAnswered = whenAnswered;
+    this.retriedNanos = environment.time().monotonicNanos();
   }
 
   /** Adds replicas with the ends of their logs, and asks their leaders. */
@@ -94,24 +94,23 @@ final class RemovedReplicas {
     queries.forEach((leader, query) -> peers.fetch(leader, query.question(nowNanos), query));
   }
 
-  void postpone(PartitionId id) {
-    postponed.put(id, environment.time().monotonicNanos());
-  }
-
-  /** Takes the postponed ones whose removal begins anew. */
+  /** Takes those that a shortage has kept in place, and whose removal begins anew. */
   List<PartitionId> takePostponed(ClusterImage image) {
-    postponed.keySet().removeIf(id -> isAssigned(id, image));
-    List<PartitionId> due =
-        postponed.entrySet().stream()
-            .filter(each -> isRetryDue(each.getValue()) || image.partition(each.getKey()).isEmpty())
-            .map(Map.Entry::getKey)
-            .toList();
-    due.forEach(postponed::remove);
-    return due;
+    boolean isDue = isRetryDue();
+    if (isDue) {
+      retriedNanos = environment.time().monotonicNanos();
+    }
+    return postponed(image).filter(id -> isDue || image.partition(id).isEmpty()).toList();
   }
 
-  private boolean isRetryDue(long sinceNanos) {
-    return environment.time().monotonicNanos() - sinceNanos >= RETRY_NANOS;
+  private Stream<PartitionId> postponed(ClusterImage image) {
+    return environment.logs().awaitingSpace().stream()
+        .filter(id -> id.shard(environment.shards()) == environment.shard())
+        .filter(id -> !waiting.containsKey(id) && !isAssigned(id, image));
+  }
+
+  private boolean isRetryDue() {
+    return environment.time().monotonicNanos() - retriedNanos >= RETRY_NANOS;
   }
 
   private boolean isAssigned(PartitionId id, ClusterImage image) {
@@ -122,8 +121,8 @@ final class RemovedReplicas {
   }
 
   /** Whether there is one to take. */
-  boolean hasDue() {
-    return hasDecided() || postponed.values().stream().anyMatch(this::isRetryDue);
+  boolean hasDue(ClusterImage image) {
+    return hasDecided() || (isRetryDue() && postponed(image).findAny().isPresent());
   }
 
   private boolean hasDecided() {

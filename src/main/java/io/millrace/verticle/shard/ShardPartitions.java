@@ -170,8 +170,8 @@ final class ShardPartitions {
           .forEach(topic -> openOrFollow(topic, following));
       image = following.next;
     }
+    following.unsure.addAll(removed.takePostponed(image)); // First: it leaves out the decided.
     following.removed.addAll(removed.takeDecided(image));
-    following.unsure.addAll(removed.takePostponed(image));
     removeClosed(following);
     health.interrupted().forEach(partition -> closeInterrupted(partition, following));
     reopenOffline(following);
@@ -198,7 +198,7 @@ final class ShardPartitions {
   private void runDue() {
     if (current == null
         && waiting.isEmpty()
-        && (removed.hasDue()
+        && (removed.hasDue(image)
             || !offline.due(environment.time().monotonicNanos()).isEmpty()
             || !health.toCopyAnew(image).isEmpty()
             || !health.interrupted().isEmpty())) {

@@ -16,6 +16,7 @@ import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.HostMachine;
+import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.log.segment.LogSurvey;
@@ -26,6 +27,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StrayDirectory;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
@@ -346,6 +348,40 @@ final class ShardStorageTest {
     assertThat(reported).containsExactly(FIRST_SEGMENT.getParent().toString());
     assertThat(disk.exists(FIRST_SEGMENT)).isFalse();
     assertThat(directory.kept().strays()).hasSize(confirms ? 0 : 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, UNCONFIRMED", "1, UNKNOWN", "2000000, REPLACED"})
+  void shouldSetAsideWhatAStartOnAFullDiskHasLeftInPlace(
+      int leaderEpoch, StrayDirectory.Reason reason) throws IOException {
+    // given
+    stored.recovered(image(ID, 1, BOTH, false), SELF);
+    partitions.closeAll((progress, failures) -> {});
+    tasks.runAll();
+    directory.checkpoint(Map.of(ID, new PartitionCheckpoint(3, 3, 0)));
+    stored.close(true);
+    directory = DataDirectory.open(disk, ROOT, new LockFreeMachine());
+    openShard();
+    replicas = List.of(OTHER);
+    follow(leaderEpoch, replicas, false);
+    disk.fullWhen(operation -> operation.path().toString().contains("stray"));
+    stored.recovered(partitions.latestImage(), SELF);
+    tick(5_000);
+    List<StrayDirectory> reported = directory.kept().strays();
+
+    // when
+    disk.fullWhen(operation -> false);
+    tick(5_000);
+
+    // then
+    assertThat(reported)
+        .extracting(StrayDirectory::path)
+        .containsExactly(FIRST_SEGMENT.getParent().toString());
+    assertThat(disk.exists(FIRST_SEGMENT)).isFalse();
+    assertThat(queries).isEmpty();
+    assertThat(directory.kept().strays())
+        .extracting(StrayDirectory::reason)
+        .containsExactly(reason);
   }
 
   @Test
