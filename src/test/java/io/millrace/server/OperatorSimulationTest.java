@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.link.MirrorState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -66,16 +67,21 @@ class OperatorSimulationTest {
   void shouldLoseNothingOfAMirrorThatIsCopiedAndSwitchedOverMeanwhile() {
     // given
     long beganNanos = System.nanoTime();
-    List<OperatedLink> links = new ArrayList<>();
+    long copied = 0;
+    boolean wasPromoted = false;
+    int seeds = 0;
 
     // when
-    while (links.size() < Math.max(1, SEEDS / 3) && hasTime(beganNanos)) {
-      links.add(run(FIRST + FIRST_LINKED + links.size(), true).link().orElseThrow());
+    for (; seeds < Math.max(1, SEEDS / 3) && hasTime(beganNanos); seeds++) {
+      OperatedLink link = run(FIRST + FIRST_LINKED + seeds, true).link().orElseThrow();
+      copied += link.copied();
+      wasPromoted |= link.state().equals(Optional.of(MirrorState.PROMOTED));
     }
+    System.out.printf("%s seeds with a link: %s records copied%n", seeds, copied);
 
     // then
-    assertThat(links.stream().mapToInt(OperatedLink::copied).sum()).isGreaterThan(5 * links.size());
-    assertThat(links).extracting(link -> link.state().orElse(null)).contains(MirrorState.PROMOTED);
+    assertThat(copied).as("copied records").isGreaterThan(5L * seeds);
+    assertThat(wasPromoted).as("a mirror was promoted").isTrue();
   }
 
   private static boolean hasTime(long beganNanos) {
