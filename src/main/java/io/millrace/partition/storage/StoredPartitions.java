@@ -2,6 +2,7 @@ package io.millrace.partition.storage;
 
 import io.millrace.log.Disk;
 import io.millrace.log.LostRecordsException;
+import io.millrace.log.TransientDiskException;
 import io.millrace.log.directory.CheckpointFile;
 import io.millrace.log.directory.Checkpoints;
 import io.millrace.log.directory.DataDirectory;
@@ -245,7 +246,9 @@ public final class StoredPartitions {
       try {
         remove(id, image, self);
       } catch (IOException e) {
-        failure = awaitsSpace(id) ? failure : e; // The others may free the space that it lacks.
+        if (!(e instanceof TransientDiskException && awaitsSpace(id))) {
+          failure = e; // The others may free the space that this one lacks.
+        }
       }
     }
     directory.removeDeleted();
