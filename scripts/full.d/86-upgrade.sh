@@ -66,6 +66,7 @@ answers_factor() { answers_change '{"replicationFactor":2}' "$1"; }
 answers_protection() { answers_change '{"settings":{"deletion.protection":"true"}}' "$1"; }
 
 lacks_queues() { [[ $RELEASE == 190c16c || $RELEASE == 95cca10 ]]; }
+lacks_protection() { lacks_queues || [[ $RELEASE == fc5fe88 ]]; }
 
 # transfers TOPIC: transactions for some seconds, which must stay whole.
 transfers() {
@@ -138,7 +139,11 @@ if lacks_queues; then
   await_that 10 'a change of the replication factor is refused' answers_factor UNSUPPORTED_VERSION
   offers_queues no
 fi
-await_that 10 'protection is refused' answers_protection INVALID_CONFIG
+if lacks_protection; then
+  await_that 10 'protection is refused' answers_protection INVALID_CONFIG
+else
+  await_that 10 'a topic can be protected while releases are mixed' answers_protection changed
+fi
 if [[ $RELEASE == 190c16c ]]; then
   await_that 10 'transactions are refused' answers_transactions UNSUPPORTED_VERSION
 else

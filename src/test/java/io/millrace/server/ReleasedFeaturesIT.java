@@ -21,13 +21,13 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** A release's queue, tiered topic, key index, link, stored setting and backup open whole. */
 class ReleasedFeaturesIT {
-  private static final String RELEASE = "fc5fe88";
-  private static final List<String> FACTS = Released.lines(RELEASE, "features.facts");
+  private static final List<String> RELEASES = List.of("fc5fe88", "6782901");
   private static final String NEVER = Integer.toString(Integer.MAX_VALUE);
 
   @TempDir private Path data;
@@ -39,32 +39,34 @@ class ReleasedFeaturesIT {
     server.close();
   }
 
-  @Test
-  void shouldShowWhatTheReleaseShowed() throws Exception {
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void shouldShowWhatTheReleaseShowed(String release) throws Exception {
     // given
-    Released.unpack(RELEASE, "features/", data);
+    Released.unpack(release, "features/", data);
 
     // when
-    start();
+    start(release);
 
     // then
-    assertThat(facts()).isEqualTo(FACTS);
+    assertThat(facts()).isEqualTo(Released.lines(release, "features.facts"));
   }
 
-  @Test
-  void shouldRestoreTheHistoryFromTheStoreAlone() throws Exception {
+  @ParameterizedTest
+  @FieldSource("RELEASES")
+  void shouldRestoreTheHistoryFromTheStoreAlone(String release) throws Exception {
     // given
-    start();
+    start(release);
 
     // when
     TerminalRun.run("cluster", "restore", "-b", "127.0.0.1:" + server.port(Listener.TCP));
 
     // then
-    assertThat(records("history")).isEqualTo(FACTS.get(0));
+    assertThat(records("history")).isEqualTo(Released.lines(release, "features.facts").get(0));
   }
 
-  private void start() {
-    Released.unpack(RELEASE, "features-store/", store);
+  private void start(String release) {
+    Released.unpack(release, "features-store/", store);
     server =
         Server.open(
             BrokerSettings.of(

@@ -1,5 +1,6 @@
 package io.millrace.testing;
 
+import com.github.luben.zstd.ZstdInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,7 +21,7 @@ import java.util.zip.ZipInputStream;
  */
 public final class Released {
   /** The released commits, oldest first. Each names a folder of resources. */
-  public static final List<String> COMMITS = List.of("190c16c", "95cca10", "fc5fe88");
+  public static final List<String> COMMITS = List.of("190c16c", "95cca10", "fc5fe88", "6782901");
 
   private Released() {}
 
@@ -63,9 +64,7 @@ public final class Released {
 
   /** Unpacks the data directories whose paths begin so, without that beginning, into a folder. */
   public static void unpack(String commit, String prefix, Path folder) {
-    // Uncompressed inside and compressed as a whole: replicas are nearly the same.
-    try (ZipInputStream files =
-        new ZipInputStream(new GZIPInputStream(open(commit, "data.zip.gz")))) {
+    try (ZipInputStream files = new ZipInputStream(openData(commit))) {
       for (ZipEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
         if (file.getName().startsWith(prefix)) {
           Path target = folder.resolve(file.getName().substring(prefix.length()));
@@ -76,6 +75,16 @@ public final class Released {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /**
+   * The archive of a release's data. It is compressed as a whole, since replicas are nearly the
+   * same. Zstandard also finds copies that are megabytes apart.
+   */
+  private static InputStream openData(String commit) throws IOException {
+    return Released.class.getResource(resource(commit, "data.zip.gz")) == null
+        ? new ZstdInputStream(open(commit, "data.zip.zst"))
+        : new GZIPInputStream(open(commit, "data.zip.gz"));
   }
 
   private static String resource(String commit, String file) {
