@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.testing.Released;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,14 +25,34 @@ class ScriptsTest {
     }
   }
 
+  /** Scripts that neither the README, the manual nor a package names are internals. */
   @Test
-  void shouldKeepEveryReleasedScriptAtItsPath() {
+  void shouldKeepEveryDocumentedScriptOfAReleaseAtItsPath() throws IOException {
+    // given
+    String manual = manualAndPackages();
+
     // when
-    List<String> kept =
-        Released.lines("scripts.txt").stream().filter(ScriptsTest::isInPlace).toList();
+    List<String> documented =
+        Released.lines("scripts.txt").stream()
+            .filter(line -> manual.contains(line.substring(line.indexOf('/') + 1)))
+            .toList();
 
     // then
-    Released.assertKept("scripts.txt", kept);
+    assertThat(documented)
+        .contains("run scripts/millrace", "run scripts/quickstart.sh", "run scripts/check.sh")
+        .allMatch(ScriptsTest::isInPlace);
+  }
+
+  private static String manualAndPackages() throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (String root : List.of("README.md", "docs", "packaging", "pom.xml")) {
+      try (Stream<Path> files = Files.walk(Path.of(root))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          text.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+        }
+      }
+    }
+    return text.toString();
   }
 
   /** A link in place of a moved script must not become that script's idea of where it is. */

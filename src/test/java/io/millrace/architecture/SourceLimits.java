@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How long source files and methods may be. There is no list of exceptions: what is longer is
- * split.
+ * The maximum length of source files and methods, without comments and imports. There is no list of
+ * exceptions: what is longer is split.
  *
  * @param fileLines the most lines of a file
  * @param methodLines the most lines of a method

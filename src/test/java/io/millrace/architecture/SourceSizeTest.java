@@ -90,6 +90,36 @@ class SourceSizeTest {
   }
 
   @Test
+  void shouldCountNeitherCommentsNorImports(@TempDir Path folder) throws IOException {
+    // given
+    String source =
+        """
+        import java.util.List;
+        /**
+         * A class.
+         */
+        class Explained {
+          void run() {
+            // A reason.
+            String glob = "/*"; // Code with a comment.
+
+            String script = \"""
+                // text
+                */\""";
+          }
+        }
+        """;
+    Path path = Files.writeString(folder.resolve("Explained.java"), source);
+
+    // when
+    SourceFile file = SourceFile.parse(List.of(path)).get(0);
+
+    // then
+    assertThat(file.lines()).isEqualTo(9);
+    assertThat(file.methods()).containsExactly(new SourceFile.Method("run", 6, 7));
+  }
+
+  @Test
   void shouldRefuseAFileThatDoesNotParse(@TempDir Path folder) throws IOException {
     // given
     Path broken = write(folder, "Broken", "void unfinished( {\n");
@@ -112,6 +142,8 @@ class SourceSizeTest {
   }
 
   private static String lines(int count) {
-    return IntStream.range(0, count).mapToObj(i -> "// line\n").collect(Collectors.joining());
+    return IntStream.range(0, count)
+        .mapToObj(i -> "int line" + i + ";\n")
+        .collect(Collectors.joining());
   }
 }

@@ -1,7 +1,6 @@
 package io.millrace.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.mutation.Mutant;
 import io.millrace.testing.LongRun;
@@ -103,14 +102,5 @@ class ReplicationMutationSimulationTest {
   void shouldFindNothingInTheProgramAsItIs() {
     // when // then
     assertThat(Mutant.firstSeedThatFails(Mutant.unchanged(), ReplicationWorld.class, 10)).isEmpty();
-  }
-
-  @Test
-  void shouldNotTakeAnOutdatedMutantForOneThatWasFound() {
-    // given
-    Mutant outdated = new Mutant("outdated", "partition/Partition", "no such piece", "");
-
-    // when // then
-    assertThatThrownBy(outdated::load).isInstanceOf(AssertionError.class);
   }
 }

@@ -6,7 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** A test that {@code scripts/check.sh} runs only with {@code --full}. Maven alone runs it too. */
+/**
+ * A test for {@code scripts/check.sh --release}. Maven alone runs it only if its class is named.
+ */
 @Tag("long")
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})

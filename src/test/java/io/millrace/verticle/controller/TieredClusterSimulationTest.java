@@ -69,7 +69,7 @@ class TieredClusterSimulationTest {
                 113,
                 "a commit of any round counts",
                 "metadata/TierRules",
-                "next.round() != now.round() + 1",
+                "next.round() <= now.round()\n        || (next.round() > now.round() + 1 && !image.awaitsStoreTakeover())",
                 "false"))
         .limit(Integer.getInteger("millrace.cluster.tiered.mistakes", 1));
   }
