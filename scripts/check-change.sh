@@ -36,7 +36,7 @@ related_tests() {
   local name folder
   {
     echo "$changed"
-    if is_changed '^src/main/java/'; then printf '%s\n' "$TESTS"/architecture/{Architecture,SourceSize,PackageInfo}Test.java; fi
+    if is_changed '^src/main/java/'; then printf '%s\n' "$TESTS"/architecture/{Architecture,SourceSize,PackageInfo,MutantSources}Test.java; fi
     if is_changed '^src/test/java/'; then printf '%s\n' "$TESTS"/architecture/{TestRules,SourceSize}Test.java; fi
     if is_changed '^src/main/avro/'; then find "$TESTS" -name '*BaselineTest.java'; fi
     if is_changed '^docs/|\.md$'; then echo "$TESTS/architecture/ManualTest.java"; fi
@@ -128,5 +128,5 @@ if is_changed '\.java$'; then goals+=(spotless:check "-DspotlessFiles=$(sed -n '
 if [[ $tests, == *IT,* && ! -f target/s3proxy.jar ]]; then goals+=(dependency:copy@s3proxy); fi
 if [[ -n $tests ]]; then goals+=(test "-Dtest=$tests"); else goals+=(test-compile); fi
 # No test may ask the machine for AWS credentials.
-AWS_EC2_METADATA_DISABLED=true maven -Dunit.jvm.arguments=-XX:TieredStopAtLevel=1 "${goals[@]}"
+AWS_EC2_METADATA_DISABLED=true maven -Panalysis -DexcludedGroups=long -Dunit.jvm.arguments=-XX:TieredStopAtLevel=1 "${goals[@]}"
 echo "ok      after $SECONDS s"

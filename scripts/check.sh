@@ -4,8 +4,11 @@
 # not), and the seeds of each fuzzer. Ends with what could not run, the number of tests, and the exit code that goes with it.
 # It needs a JDK and Maven. As root on Debian, it installs the other tools.
 #
-#   scripts/check.sh          about 20 minutes on two cores
-#   scripts/check.sh --full   the same with the tests marked @LongRun, then every long run in scripts/full.d, in the order of their names
+# Format, linters, size and architecture come first, and a failure there ends the check.
+#
+#   scripts/check.sh             about 20 minutes on two cores
+#   scripts/check.sh --release   the same with the tests marked @LongRun, and a list of the dependencies that have a newer release
+#   scripts/check.sh --full      as --release, then every long run in scripts/full.d, in the order of their names
 #
 # Settings, as environment variables:
 #   FUZZ_SECONDS   how long each fuzzer also searches (default 0)
@@ -16,16 +19,16 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 source scripts/lib/prerequisites.sh
 
-full=no
+scope=usual
 case "${1:-}" in
   '') ;;
-  --full) full=yes ;;
+  --release | --full) scope=${1#--} ;;
   -h | --help)
     sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "${BASH_SOURCE[0]}"
     exit 0
     ;;
   *)
-    echo "check.sh: unknown argument '$1'; it takes --full or nothing" >&2
+    echo "check.sh: unknown argument '$1'; it takes --release, --full or nothing" >&2
     exit 2
     ;;
 esac
@@ -103,15 +106,14 @@ check_sources() {
 
 # analyse: compiles with Error Prone and NullAway, which takes five times as long, into a directory of its own.
 analyse() {
-  maven --quiet compile -Dtarget.directory="$PWD/target/analysis" && echo 'ok      Error Prone and NullAway'
+  maven --quiet -Panalysis compile -Dtarget.directory="$PWD/target/analysis" && echo 'ok      Error Prone and NullAway'
 }
 
-# The tests that only compute, and do not depend on real time.
-readonly COMPUTING='**/*SimulationTest.java,**/*PropertyTest.java,**/architecture/*Test.java'
+readonly ARCHITECTURE='**/architecture/*Test.java'
 
-# compute: runs those, with limits that let them wait for the CPU time that tests on real ports leave.
+# compute: runs the simulations and property tests, with limits that let them wait for the CPU time that tests on real ports leave.
 compute() {
-  maven surefire:test -Dtest="$COMPUTING" -DtempDir=computing -Dunit.jvm.arguments="$brief" -Dtest.timeout.seconds=3600 \
+  maven surefire:test@simulations -DtempDir=computing -Dunit.jvm.arguments="$brief" -Dtest.timeout.seconds=3600 \
     -Djunit.jupiter.execution.timeout.{test,lifecycle}.method.default=30m
 }
 
@@ -129,13 +131,32 @@ show_fuzzers() {
   echo 'ok      the fuzzers found nothing; see target/fuzz.log'
 }
 
+# slowest_classes: the twenty test classes that took longest. For simulations that includes their wait for CPU time.
+slowest_classes() {
+  find target -path 'target/*-reports/*.txt' ! -name '*-output.txt' \
+    -exec sed -nE 's/^Tests run.*Time elapsed: ([0-9.]+) s.* in (io[.]millrace[.])?(.*)/\1 \3/p' {} + |
+    sort -rn | awk 'NR <= 20 { printf "%5d s  %s\n", $1, $2 }'
+}
+
+# finish: prints the summary, and exits.
+finish() {
+  step 'The slowest test classes'
+  slowest_classes
+  step 'Result'
+  sed -n '/^not run: /p' target/steps.log
+  [[ $result -eq 0 ]] || echo 'check.sh: failed, see above' >&2
+  # The reports decide as well as the exit codes: a run in which no test passed is a failure.
+  scripts/lib/count-tests.sh target/surefire-reports target/failsafe-reports target/fuzz-reports || result=1
+  exit "$result"
+}
+
 require_java
 require_maven
 # Now, because apt runs only once at a time. Each step that lacks one of them says so.
 for tool in shellcheck npm kcat curl openssl python3 ps:procps; do has_tool "${tool%:*}" "${tool#*:}" || :; done
 # Several Mavens fill one local repository: each download gets a temporary file of its own.
 export MAVEN_FLAGS="-Daether.connector.resumeDownloads=false ${MAVEN_FLAGS:-}"
-[[ $full == yes ]] || MAVEN_FLAGS="-DexcludedGroups=long $MAVEN_FLAGS"
+[[ $scope == usual ]] || MAVEN_FLAGS="-DexcludedGroups= $MAVEN_FLAGS"
 
 # No test may ask the machine for AWS credentials.
 export AWS_EC2_METADATA_DISABLED=true
@@ -152,12 +173,18 @@ export MAVEN_OPTS="$brief $collector -XX:ReservedCodeCacheSize=240m ${MAVEN_OPTS
 maven --quiet clean
 mkdir target
 offer_browser >target/steps.log
-start sources 19 check_sources
+start sources 0 check_sources
+
+step 'Format, linters, size and architecture'
+maven -Pquick -Dmaven.test.skip=false -Dunit.jvm.arguments="$brief" -Dtest="$ARCHITECTURE" test || result=1
+show sources
+[[ $result -eq 0 ]] || finish
+
 start analysis 19 analyse
 
-step 'Compile, test, package'
-maven -Pquick -Dmaven.test.skip=false -Dunit.jvm.arguments="$brief" -Dunit.excludes="**/*FuzzTest.java,$COMPUTING" \
-  package dependency:copy@s3proxy || result=1
+step 'Unit tests, and the jar'
+maven -Dunit.jvm.arguments="$brief" -Dunit.excludes="**/*FuzzTest.java,$ARCHITECTURE" surefire:test@default-test || result=1
+maven jar:jar shade:shade@default dependency:copy@s3proxy || result=1
 
 if [[ -f target/millrace.jar ]]; then
   start computing 19 compute
@@ -169,7 +196,6 @@ if [[ -f target/millrace.jar ]]; then
   start fuzz 19 fuzz
   start programs 19 scripts/check/compile-programs.sh
   start artifacts 19 scripts/check/client-artifacts.sh
-  start releases 19 newer_releases
 
   step 'The jar as a process'
   maven failsafe:integration-test@process failsafe:verify@process || result=1
@@ -182,7 +208,7 @@ if [[ -f target/millrace.jar ]]; then
   MILLRACE_JAVA_OPTS=$brief_nodes noted scripts/compat/run.sh group || result=1
 
   # Before the faults, whose times are held against goals.
-  step 'Simulations, properties and architecture'
+  step 'Simulations and properties'
   show computing
 
   MILLRACE_JAVA_OPTS=$brief_nodes start clients 0 scripts/compat/run.sh light
@@ -200,16 +226,17 @@ if [[ -f target/millrace.jar ]]; then
 
   step 'Fuzzers'
   show_fuzzers || result=1
-
-  step 'Dependencies with a newer release'
-  show releases
 fi
 
-step 'Format, linters and static analysis'
-show sources
+step 'Static analysis'
 show analysis
 
-if [[ $full == yes && $result -eq 0 ]]; then
+if [[ $scope != usual ]]; then
+  step 'Dependencies with a newer release'
+  newer_releases
+fi
+
+if [[ $scope == full && $result -eq 0 ]]; then
   for long_run in scripts/full.d/*.sh; do
     [[ -e $long_run ]] || continue
     step "Long run: $(basename "$long_run" .sh)"
@@ -217,9 +244,4 @@ if [[ $full == yes && $result -eq 0 ]]; then
   done
 fi
 
-step 'Result'
-sed -n '/^not run: /p' target/steps.log
-[[ $result -eq 0 ]] || echo 'check.sh: failed, see above' >&2
-# The reports decide as well as the exit codes: a run in which no test passed is a failure.
-scripts/lib/count-tests.sh target/surefire-reports target/failsafe-reports target/fuzz-reports || result=1
-exit "$result"
+finish
