@@ -27,6 +27,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       ClusterCanStopCommand.class,
       ClusterMovesCommand.class,
+      ClusterAcceptLossCommand.class,
       ClusterRecoverCommand.class,
       RestoreCommand.OfCluster.class,
       ClaimStoreCommand.class
@@ -35,7 +36,7 @@ import picocli.CommandLine.Parameters;
 final class ClusterCommand extends CommandGroup {
   ClusterCommand() {
     super(
-        "status, nodes, can-stop, drain, moves, forget, rebalance, recover, restore, require-login or"
+        "status, nodes, can-stop, drain, moves, forget, rebalance, accept-loss, recover, restore, require-login or"
             + " renew-ticket-key");
   }
 

@@ -44,16 +44,7 @@ final class TopicAcceptLossCommand extends Subcommand implements Callable<Intege
     if (reports.isEmpty()) {
       print("no partition of " + topic + " is known to have lost records");
     }
-    for (LossReport report : reports) {
-      String outcome = dryRun ? "loss would be accepted" : "loss accepted";
-      print(
-          "%s partition %s: %s. %s"
-              .formatted(
-                  topic,
-                  report.partition(),
-                  report.accepted() ? outcome : "unchanged",
-                  report.text()));
-    }
+    reports.forEach(report -> print(describe(topic, report, dryRun)));
     long unserved = reports.stream().filter(report -> !report.served()).count();
     if (unserved > 0) {
       throw new StreamException(
@@ -61,5 +52,12 @@ final class TopicAcceptLossCommand extends Subcommand implements Callable<Intege
           "partitions of %s that stay without a leader: %s".formatted(topic, unserved));
     }
     return ExitCode.OK;
+  }
+
+  static String describe(String topic, LossReport report, boolean dryRun) {
+    String outcome = dryRun ? "loss would be accepted" : "loss accepted";
+    return "%s partition %s: %s. %s"
+        .formatted(
+            topic, report.partition(), report.accepted() ? outcome : "unchanged", report.text());
   }
 }

@@ -51,6 +51,11 @@ public final class ReplicationRules {
   public List<Problem> examine(String subject) {
     List<Problem> problems = new ArrayList<>();
     ReplicationSummary summary = ReplicationSummary.of(image, unserved);
+    AwaitedNodes awaited = new AwaitedNodes(image);
+    awaited
+        .problem()
+        .filter(all -> subject.isEmpty() || all.isAbout(subject))
+        .ifPresent(problems::add);
     for (BrokerImage broker : image.brokers()) {
       if (isAway(broker.id()) && !broker.draining()) {
         problems.add(away(broker.id(), summary));
@@ -61,7 +66,9 @@ public final class ReplicationRules {
         if (problems.size() >= maxProblems) {
           return problems;
         }
-        examine(topic, partition, subject, problems);
+        if (!subject.isEmpty() || !awaited.covers(partition)) {
+          examine(topic, partition, subject, problems);
+        }
       }
     }
     return problems;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReplicationRulesTest {
@@ -178,5 +179,40 @@ class ReplicationRulesTest {
         .contains("last in sync on node 1", "on nodes 2, 3 may lack")
         .doesNotContain("only on");
     assertThat(problem.todo()).contains("Start node 3", "goes on with the longest log");
+  }
+
+  @Test
+  void shouldGiveOneProblemAndOneCommandForAllPartitionsThatWaitForANode() {
+    // given
+    List<PartitionImage> waiting =
+        IntStream.range(0, 56)
+            .mapToObj(number -> partition(number, null, List.of(ONE, TWO), List.of(TWO)))
+            .toList();
+    ClusterImage image =
+        TestImage.of(
+            3,
+            "c",
+            List.of(TestImage.broker(ONE, 1, false), TestImage.broker(TWO, 1, true)),
+            List.of(
+                new TopicImage(
+                    TOPIC, new TopicName("t"), waiting, TopicSettings.of(Map.of()), false)));
+    ReplicationRules rules =
+        new ReplicationRules(
+            image,
+            Set.of(),
+            new NodeSettings(BrokerSettings.of(Map.of()), ClusterImage::empty),
+            50);
+
+    // when
+    List<Problem> problems = rules.examine("");
+
+    // then
+    assertThat(problems).extracting(Problem::kind).containsExactly(Kind.NO_LEADER, Kind.NODE_AWAY);
+    assertThat(problems.get(0).text())
+        .isEqualTo("56 partitions have no leader, and wait for node 2.");
+    assertThat(problems.get(0).command()).isEqualTo("millrace cluster accept-loss 2 --dry-run");
+    assertThat(rules.examine("partition t 7"))
+        .extracting(Problem::id)
+        .contains("no-leader:partition t 7");
   }
 }
