@@ -103,7 +103,7 @@ public final class StrayRecords implements ProblemSource {
           "The leader lacked the node's last records after a crash or stop, or its replica moved"
               + " away before a leader confirmed them. They may be the only copy of acknowledged records"
               + " if another node has lost data too, as by a power loss or an older copy of its"
-              + " disk. If none has, you can delete them.";
+              + " disk. If none has, you can delete them. While the node has the partition, they expire with the topic's retention.";
       case REPLACED ->
           "A replica was copied again from a leader that may lack some of its records.";
     };

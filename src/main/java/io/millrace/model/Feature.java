@@ -68,7 +68,12 @@ public enum Feature {
   /**
    * Restores from the trash, protected topics, and the guards of operations that remove records.
    */
-  SAFE_REMOVAL(8);
+  SAFE_REMOVAL(8),
+  /**
+   * Checkpoints mark synced replicas and unacknowledged tails; fetches and registrations name the
+   * former.
+   */
+  REPLICA_MARKS(9);
 
   private final int version;
 

@@ -24,6 +24,7 @@ final class FlushState {
   private boolean hasFailed;
   private long retryAtNanos;
   private boolean beforeAck;
+  private boolean isPinned;
   private long longestDelayNanos;
   private long mostRecords;
 
@@ -41,7 +42,16 @@ final class FlushState {
 
   /** Whether a write counts only once it is fsynced. */
   boolean isBeforeAck() {
-    return beforeAck;
+    return beforeAck || isPinned;
+  }
+
+  /** Sets whether that holds whatever the settings say. */
+  void pin(boolean isSo) {
+    isPinned = isSo;
+  }
+
+  boolean isPinned() {
+    return isPinned;
   }
 
   void written(long nowNanos) {
@@ -73,7 +83,7 @@ final class FlushState {
       return dirtySinceNanos + NEVER_NANOS;
     }
     boolean isAtOnce =
-        isUrgent || beforeAck || log.endOffset() - log.durableEndOffset() >= mostRecords;
+        isUrgent || isBeforeAck() || log.endOffset() - log.durableEndOffset() >= mostRecords;
     long dueNanos = dirtySinceNanos + (isAtOnce ? 0 : longestDelayNanos);
     return hasFailed && retryAtNanos - dueNanos > 0 ? retryAtNanos : dueNanos;
   }

@@ -346,6 +346,42 @@ public final class Partition {
   }
 
   /**
+   * Sets whether only this replica's synced records count, whatever flush.mode is here or on its
+   * leader.
+   */
+  public void pinDurable(boolean isSo) {
+    flush.pin(isSo);
+    if (role.leader() != null) {
+      followAgain();
+    }
+  }
+
+  public boolean isPinnedDurable() {
+    return flush.isPinned();
+  }
+
+  boolean isDraining() {
+    return appender.refusesAll();
+  }
+
+  /** Refuses all further writes; returns true once no record waits for the followers. */
+  public boolean drainWrites() {
+    appender.refuseAll();
+    LeaderRole leading = role.leader();
+    return leading == null
+        || !leading.replica().hasEnoughInSync()
+        || highWatermark() == log.endOffset();
+  }
+
+  /**
+   * Returns true if there are records above the high watermark, and this replica has neither
+   * acknowledged nor confirmed any.
+   */
+  public boolean hasUnacknowledgedTail() {
+    return role.hasUnacknowledgedTail();
+  }
+
+  /**
    * Appends one batch if the condition holds. The buffer is read and changed in place before this
    * returns, and not after; the listener may be called later.
    *

@@ -26,6 +26,7 @@ final class PartitionAppender {
   private final PartitionEnvironment environment;
   private final Acknowledgements acknowledgements;
   private final TransactionGate gate;
+  private boolean refusesAll;
 
   PartitionAppender(
       Partition partition, PartitionEnvironment environment, Acknowledgements acknowledgements) {
@@ -43,6 +44,15 @@ final class PartitionAppender {
   /** Refuses what waits to be appended, since the replica does not lead the partition any more. */
   void close() {
     gate.close();
+  }
+
+  /** Answers from now on as if another node led, since this one is stopping. */
+  void refuseAll() {
+    refusesAll = true;
+  }
+
+  boolean refusesAll() {
+    return refusesAll;
   }
 
   private boolean isFull() {
@@ -77,7 +87,7 @@ final class PartitionAppender {
       Precondition precondition,
       BatchResult.Listener listener) {
     LeaderRole leading = partition.leading();
-    if (leading == null || (acks != Acks.ALL && !partition.hasLease())) {
+    if (refusesAll || leading == null || (acks != Acks.ALL && !partition.hasLease())) {
       listener.onProduced(unavailable());
       return true;
     }
@@ -136,6 +146,9 @@ final class PartitionAppender {
     BatchResult appended =
         new BatchResult(
             ErrorCode.NONE, "", baseOffset, logAppendTimeMs, -1, partition.leaderEpoch());
+    if (acks != Acks.ALL) {
+      partition.role().onAcknowledgedEarly();
+    }
     acknowledgements.add(acks, partition.countsDurable(), lastOffset, appended, listener);
   }
 

@@ -137,6 +137,34 @@ public interface PartitionLogs {
    */
   LogTask<?> lacksCommitted(PartitionId id, boolean isSo);
 
+  /**
+   * Sets or removes the mark that a replica has synced all that it has confirmed, and returns
+   * whether that is a change. The next {@link #checkpoint} stores it. Does not block.
+   */
+  default boolean noteSynced(PartitionId id, boolean isSo) {
+    return false;
+  }
+
+  /** Returns true until the removal of that mark is stored. Does not block. */
+  default boolean mayBeMarkedSynced(PartitionId id) {
+    return false;
+  }
+
+  /**
+   * Notes that a closing log has no acknowledged record above its high watermark. Does not block.
+   */
+  default void noteUnacknowledgedTail(PartitionId id) {}
+
+  /** Returns true if {@code stray/} has unconfirmed records of the partition. Does not block. */
+  default boolean hasUnconfirmed(PartitionId id) {
+    return false;
+  }
+
+  /** The next step in moving those of them to the trash that have expired, if there is one. */
+  default Optional<LogTask<?>> expireUnconfirmed(PartitionId id, RetainedRange retained) {
+    return Optional.empty();
+  }
+
   /** The node's journal; empty if it uses none. */
   default Optional<Journal> journal() {
     return Optional.empty();

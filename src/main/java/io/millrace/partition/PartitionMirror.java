@@ -88,7 +88,10 @@ public final class PartitionMirror {
   /** Whether this replica leads, with a lease and with enough replicas to commit. */
   public boolean canCommit() {
     LeaderRole leading = partition.leading();
-    return leading != null && partition.hasLease() && leading.replica().hasEnoughInSync();
+    return leading != null
+        && partition.hasLease()
+        && !partition.isDraining()
+        && leading.replica().hasEnoughInSync();
   }
 
   /** The producers of the open transactions, the oldest transaction first. */

@@ -164,9 +164,11 @@ public final class PartitionReplication {
     if (following == null || truncating) {
       throw new IllegalStateException(partition.name() + " is not fetching from a leader");
     }
-    return partition.repair().isDamaged()
-        ? partition.repair().fetch(following.replica())
-        : following.nextFetch(partition.mirror().isCopied(partition.log().latestEpoch()));
+    ReplicaFetch fetch =
+        partition.repair().isDamaged()
+            ? partition.repair().fetch(following.replica())
+            : following.nextFetch(partition.mirror().isCopied(partition.log().latestEpoch()));
+    return partition.isPinnedDurable() ? fetch.asDurableOnly() : fetch;
   }
 
   /**

@@ -22,6 +22,10 @@ final class ReplicaRole {
   private final UncomparedTail tail;
   private int leaderEpoch = -1;
   private long lastHighWatermark;
+
+  /** The offset from which this replica has appended all records itself, with acks=all. */
+  private long ownFromOffset = Long.MAX_VALUE;
+
   private @Nullable LeaderRole leader;
   private @Nullable FollowerRole follower;
   private Optional<LogTask<?>> missedDeletion = Optional.empty();
@@ -76,8 +80,10 @@ final class ReplicaRole {
     }
     long known = Math.min(lastHighWatermark, log.endOffset());
     if (leads) {
+      ownFromOffset = Math.min(ownFromOffset, log.endOffset());
       leader = new LeaderRole(id, environment, log, image, known);
     } else if (follows) {
+      ownFromOffset = Long.MAX_VALUE;
       follower =
           new FollowerRole(
               image.leader().orElseThrow(), leaderEpoch, image.leaderUnclean(), log, tail, known);
@@ -101,6 +107,15 @@ final class ReplicaRole {
   /** Called without a role, when the log's end has been moved. */
   void onTruncated() {
     lastHighWatermark = Math.max(log.startOffset(), Math.min(lastHighWatermark, log.endOffset()));
+  }
+
+  /** Called when a producer does not wait for the commit of its batch. */
+  void onAcknowledgedEarly() {
+    ownFromOffset = log.endOffset();
+  }
+
+  boolean hasUnacknowledgedTail() {
+    return ownFromOffset <= highWatermark() && highWatermark() < log.endOffset();
   }
 
   void stop() {

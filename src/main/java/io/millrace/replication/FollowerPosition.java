@@ -6,7 +6,8 @@ package io.millrace.replication;
  * <p>Threading: immutable.
  *
  * @param endOffset the follower has every record below
- * @param durableOffset every record below is on the follower's stable storage
+ * @param durableOffset every record below is on the follower's stable storage; see {@link
+ *     ReplicaFetch#asDurableOnly}
  * @param brokerEpoch the follower's broker epoch at its last fetch
  * @param caughtUpNanos when the follower last had all records of the leader; the start of the
  *     leader epoch if it never had
@@ -37,6 +38,13 @@ record FollowerPosition(
 
   /** The end offset that counts towards the high watermark. */
   long share(boolean durableCounts) {
+    return share(endOffset, durableOffset, durableCounts);
+  }
+
+  private static long share(long endOffset, long durableOffset, boolean durableCounts) {
+    if (durableOffset < 0) {
+      return Math.min(~durableOffset, endOffset);
+    }
     return durableCounts ? durableOffset : endOffset;
   }
 
@@ -51,7 +59,7 @@ record FollowerPosition(
       boolean durableCounts,
       long leaderEnd,
       long nowNanos) {
-    long reached = durableCounts ? durable : fetchOffset;
+    long reached = share(fetchOffset, durable, durableCounts);
     boolean hasAll = reached >= leaderEnd;
     boolean hasMark = hasAll || reached >= markOffset;
     // A follower that goes back has lost records, and may take long to fetch them again.

@@ -6,7 +6,7 @@ package io.millrace.replication;
  * @param leaderEpoch the epoch in which the sender follows
  * @param fetchOffset the end of the follower's log
  * @param durableOffset every record below is on the follower's stable storage; not above the fetch
- *     offset
+ *     offset. Negative in a fetch {@link #asDurableOnly}
  * @param lastFetchedEpoch the epoch of the follower's last record, -1 if it has none (KIP-320,
  *     KIP-595)
  * @param highWatermark as the follower knows it, or {@link #COMPARISON}
@@ -35,5 +35,15 @@ public record ReplicaFetch(
 
   public boolean isComparison() {
     return highWatermark == COMPARISON;
+  }
+
+  /**
+   * The fetch of a follower that counts only with its synced records, even if its leader already
+   * has flush.mode=async. It carries the complement of the durable offset, and needs metadata
+   * version 9.
+   */
+  public ReplicaFetch asDurableOnly() {
+    return new ReplicaFetch(
+        leaderEpoch, fetchOffset, ~durableOffset, lastFetchedEpoch, highWatermark);
   }
 }

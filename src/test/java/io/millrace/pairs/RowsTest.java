@@ -54,6 +54,7 @@ class RowsTest {
               TopicSettings.FLUSH_MODE,
               TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE,
               Feature.ELIGIBLE_LEADERS,
+              Feature.REPLICA_MARKS,
               Feature.SAFE_OPERATIONS),
           "it only refuses or undoes an operator's orders",
           List.of(TopicSettings.DELETION_PROTECTION, Feature.SAFE_REMOVAL),

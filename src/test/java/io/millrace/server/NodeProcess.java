@@ -447,7 +447,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
             List.of(new BrokerEndpoint(BrokerListener.BUS, node.id().toString(), 7801)),
             MetadataState.SUPPORTED_VERSION,
             stored.hasLostRecords(),
-            registration.own()),
+            registration.own(),
+            stored.synced()),
         registration,
         joined.isFounder(),
         probed ->

@@ -190,8 +190,8 @@ final class FrameCodec {
 
   private static void requireValid(ReplicaFetchRequest.Entry entry) {
     if (entry.leaderEpoch() < 0
-        || entry.durableOffset() < 0
-        || entry.durableOffset() > entry.fetchOffset()) {
+        // A follower that counts only with its synced records sends the complement.
+        || Math.max(entry.durableOffset(), ~entry.durableOffset()) > entry.fetchOffset()) {
       throw WireFormatError.of(
           "invalid fetch: leader epoch %s, offset %s, durable offset %s"
               .formatted(entry.leaderEpoch(), entry.fetchOffset(), entry.durableOffset()));

@@ -24,6 +24,9 @@ import java.util.zip.CRC32C;
  * in use, 2 for incomplete, 4 if its other two offsets have the upper and the lower 32 bits of a
  * generation of the journal. Releases that do not know it take it for a deleted partition and drop
  * it, so it never describes a file that they wrote.
+ *
+ * <p>The entry of partition -2 - N holds the {@link ReplicaMarks} of partition N in its recovery
+ * point: 1 for synced, 2 for an unacknowledged tail.
  */
 public final class CheckpointFile {
   /** Its name in the data directory. */
@@ -75,7 +78,14 @@ public final class CheckpointFile {
     }
   }
 
-  record Content(Map<PartitionId, PartitionCheckpoint> checkpoints, Optional<State> state) {}
+  record Content(
+      Map<PartitionId, PartitionCheckpoint> checkpoints,
+      Optional<State> state,
+      ReplicaMarks marks) {
+    Content(Map<PartitionId, PartitionCheckpoint> checkpoints, Optional<State> state) {
+      this(checkpoints, state, ReplicaMarks.none());
+    }
+  }
 
   static byte[] encode(Map<PartitionId, PartitionCheckpoint> checkpoints, State state) {
     Map<PartitionId, PartitionCheckpoint> entries = new LinkedHashMap<>(checkpoints);
@@ -138,7 +148,7 @@ public final class CheckpointFile {
       readEntry(bytes, checkpoints);
     }
     Optional<State> state = Optional.ofNullable(checkpoints.remove(STATE)).map(State::of);
-    return new Content(checkpoints, state);
+    return new Content(checkpoints, state, ReplicaMarks.takeFrom(checkpoints));
   }
 
   private static void readEntry(ByteBuffer bytes, Map<PartitionId, PartitionCheckpoint> checkpoints)

@@ -6,6 +6,8 @@ import io.millrace.log.DiskFullException;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +35,12 @@ public final class Checkpoints {
   private final ReserveFile reserve;
   private final Object writing = new Object();
   private final Map<PartitionId, PartitionCheckpoint> last = new LinkedHashMap<>();
+  private final ReplicaMarks marks = ReplicaMarks.none();
+  private final Set<PartitionId> tailsAtStart = new HashSet<>();
+
+  /** The version that ends a partition's mark as synced, until it is known to be stored. */
+  private final Map<PartitionId, Long> syncedUntil = new HashMap<>();
+
   private final Optional<String> damage;
   private final Optional<CheckpointFile.State> found;
   private final boolean wasIncomplete;
@@ -68,6 +76,8 @@ public final class Checkpoints {
         CheckpointFile.Content content = CheckpointFile.decodeWithState(bytes);
         last.putAll(content.checkpoints());
         state = content.state();
+        marks.synced().addAll(content.marks().synced());
+        tailsAtStart.addAll(content.marks().unacknowledgedTails());
       } catch (IOException e) {
         wrong = Optional.of(String.valueOf(e.getMessage()));
       }
@@ -151,6 +161,8 @@ public final class Checkpoints {
 
   /** Removes the entry of a partition that the node no longer has. */
   public synchronized void forget(PartitionId id) {
+    noteSynced(id, false);
+    takeUnacknowledgedTail(id);
     if (last.remove(id) != null) {
       version++;
     }
@@ -159,6 +171,43 @@ public final class Checkpoints {
   /** Removes the entries of partitions that are marked as deleted and were not created again. */
   synchronized void forgetDeleted(List<PartitionId> deleted) {
     deleted.stream().filter(id -> !partitions.has(id)).forEach(this::forget);
+  }
+
+  /** The replicas that are marked as synced; a copy. */
+  public synchronized Set<PartitionId> synced() {
+    return new LinkedHashSet<>(marks.synced());
+  }
+
+  /** Sets or removes a replica's mark as synced; returns whether that is a change. */
+  public synchronized boolean noteSynced(PartitionId id, boolean isSo) {
+    boolean isChanged = isSo ? marks.synced().add(id) : marks.synced().remove(id);
+    if (isChanged) {
+      version++;
+      if (!isSo) {
+        syncedUntil.put(id, version);
+      }
+    }
+    return isChanged;
+  }
+
+  /** Returns true if a start after a power loss could find the replica marked as synced. */
+  public synchronized boolean mayBeMarkedSynced(PartitionId id) {
+    return marks.synced().contains(id) || syncedUntil.containsKey(id);
+  }
+
+  /** Marks a closing log whose records above the high watermark were never acknowledged. */
+  public synchronized void noteUnacknowledgedTail(PartitionId id) {
+    if (marks.unacknowledgedTails().add(id)) {
+      version++;
+    }
+  }
+
+  /** Removes that mark; returns whether the previous process had left it. */
+  public synchronized boolean takeUnacknowledgedTail(PartitionId id) {
+    if (marks.unacknowledgedTails().remove(id)) {
+      version++;
+    }
+    return tailsAtStart.remove(id);
   }
 
   /** Sets whether a process may have unsynced writes, which the running marker says as well. */
@@ -204,14 +253,19 @@ public final class Checkpoints {
         long stored = versions().all(); // The bytes are at least as new.
         write(encode());
         storedVersion = stored;
+        forgetEndedMarks(stored);
       }
     }
+  }
+
+  private synchronized void forgetEndedMarks(long stored) {
+    syncedUntil.values().removeIf(until -> until <= stored);
   }
 
   private synchronized byte[] encode() {
     isIncomplete = isIncomplete && !last.keySet().containsAll(partitions.present().keySet());
     return CheckpointFile.encode(
-        last, new CheckpointFile.State(isInUse, isIncomplete, journalGeneration));
+        marks.addedTo(last), new CheckpointFile.State(isInUse, isIncomplete, journalGeneration));
   }
 
   private void write(byte[] bytes) throws IOException {

@@ -53,6 +53,7 @@ public final class DataDirectory implements Closeable {
   private final PartitionDirectories partitions;
   private final PreviousStop previousStop;
   private final boolean areLogStartsExact;
+  private final boolean hadMarker;
   private final ReserveFile reserve;
   private final Checkpoints checkpoints;
   private final KeptDirectories kept;
@@ -88,6 +89,7 @@ public final class DataDirectory implements Closeable {
     this.replay = new JournalReplay(disk, path, new VersionMark(disk, path));
     boolean wasInUse =
         state.filter(CheckpointFile.State::isInUse).isPresent() || replay.showsCrash();
+    this.hadMarker = marked.isPresent();
     this.previousStop = marked.orElseGet(() -> withoutMarker(wasInUse));
     // A marker without content counts as this release's: a false alarm is better than a missed
     // loss.
@@ -188,6 +190,11 @@ public final class DataDirectory implements Closeable {
   public synchronized void establish(DirectoryIdentity wanted) throws IOException {
     wanted.write(disk, path);
     identity = Optional.of(wanted);
+  }
+
+  /** Returns true if the previous process left its running marker. */
+  public boolean hadMarker() {
+    return hadMarker;
   }
 
   /** The way in which the previous process stopped. */

@@ -194,6 +194,16 @@ public final class KeptDirectories {
     return repairs.getOrDefault(id, List.of());
   }
 
+  /**
+   * The {@link Reason#UNCONFIRMED} directories of a partition, of which an operator may have
+   * deleted some.
+   */
+  public List<Kept> knownUnconfirmed(PartitionId id) {
+    return strays.getOrDefault(id, List.of()).stream()
+        .filter(kept -> kept.reason() == Reason.UNCONFIRMED)
+        .toList();
+  }
+
   /** The {@link Reason#UNCONFIRMED} tails of a partition, the largest first. */
   public List<Kept> unconfirmed(PartitionId id) throws IOException {
     Map<Kept, Long> sizes = new LinkedHashMap<>();

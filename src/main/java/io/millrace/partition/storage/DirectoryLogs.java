@@ -28,6 +28,7 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.partition.PartitionLogs;
+import io.millrace.partition.RetainedRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -134,7 +135,8 @@ public final class DirectoryLogs implements PartitionLogs {
       damaged.remove(id);
     }
     open.put(id, log);
-    exit.onOpened(stored.lastStop(id), log.endOffset());
+    exit.onOpened(
+        stored.lastStop(id), log.endOffset(), directory.checkpoints().takeUnacknowledgedTail(id));
     exits.put(id, exit);
     onSize(id, log.sizeBytes());
     stored.onOpened(id, exit);
@@ -378,6 +380,10 @@ public final class DirectoryLogs implements PartitionLogs {
   @Override
   public LogTask<?> lacksCommitted(PartitionId id, boolean isSo) {
     return () -> {
+      if (isSo && mayBeMarkedSynced(id)) {
+        noteSynced(id, false);
+        directory.checkpoints().store();
+      }
       directory.lacksCommitted(id, isSo);
       return id;
     };
@@ -399,5 +405,30 @@ public final class DirectoryLogs implements PartitionLogs {
       directory.checkpoint(checkpoints);
       return checkpoints;
     };
+  }
+
+  @Override
+  public boolean noteSynced(PartitionId id, boolean isSo) {
+    return directory.checkpoints().noteSynced(id, isSo);
+  }
+
+  @Override
+  public boolean mayBeMarkedSynced(PartitionId id) {
+    return directory.checkpoints().mayBeMarkedSynced(id);
+  }
+
+  @Override
+  public void noteUnacknowledgedTail(PartitionId id) {
+    directory.checkpoints().noteUnacknowledgedTail(id);
+  }
+
+  @Override
+  public boolean hasUnconfirmed(PartitionId id) {
+    return !directory.kept().knownUnconfirmed(id).isEmpty();
+  }
+
+  @Override
+  public Optional<LogTask<?>> expireUnconfirmed(PartitionId id, RetainedRange retained) {
+    return stored.disposal().unconfirmed().next(id, retained);
   }
 }

@@ -57,6 +57,7 @@ final class Disposal {
   private final Disk disk;
   private final KeptDirectories kept;
   private final Trash trash;
+  private final UnconfirmedFolders unconfirmed;
   private final Map<PartitionId, TrashEntry.Topic> topics = new ConcurrentHashMap<>();
   private final Map<PartitionId, Integer> leaderEpochs = new ConcurrentHashMap<>();
   private final AtomicBoolean hasMeasuredAll = new AtomicBoolean();
@@ -66,6 +67,11 @@ final class Disposal {
     this.disk = directory.disk();
     this.kept = directory.kept();
     this.trash = directory.trash();
+    this.unconfirmed = new UnconfirmedFolders(directory, this);
+  }
+
+  UnconfirmedFolders unconfirmed() {
+    return unconfirmed;
   }
 
   /** Notes the topic of a replica, which the metadata no longer has when it is deleted. */
@@ -369,9 +375,14 @@ final class Disposal {
 
   private void removeUnconfirmed(PartitionId id, int staying) throws IOException {
     for (Kept tail : kept.unconfirmed(id).stream().skip(staying).toList()) {
-      offerToTrash(tail, Cut.UNCONFIRMED);
-      kept.deleteStray(tail);
+      removeUnconfirmed(tail);
     }
+  }
+
+  void removeUnconfirmed(Kept tail) throws IOException {
+    unconfirmed.forget(tail);
+    offerToTrash(tail, Cut.UNCONFIRMED);
+    kept.deleteStray(tail);
   }
 
   private void offerToTrash(Kept former, Removal reason) throws IOException {

@@ -43,10 +43,15 @@ final class ReplicaExit implements SegmentExit {
     this.opensUnderUncleanLeader = isLeaderUnclean;
   }
 
-  void onOpened(LastStop lastStop, long endOffset) {
+  /**
+   * @param isTailUnacknowledged whether the log was closed with no acknowledged record above its
+   *     high watermark
+   */
+  void onOpened(LastStop lastStop, long endOffset, boolean isTailUnacknowledged) {
     opensUnderUncleanLeader = false;
     hasCrashed = lastStop != LastStop.CLEAN;
-    unconfirmedEnd = endOffset;
+    boolean isAsClosed = !hasCrashed && endOffset == known.recoveryPoint();
+    unconfirmedEnd = isTailUnacknowledged && isAsClosed ? known.highWatermark() : endOffset;
   }
 
   UncomparedTail tail() {

@@ -11,6 +11,7 @@ import io.millrace.log.directory.KeptDirectories.Kept;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
 import io.millrace.log.directory.PreviousStop;
+import io.millrace.log.segment.ClosedLogs;
 import io.millrace.log.segment.LastStop;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.segment.LossAcceptance;
@@ -70,6 +71,7 @@ public final class StoredPartitions {
   private final Map<PartitionId, InterruptedCut> interrupted = new ConcurrentHashMap<>();
   private final Set<PartitionId> unconfirmed = ConcurrentHashMap.newKeySet();
   private boolean hasLostRecords;
+  private Set<PartitionId> synced = Set.of();
   private volatile boolean isRecovered;
 
   private StoredPartitions(DataDirectory directory, Disk disk, long reserveBytes) {
@@ -131,6 +133,38 @@ public final class StoredPartitions {
             || checkpoints.wasIncomplete()
             || losses.areCheckpointsOlder()
             || !losses.partitions().isEmpty();
+    if (hasLostRecords) {
+      findSynced();
+    }
+  }
+
+  /** A disk that shows any other harm than a power loss proves nothing. */
+  private void findSynced() {
+    boolean isSound =
+        directory.hadMarker() && !checkpoints.wasIncomplete() && losses.partitions().isEmpty();
+    for (PartitionId id : checkpoints.synced()) {
+      checkpoints.noteSynced(id, isSound && !unexamined.contains(id) && hasIntactEnd(id));
+    }
+    synced = checkpoints.synced();
+  }
+
+  private boolean hasIntactEnd(PartitionId id) {
+    PartitionDirectory place = directory.partition(id).orElse(null);
+    try {
+      return place != null
+          && ClosedLogs.isIntactFrom(
+              disk, place.path(), directory.checkpointOf(id).recoveryPoint());
+    } catch (IOException e) {
+      LOG.warn("partition {} may have lost records in the power loss: {}", id, e.toString());
+      return false;
+    }
+  }
+
+  /**
+   * The exceptions to {@link #hasLostRecords}: replicas that had synced all that they confirmed.
+   */
+  public Set<PartitionId> synced() {
+    return synced;
   }
 
   /** Whether the node may lack records that it had acknowledged, and must register as unclean. */

@@ -249,7 +249,8 @@ final class BrokerLifecycle {
             BrokerEndpoint.unnamed(registration.endpoints()),
             registration.supportedVersion(),
             registration.unclean() && !registeredBefore,
-            registration.life());
+            registration.life(),
+            registration.synced());
     controller
         .execute(new ControllerCommand.RegisterBroker(clusterId, now), REGISTER_TIMEOUT_MS)
         .onComplete(done -> registering = false)

@@ -21,14 +21,25 @@ public record ReplicationEnvironment(
     LongSupplier brokerEpoch,
     Controller controller,
     Consumer<List<VerifiedReplica>> confirmations,
-    MovingReplicas moves) {
+    MovingReplicas moves,
+    WriteDrain drain) {
   /** The parts of a single-node cluster. */
   public static final ReplicationEnvironment ALONE =
       new ReplicationEnvironment(Lease.ALWAYS, () -> -1, (proposal, whenRefused) -> {});
 
+  /** The connection of a node that stops without draining its writes. */
+  public ReplicationEnvironment(
+      Lease lease,
+      LongSupplier brokerEpoch,
+      Controller controller,
+      Consumer<List<VerifiedReplica>> confirmations,
+      MovingReplicas moves) {
+    this(lease, brokerEpoch, controller, confirmations, moves, new WriteDrain());
+  }
+
   /** The connection of a node whose replicas never move. */
   ReplicationEnvironment(Lease lease, LongSupplier brokerEpoch, Controller controller) {
-    this(lease, brokerEpoch, controller, replicas -> {}, new MovingReplicas());
+    this(lease, brokerEpoch, controller, replicas -> {}, new MovingReplicas(), new WriteDrain());
   }
 
   /**

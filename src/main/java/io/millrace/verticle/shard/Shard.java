@@ -117,11 +117,14 @@ final class Shard {
     this.descriptions = new DescriptionHandler(partitions, outbox);
     // Tiers come first: a tiered partition needs its host before another part uses it.
     parts.add(new TierScheduler(environment, tasks, partitions, upkeep, replies, handBack));
+    parts.add(new SyncedMarks(environment, tasks, partitions::latestImage));
     parts.addAll(List.of(keyIndexes, upkeep, fetcher));
     parts.add(new MirrorFetcher(environment, tasks, flushes, replies, handBack));
     parts.add(new ReplicaMoves(environment, tasks, flushes, partitions::latestImage));
     parts.add(shares);
+    parts.add(new UnconfirmedRetention(environment, partitions));
     if (!environment.isAlone()) {
+      parts.add(new CleanStop(environment, partitions::latestImage));
       parts.add(new InSyncReplicaCheck(environment, partitions, replies, handBack));
     }
     partitions.reportTo(parts);

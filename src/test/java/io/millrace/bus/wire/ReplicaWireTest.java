@@ -222,7 +222,7 @@ class ReplicaWireTest {
         new ReplicaFetchEntry(1L, 2L, -1, 0, 0L, 0L, -1, 0L),
         new ReplicaFetchEntry(1L, 2L, 0, -1, 0L, 0L, -1, 0L),
         new ReplicaFetchEntry(1L, 2L, 0, 0, 5L, 6L, -1, 0L),
-        new ReplicaFetchEntry(1L, 2L, 0, 0, 5L, -1L, -1, 0L));
+        new ReplicaFetchEntry(1L, 2L, 0, 0, 5L, ~6L, -1, 0L));
   }
 
   @ParameterizedTest

@@ -32,7 +32,8 @@ class FeatureTest {
     "TICKET_WRITES_AND_FIELDS, 8",
     "DELETED_KEYS, 8",
     "LINK_SAFEGUARDS, 8",
-    "SAFE_REMOVAL, 8"
+    "SAFE_REMOVAL, 8",
+    "REPLICA_MARKS, 9"
   })
   void shouldBeginWithTheVersionThatOtherReleasesExpect(Feature feature, int version) {
     // given

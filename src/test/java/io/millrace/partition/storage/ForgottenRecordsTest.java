@@ -13,8 +13,11 @@ import io.millrace.log.LogTask;
 import io.millrace.model.NodeId;
 import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.Removal.Cut;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.partition.PartitionLogs.Progress;
+import io.millrace.partition.RetainedRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -23,6 +26,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that returns with offsets 0 to 34 after the cluster has skipped epochs without it. */
@@ -164,6 +168,37 @@ final class ForgottenRecordsTest {
 
     // then
     assertThat(node.valuesBelow(ROOT.resolve("repair"))).isEqualTo(values(0, 35));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "delete, 1000, -1, 50, 0",
+    "delete, 1001, -1, 50, 35",
+    "delete, 1000, -1, 34, 35",
+    "delete, -1, 4999, 50, 0",
+    "delete, -1, 5000, 50, 35",
+    "delete, -1, -1, 50, 35",
+    "compact, 1, 1, 50, 35"
+  })
+  void shouldKeepALogOnlyAsLongAsItsTopicWould(
+      String policy, String bytes, String ms, long start, int kept) throws IOException {
+    // given
+    node.start(FOLLOWING);
+    startOver();
+    SettingValues topic =
+        TopicSettings.of(
+            Map.of("cleanup.policy", policy, "retention.bytes", bytes, "retention.ms", ms));
+    RetainedRange retained = RetainedRange.of(topic, start, 1_000, StorageNode.WRITTEN_MS + 5_000);
+
+    // when
+    for (var step = node.logs.expireUnconfirmed(ID, retained);
+        step.isPresent();
+        step = node.logs.expireUnconfirmed(ID, retained)) {
+      step.get().run();
+    }
+
+    // then
+    assertThat(inStray()).hasSize(kept);
   }
 
   private void startOver() throws IOException {
