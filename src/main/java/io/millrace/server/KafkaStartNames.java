@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.KafkaNames;
 import io.millrace.model.config.Setting;
+import io.millrace.model.config.Units;
 import io.millrace.server.GivenSettings.Given;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -174,12 +175,13 @@ final class KafkaStartNames {
     if (KafkaNames.inOtherUnit(name).isEmpty()) {
       return Optional.of(given);
     }
-    if (!text.matches("-?\\d{1,18}")) {
+    String number = Units.toNumber(name, text);
+    if (!number.matches("-?\\d{1,18}")) {
       notes.refuse(given, "%s is '%s', expected a whole number".formatted(name, text));
       return Optional.empty();
     }
     TimeUnit unit = name.endsWith(".hours") ? TimeUnit.HOURS : TimeUnit.MINUTES;
-    long ms = Math.max(-1, unit.toMillis(Long.parseLong(text)));
+    long ms = Math.max(-1, unit.toMillis(Long.parseLong(number)));
     return Optional.of(new Given(Long.toString(ms), given.origin()));
   }
 }

@@ -360,19 +360,25 @@ public final class Setting<T> {
    */
   public T parse(String text) {
     try {
-      return values.parser().apply(text.trim());
+      return values.parser().apply(withoutUnit(text).trim());
     } catch (IllegalArgumentException e) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
-          "%s is '%s', expected %s%s%s"
+          "%s is '%s', expected %s%s%s%s"
               .formatted(
                   name,
                   text,
                   type().equals("choice") ? "" : type() + ", ",
                   range(),
-                  defaultText().isEmpty() ? "" : " (default " + defaultText() + ")"),
+                  defaultText().isEmpty() ? "" : " (default " + defaultText() + ")",
+                  text.matches("[0-9. ]+[A-Za-z].*") ? Units.hint(name) : ""),
           e);
     }
+  }
+
+  /** The number for a duration or a size such as {@code 7d}; any other text stays as it is. */
+  String withoutUnit(String text) {
+    return defaultValue instanceof Number ? Units.toNumber(name, text) : text;
   }
 
   /** The value as a user would write it, so that {@code parse(format(v))} equals {@code v}. */

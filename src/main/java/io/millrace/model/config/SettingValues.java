@@ -23,10 +23,13 @@ public final class SettingValues {
 
   private SettingValues(Map<String, Setting<?>> known, Map<String, String> given) {
     this.known = known;
-    this.given = Map.copyOf(given);
     Map<String, Object> parsed = new LinkedHashMap<>();
     given.forEach((name, text) -> parsed.put(name, settingNamed(known, name).parse(text)));
     this.values = Map.copyOf(parsed);
+    // These are stored and shown to clients, and earlier releases and Kafka's tools expect numbers.
+    Map<String, String> plain = new HashMap<>(given);
+    plain.replaceAll((name, text) -> settingNamed(known, name).withoutUnit(text));
+    this.given = Map.copyOf(plain);
   }
 
   private SettingValues(SettingValues stronger, SettingValues weaker) {
@@ -98,7 +101,7 @@ public final class SettingValues {
     return given.isEmpty() ? others : new SettingValues(this, others);
   }
 
-  /** The given values as they were written. */
+  /** The given values as they were written, except that durations and sizes are numbers. */
   public Map<String, String> given() {
     return given;
   }

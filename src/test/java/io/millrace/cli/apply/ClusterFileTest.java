@@ -26,7 +26,7 @@ class ClusterFileTest {
         "topics:/ a b:|2: ",
         "topics:/ __consumer_offsets:|2: __consumer_offsets belongs to the server",
         "topics:/ a:/  partitions: 0|3: partitions is '0'",
-        "topics:/ a:/  settings:/   retention.ms: 7d|4: retention.ms is '7d'",
+        "topics:/ a:/  settings:/   retention.ms: 7x|4: retention.ms is '7x'",
         "topics:/ a:/  settings:/   retention.ms:|4: retention.ms must have a single value",
         "topics:/\ta:|2: not YAML",
         "topics:/ a\u0001:|2: not YAML",
