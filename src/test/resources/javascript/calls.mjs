@@ -29,6 +29,33 @@ function states(...calls) {
   return all;
 }
 
+// A client and its workers connect below the path of their address.
+globalThis.location = new URL('https://page.test/app/index.html');
+for (const [address, expected] of [
+  ['http://node.test:8080', 'ws://node.test:8080/v1/stream'],
+  ['https://node.test/rt/', 'wss://node.test/rt/v1/stream'],
+  [new URL('https://node.test/api/v1?a#b'), 'wss://node.test/api/v1/v1/stream'],
+  ['ws://node.test/v1/stream', 'ws://node.test/v1/stream'],
+  ['http://node.test/index.html', 'ws://node.test/v1/stream'],
+  ['http://node.test/millrace.js', 'ws://node.test/v1/stream'],
+  ['/rt/', 'wss://page.test/rt/v1/stream'],
+  ['./rt', 'wss://page.test/app/rt/v1/stream'],
+]) {
+  const asked = [];
+  class WebSocket {
+    constructor(url) {
+      asked.push(String(url));
+    }
+    close() {}
+  }
+  const client = new Millrace(address, { WebSocket });
+  client.work({ group: 'g', topics: ['t'] }, () => {});
+  client.close();
+  assert.deepEqual(asked, [expected, expected]);
+}
+assert.throws(() => new Millrace('127.0.0.1:8080'), TypeError);
+delete globalThis.location;
+
 async function should(name, body, options = {}) {
   const sent = [];
   let socket;

@@ -258,7 +258,7 @@ export class MillraceError extends Error {
 
 /** A connection to a broker or cluster, which is made again whenever it ends. */
 export class Millrace {
-  /** @param urls the HTTP address of a broker, or of several of a cluster: http://127.0.0.1:8080 */
+  /** @param urls the HTTP address of a broker, or of several of a cluster: http://127.0.0.1:8080, https://example.com/events/ or, in a page, /events/ */
   constructor(urls: string | URL | (string | URL)[], options?: Options);
 
   subscribe<Value = unknown, Key = unknown>(subscription: Subscription & Decoding): Reader<ReceivedRecord & Decoded<Value, Key>>;

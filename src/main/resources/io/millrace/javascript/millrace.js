@@ -24,6 +24,18 @@ const COMMIT_MS = 5_000;
 const FINAL_CODES = [4000, 4001, 4002, 4003, 4013];
 const EXPIRED = 4014;
 
+/**
+ * The URL of the stream below a broker's address, whose path is the prefix of a proxy.
+ * @param {string | URL} address in a page, it may begin with a slash or a dot. It may end with the stream's own path, a page or a script
+ * @returns {URL}
+ */
+function streamUrl(address) {
+  const url = /^[./]/.test(String(address)) ? new URL(address, globalThis.document?.baseURI ?? globalThis.location?.href) : new URL(address);
+  url.pathname = url.pathname.replace(/(\/v1\/stream|\/[^/]*\.(html|js))?\/*$/, '/');
+  url.protocol = url.protocol.replace('http', 'ws');
+  return new URL('v1/stream', url);
+}
+
 export class Millrace {
   #urls;
   #options;
@@ -49,11 +61,7 @@ export class Millrace {
   };
 
   constructor(urls, options = {}) {
-    this.#urls = [urls].flat().map((each) => {
-      const url = new URL('/v1/stream', each);
-      url.protocol = url.protocol.replace('http', 'ws');
-      return url;
-    });
+    this.#urls = [urls].flat().map(streamUrl);
     this.#options = clientOptions(options ?? {});
     this.#requests = new Requests(this.#options, (text) => this.#write(text));
     this.#writes = new Writes(this.#requests);
