@@ -305,12 +305,29 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
           ends != null && isIdle ? AdminSession.await(reader.positions()) : Map.of();
       List<ConsumerRecord> records =
           consumer.poll(POLL_TIMEOUT, (int) Math.min(Integer.MAX_VALUE, max - written));
-      isRead = write(records, out);
+      isRead = writeOrClose(records, out, reader);
       isIdle = records.isEmpty();
       if (ends != null && isIdle) {
         ends.reach(received);
       }
       atEnd = (!follow && endSeen && records.isEmpty()) || (ends != null && ends.areReached());
+    }
+  }
+
+  /**
+   * Writes a poll's records, or else closes the reader, which commits only the earlier polls.
+   * Closing the blocking consumer first would commit this poll too.
+   */
+  private boolean writeOrClose(List<ConsumerRecord> records, OutputStream out, Consumer reader)
+      throws InterruptedException {
+    boolean isWritten = false;
+    try {
+      isWritten = write(records, out);
+      return isWritten;
+    } finally {
+      if (!isWritten) {
+        AdminSession.await(reader.close());
+      }
     }
   }
 

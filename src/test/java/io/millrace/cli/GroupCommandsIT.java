@@ -8,6 +8,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.client.BlockingConsumer;
 import io.millrace.client.Subscription;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -16,6 +20,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /** The commands for groups, with a broker. */
 @Timeout(180)
@@ -176,5 +183,42 @@ class GroupCommandsIT {
     assertThat(beyond.out()).isEmpty();
     assertThat(broker.done("why", "topic", "cut"))
         .startsWith("Client millrace-cli missed records of topic cut.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"full, No space left on device, 1", "piped, Broken pipe, 0"})
+  void shouldCommitOnlyWhatWasWritten(String name, String failure, int exitCode) {
+    // given
+    broker.done("topic", "create", name, "--partitions", "1");
+    broker.pass(utf8(numbers(0, 10)), "produce", name);
+    CommandLine line =
+        TerminalRun.commandLine("consume").setErr(new PrintWriter(new StringWriter()));
+    line.getSubcommands().get("consume").<ConsumeCommand>getCommand().output =
+        new OutputStream() {
+          @Override
+          public void write(int next) throws IOException {
+            if (next == '4') {
+              throw new IOException(failure);
+            }
+          }
+        };
+
+    // when
+    int ended =
+        line.execute(
+            "consume",
+            name,
+            "--group",
+            name,
+            "--format=raw",
+            "--property=max.poll.records=1",
+            "-b",
+            broker.address());
+
+    // then
+    String rest = broker.values(name, "--group", name);
+    broker.done("group", "delete", name);
+    assertThat(ended).isEqualTo(exitCode);
+    assertThat(rest).isEqualTo(numbers(4, 10));
   }
 }
