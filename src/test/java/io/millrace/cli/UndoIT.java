@@ -235,4 +235,25 @@ class UndoIT {
     assertThat(post("{}").body()).contains("\"source\":\"trash\"", "\"endOffset\":\"10\"");
     assertThat(broker.values("web")).isEqualTo(numbers(0, 10));
   }
+
+  @Test
+  void shouldRestoreAllPartitionsByTheTimeThatItHasPrinted() {
+    // given
+    broker.done("topic", "create", "twice", "--partitions", "12");
+    for (int i = 0; i < 12; i++) {
+      broker.pass(utf8(numbers(i, i + 1)), "produce", "twice", "--partition=" + i);
+    }
+    broker.done("topic", "delete", "twice");
+    fill("twice");
+    broker.done("topic", "delete", "twice");
+    String time =
+        broker.done("topic", "restore", "twice").replaceAll("(?s).*deleted at: (\\S+Z).*", "$1");
+
+    // when
+    broker.done("topic", "restore", "twice", "--as", "earlier", "--before", time);
+
+    // then
+    assertThat(broker.values("earlier").lines())
+        .containsExactlyInAnyOrderElementsOf(numbers(0, 12).lines().toList());
+  }
 }

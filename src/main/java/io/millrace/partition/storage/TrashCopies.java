@@ -63,7 +63,9 @@ public final class TrashCopies {
   /**
    * Reads what the node has of the topics with a name.
    *
-   * @param sinceMs removals before this time are left out
+   * @param sinceMs segments that left a log before this time are left out. The partitions of a
+   *     deleted topic never are: each goes at its own time, so the caller chooses among whole
+   *     topics
    * @return empty if files are on their way into or out of the trash; ask again
    */
   public Optional<List<KeptTopic>> survey(TopicName name, long sinceMs, ClusterImage image)
@@ -85,7 +87,9 @@ public final class TrashCopies {
       }
       for (TrashEntry entry : restorable()) {
         TrashEntry.Origin origin = entry.origin();
-        if (origin.name().topic().equals(name) && entry.timeMs() >= sinceMs) {
+        boolean isWanted =
+            origin.reason() == Removal.Folder.TOPIC_DELETED || entry.timeMs() >= sinceMs;
+        if (origin.name().topic().equals(name) && isWanted) {
           long start =
               origin.reason() instanceof Removal.Trim
                   ? origin.endOffset()

@@ -262,4 +262,18 @@ class TrashCopiesTest {
     copies().deleteSuperseded(NAME.topic(), created(SECOND));
     assertThat(node.strays()).singleElement().asString().contains(ID.toString());
   }
+
+  @Test
+  void shouldOfferThePartitionOfADeletedTopicThatWentBeforeTheGivenTime() throws IOException {
+    // given
+    trim(20);
+    node.remove(DELETED);
+
+    // when
+    var topics = copies().survey(NAME.topic(), Long.MAX_VALUE, DELETED).orElseThrow();
+
+    // then
+    assertThat(topics).hasSize(1);
+    assertThat(topics.get(0).logs().get(0).spans()).containsExactly(new OffsetSpan(20, 35));
+  }
 }
