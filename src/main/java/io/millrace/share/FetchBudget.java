@@ -53,25 +53,30 @@ public final class FetchBudget {
     return !isClosed && recordsLeft() > 0 && (isEmpty() || bytesLeft() > 0);
   }
 
-  /** Whether a last attempt has ended it, taken or not; never by Kafka's rules. */
+  /** Whether a last attempt that comes alone has ended it, taken or not; never by Kafka's rules. */
   public boolean hasMetLastAttempt() {
     return hasMetLastAttempt;
   }
 
   /**
-   * Chooses the records to lock. A last attempt holds up the records behind it until a worker comes
-   * with an empty hand, which a busy worker would otherwise never have.
+   * Chooses the records to lock. An attempt that comes alone holds up the records behind it until a
+   * worker comes with an empty hand, which a busy worker would otherwise never have.
    *
    * @param available in these batches
    */
-  List<Run> choose(List<Run> available, List<Batch> batches, ShareConfig config, long freeLocks) {
+  List<Run> choose(
+      List<Run> available,
+      List<Batch> batches,
+      ShareConfig config,
+      Suspects suspects,
+      long freeLocks) {
     List<Run> chosen = new ArrayList<>(2);
     long left = Math.min(recordsLeft(), freeLocks);
     long wholeUntil = -1;
     for (Run run : available) {
       long first = run.firstOffset();
       boolean comesAlone =
-          limits.hand() != Hand.UNKNOWN && run.deliveryCount() + 1 >= config.deliveryLimit();
+          limits.hand() != Hand.UNKNOWN && needsIsolation(run, config.deliveryLimit(), suspects);
       OptionalInt portion =
           comesAlone ? OptionalInt.of(1) : config.portion(run.deliveryCount(), limits.maxRecords());
       long until = Math.min(run.lastOffset(), Math.max(wholeUntil, first + Math.max(0, left) - 1));
@@ -91,6 +96,26 @@ public final class FetchBudget {
       left -= until - first + 1;
     }
     return chosen;
+  }
+
+  /**
+   * Tells whether the first record of a run must be its worker's only one. Only then does the loss
+   * of the worker make it a dead letter. With a limit of 5:
+   *
+   * <ol>
+   *   <li>A job fails four times. Its fifth attempt runs beside other jobs.
+   *   <li>If that worker is lost, any of its jobs may be the cause. This one gets a sixth attempt,
+   *       alone.
+   *   <li>A job whose worker was lost in the fourth attempt has its fifth alone, and no sixth.
+   * </ol>
+   *
+   * <p>A limit of 1 promises no second run, so there each attempt comes alone.
+   */
+  private static boolean needsIsolation(Run run, int limit, Suspects suspects) {
+    int attempt = run.deliveryCount() + 1;
+    return limit == 1
+        || attempt > limit
+        || (attempt == limit && suspects.contains(run.firstOffset()));
   }
 
   void take(int count, long sizeBytes) {

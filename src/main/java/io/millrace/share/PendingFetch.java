@@ -36,6 +36,6 @@ public interface PendingFetch {
   /** Called in place of {@link #onFailed} if the next leader may find these records locked. */
   void onUnsent(StreamException cause, List<AcquiredRecords> records);
 
-  /** Called if its worker holds records, and the next one is in its last attempt. */
+  /** Called if its worker holds records, and the next one must run alone. */
   void onLastAttemptIsNext();
 }

@@ -47,6 +47,7 @@ final class SharePartition {
   private final DeadLetters letters;
   private final Locks locks = new Locks();
   private final FailureReasons reasons = new FailureReasons();
+  private final Suspects suspects = new Suspects();
   private final TimeSource time;
   private final ShareMeters meters;
   private final Obstacles obstacles;
@@ -187,7 +188,8 @@ final class SharePartition {
     long last = Math.min(until, batches.get(batches.size() - 1).lastOffset());
     List<Run> available = backlog.runs().find(RecordState.AVAILABLE, from, last, Long.MAX_VALUE);
     List<AcquiredRecords> locked = new ArrayList<>(2);
-    for (Run run : budget.choose(letters.withAttempts(available), batches, config, freeLocks())) {
+    for (Run run :
+        budget.choose(letters.withAttempts(available), batches, config, suspects, freeLocks())) {
       locked.add(lock(budget, run));
     }
     return locked;
@@ -195,7 +197,7 @@ final class SharePartition {
 
   private AcquiredRecords lock(FetchBudget budget, Run run) {
     long last = run.lastOffset();
-    // The limit may be lowered while the record has neighbours.
+    // A neighbour may crash the worker.
     boolean isSpared = budget.limits().hand() != Hand.UNKNOWN && !budget.hasMetLastAttempt();
     int count =
         Math.min(
@@ -251,6 +253,9 @@ final class SharePartition {
 
   private void settle(Lock lock, Acknowledgement by) {
     locks.remove(lock);
+    if (by.type() != AcknowledgeType.RENEW && !by.type().returns()) {
+      suspects.remove(lock.firstOffset(), lock.lastOffset());
+    }
     switch (by.type()) {
       case ACCEPT -> {
         meters.add(Event.ACCEPTED, lock.length());
@@ -258,7 +263,9 @@ final class SharePartition {
       }
       case RELEASE -> {
         meters.add(Event.RELEASED, lock.length());
-        if (attemptsOf(lock) >= config.deliveryLimit()) {
+        if (by.isAbandoned()) {
+          onUnanswered(lock, DeadLetterCause.RELEASED);
+        } else if (attemptsOf(lock) >= config.deliveryLimit()) {
           giveUp(runOf(lock), DeadLetterCause.RELEASED, by.reason());
         } else {
           retry(lock, lock.deliveryCount(), by.delayMs());
@@ -317,6 +324,11 @@ final class SharePartition {
   }
 
   private void onUnanswered(Lock lock, DeadLetterCause atLimit) {
+    if (attemptsOf(lock) + 1 == config.deliveryLimit()) {
+      suspects.add(lock.firstOffset(), lock.lastOffset());
+    } else {
+      suspects.remove(lock.firstOffset(), lock.lastOffset());
+    }
     if (attemptsOf(lock) >= config.deliveryLimit() && !lock.isSpared()) {
       giveUp(runOf(lock), atLimit);
     } else {
@@ -347,7 +359,8 @@ final class SharePartition {
   }
 
   private void giveUp(Run run, DeadLetterCause cause, String reason) {
-    reasons.put(run, reason);
+    // A request has one reason, also for the records that the program itself has answered.
+    reasons.put(run, reason.equals(Acknowledgement.ABANDONED) ? "" : reason);
     giveUp(run, cause);
   }
 
@@ -440,6 +453,7 @@ final class SharePartition {
   /** The progress to store, with {@link Runs#takeChanges}. */
   ShareProgress takeProgress(int logEpoch) {
     lacksLogEpoch = false;
+    suspects.remove(0, backlog.start() - 1); // Purged or deleted.
     stored =
         new ShareProgress(
             backlog.start(),
@@ -453,7 +467,10 @@ final class SharePartition {
 
   /** An estimate of its heap. */
   long sizeBytes() {
-    return backlog.sizeBytes() + reasons.sizeBytes() + (long) LOCK_BYTES * locks.size();
+    return backlog.sizeBytes()
+        + reasons.sizeBytes()
+        + suspects.sizeBytes()
+        + (long) LOCK_BYTES * locks.size();
   }
 
   private static Run runOf(Lock lock) {

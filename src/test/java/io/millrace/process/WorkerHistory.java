@@ -171,7 +171,8 @@ final class WorkerHistory {
     if (first.time().meets(later.time()) && locked(first).meets(locked(later))) {
       if (isSameJob || (queue.isByKey() && first.attempt().key().equals(later.attempt().key()))) {
         return Optional.of("twice at once");
-      } else if (first.worker().equals(later.worker()) && (isLast(first) || isLast(later))) {
+      } else if (first.worker().equals(later.worker())
+          && (mustBeAlone(first) || mustBeAlone(later))) {
         return Optional.of("a last attempt with a neighbour");
       }
     }
@@ -186,8 +187,11 @@ final class WorkerHistory {
     return isRepeated ? Optional.of("done within its lock, and run again") : Optional.empty();
   }
 
-  /** A job that was dead before has a later last attempt. */
-  private boolean isLast(Call call) {
+  /**
+   * An attempt beyond the limit runs alone, and so does one whose job dies with its worker. A job
+   * that was dead before has a later limit.
+   */
+  private boolean mustBeAlone(Call call) {
     Attempt attempt = call.attempt();
     int before =
         letters.keySet().stream()
@@ -195,7 +199,11 @@ final class WorkerHistory {
             .mapToInt(Attempt::count)
             .max()
             .orElse(0);
-    return attempt.count() >= before + queue.limit();
+    return queue.limit() == 1
+        || attempt.count() > before + queue.limit()
+        || (call.outcome().equals("died")
+            && letters.containsKey(attempt)
+            && locked(call).equals(call.time()));
   }
 
   /**

@@ -21,7 +21,7 @@ class WorkerHistoryTest {
   @ParameterizedTest
   @CsvSource({
     "twice at once, 1 a-k-1 1 begin 1; 2 b-k-2 1 begin 2; 3 a-k-1 1 done; 4 b-k-2 1 done",
-    "a last attempt, 1 a-k-1 2 begin 1; 2 b-j-2 1 begin 2; 3 a-k-1 2 done; 4 b-j-2 1 done",
+    "a last attempt, 1 a-k-1 3 begin 1; 2 b-j-2 1 begin 2; 3 a-k-1 3 done; 4 b-j-2 1 done",
     "an attempt was not, 1 a-k-1 1 begin 1; 2 a-k-1 1 failed; 3 a-k-1 1 begin 3; 4 a-k-1 1 done",
     "done within its lock, 1 a-k-1 1 begin 1; 2 a-k-1 1 done; " + DONE,
     "not finished at a stop, 1 a-k-1 1 begin 1; " + DONE,
@@ -50,5 +50,17 @@ class WorkerHistoryTest {
 
     // then
     assertThat(history.findings()).singleElement().asString().contains("not begun", "b-k-2");
+  }
+
+  @Test
+  void shouldFindAJobThatDiedOfItsNeighboursCrash() {
+    // given
+    history.onLetter("a-k-1", 2, "", 30);
+
+    // when
+    read("worker", "1 a-k-1 2 begin 1; 2 b-j-2 1 begin 2; 3 b-j-2 1 crashed");
+
+    // then
+    assertThat(history.findings()).singleElement().asString().startsWith("a last attempt");
   }
 }

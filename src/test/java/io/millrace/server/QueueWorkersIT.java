@@ -725,4 +725,42 @@ class QueueWorkersIT {
       hooked.countDown();
     }
   }
+
+  @Test
+  void shouldRunOtherJobsBesideALongOneAndOneThatAlwaysFails() throws Exception {
+    // given
+    topic("failing", 1, "long", "bad");
+    try (BlockingQueueWorker worker = worker(broker, "failing")) {
+      QueueRecord bad = poll(worker, 2).get(1);
+
+      // when
+      for (int attempt = 2; attempt <= 5; attempt++) {
+        bad.release();
+        bad = poll(worker, 1).get(0);
+      }
+      write(broker, "failing", "short");
+
+      // then
+      assertThat(shown(List.of(bad))).containsExactly("bad5");
+      assertThat(shown(poll(worker, 1))).containsExactly("short1");
+    }
+  }
+
+  @Test
+  void shouldKeepAJobWhoseLastAttemptEndsBecauseAnotherClosesTheWorker() throws Exception {
+    // given
+    topic("closing", 1, "innocent");
+    try (BlockingQueueWorker worker = worker(broker, "closing")) {
+      for (int attempt = 1; attempt < 5; attempt++) {
+        poll(worker, 1).get(0).release();
+      }
+      write(broker, "closing", "fatal");
+
+      // when
+      assertThat(shown(poll(worker, 2))).containsExactlyInAnyOrder("innocent5", "fatal1");
+    }
+
+    // then
+    assertThat(take("closing", "'maxRecords':10,'waitMs':20000")).containsExactly("innocent6");
+  }
 }

@@ -79,6 +79,10 @@ final class QueueModel {
     boolean mayBeRejected;
     boolean mayBePurged;
     int highestCount;
+
+    /** The delivery counts that a release or a return has named. */
+    final BitSet answeredCounts = new BitSet();
+
     Course course = new Course();
 
     Item(long offset, JobLog.Job job, boolean isAborted) {
@@ -99,6 +103,10 @@ final class QueueModel {
 
     int count;
     int storedCount;
+
+    /** The count of its last delivery to a worker that may have held other records. */
+    int sharedCount;
+
     boolean isStoredAsGiven;
 
     String holder = "";
@@ -174,6 +182,9 @@ final class QueueModel {
       for (Item item : between(each.firstOffset(), each.lastOffset())) {
         item.mayBeAccepted |= each.type() == AcknowledgeType.ACCEPT;
         item.mayBeRejected |= each.type() == AcknowledgeType.REJECT;
+        if (each.type() == AcknowledgeType.RELEASE || each.type().returns()) {
+          item.answeredCounts.set(each.deliveryCount());
+        }
         if (each.type().returns()) {
           item.course.deliveredCounts.clear(each.deliveryCount());
         }
@@ -293,6 +304,20 @@ final class QueueModel {
     }
   }
 
+  /** Called for a delivery to a worker whose hand is known, while the limit is certain. */
+  void checkIsolation(AcquiredRecords range, boolean isAlone) {
+    int count = range.deliveryCount();
+    int limit = rules.deliveryLimit;
+    for (Item item : between(range.firstOffset(), range.lastOffset())) {
+      if (limit == 1 || count > limit) {
+        require(isAlone, "LastAttemptAlone", item, "may have neighbours");
+      } else if (count < limit || item.course.releasedCount == count - 1) {
+        require(!isAlone, "OthersFlow", item, "holds up its worker without a cause");
+      }
+      item.course.sharedCount = isAlone ? 0 : count;
+    }
+  }
+
   private boolean isLocked(Course course) {
     return !course.isLockEnded && time.wallClockMs() < course.lockedUntilMs;
   }
@@ -340,8 +365,15 @@ final class QueueModel {
   }
 
   private boolean mayBeDead(Item item) {
+    // A neighbour may have crashed the worker, so only an answer can end such an attempt.
+    boolean isSpared =
+        item.course.sharedCount == item.highestCount
+            && item.highestCount == rules.lowestDeliveryLimit
+            && item.highestCount > 1
+            && !item.answeredCounts.get(item.highestCount)
+            && !item.answeredCounts.get(Acknowledgement.BY_OWNER);
     return item.mayBeRejected
-        || item.highestCount >= rules.lowestDeliveryLimit
+        || (item.highestCount >= rules.lowestDeliveryLimit && !isSpared)
         || item.hasInvalidDue();
   }
 

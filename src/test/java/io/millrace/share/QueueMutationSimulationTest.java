@@ -87,6 +87,16 @@ class QueueMutationSimulationTest {
               "lock.deliveryCount() - 1",
               "lock.deliveryCount()"),
           new Mutant(
+              "every last attempt comes alone",
+              "share/FetchBudget",
+              "suspects.contains(run.firstOffset())",
+              "true"),
+          new Mutant(
+              "a job dies with a worker that had others",
+              "share/SharePartition",
+              " && !lock.isSpared()",
+              ""),
+          new Mutant(
               "a busy worker gets a last attempt",
               "share/FetchBudget",
               "limits.hand() == Hand.HOLDING",

@@ -375,7 +375,7 @@ final class QueueWorld implements QueueCluster.Observer {
             "OnlyRecords",
             "the batches lack some of " + range);
         model.onDelivered(request.worker(), range, fetched.lockMs(), askedMs, earliestMs);
-        checkLastAttempt(request.limits().hand(), range, results, askedMs);
+        checkLastAttempt(model, request.limits().hand(), range, results, askedMs);
         count += range.count();
       }
     }
@@ -386,20 +386,17 @@ final class QueueWorld implements QueueCluster.Observer {
   }
 
   private void checkLastAttempt(
-      Hand hand, AcquiredRecords range, List<ShareResult> results, long askedMs) {
+      QueueModel model, Hand hand, AcquiredRecords range, List<ShareResult> results, long askedMs) {
     if (hand == Hand.UNKNOWN || askedMs <= rules.limitChangedMs) {
       return;
     }
-    boolean isLast = range.deliveryCount() >= rules.deliveryLimit;
+    boolean isAlone = results.stream().anyMatch(each -> each.fetched().isLastAttempt());
     int ranges = results.stream().mapToInt(each -> each.fetched().acquired().size()).sum();
     require(
-        !isLast || (hand == Hand.EMPTY && range.count() == 1 && ranges == 1),
+        !isAlone || (hand == Hand.EMPTY && range.count() == 1 && ranges == 1),
         "LastAttemptAlone",
         range + " has neighbours");
-    require(
-        isLast == results.stream().anyMatch(each -> each.fetched().isLastAttempt()),
-        "LastAttemptAlone",
-        "the worker is misinformed about " + range);
+    model.checkIsolation(range, isAlone);
   }
 
   private static Set<Long> offsetsIn(RecordSlice slice) {

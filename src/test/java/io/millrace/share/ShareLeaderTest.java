@@ -230,6 +230,53 @@ class ShareLeaderTest {
     assertThat(fetched.isLastAttempt()).isEqualTo(isTold);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldGiveABusyWorkerTheLastAttemptOfAJobThatHasOnlyFailed(boolean leaderChanges) {
+    // given
+    cluster.configure(Map.of("share.delivery.count.limit", "2"));
+    hand = Hand.HOLDING;
+    produce(1, JobLog.Job.PLAIN);
+    acknowledge(take(1), RELEASE);
+    if (leaderChanges) {
+      cluster.kill(cluster.leader());
+      status();
+    }
+
+    // when
+    ShareResult.Fetched fetched = send(List.of(), 10).get().fetched();
+
+    // then
+    assertThat(fetched.acquired()).containsExactly(new AcquiredRecords(0, 0, 2));
+    assertThat(fetched.isLastAttempt()).as("comes alone").isFalse();
+    acknowledge(fetched.acquired(), RELEASE);
+    hand = Hand.EMPTY;
+    assertThat(take(1)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 2", "1, 3"})
+  void shouldGiveUpAJobThatCrashesWorkersOnlyAfterItRanAlone(int failures, int lastCount) {
+    // given
+    cluster.configure(Map.of("share.delivery.count.limit", "2"));
+    hand = Hand.HOLDING;
+    produce(1, JobLog.Job.PLAIN);
+    for (int i = 0; i < failures; i++) {
+      acknowledge(take(1), RELEASE);
+    }
+
+    // when
+    assertThat(take(1)).hasSize(1);
+    cluster.time.runMs(2 * LOCK_MS);
+
+    // then
+    assertThat(take(1)).as("for a busy worker").isEmpty();
+    hand = Hand.EMPTY;
+    assertThat(take(1)).containsExactly(new AcquiredRecords(0, 0, lastCount));
+    cluster.time.runMs(2 * LOCK_MS);
+    assertThat(take(1)).isEmpty();
+  }
+
   @Test
   void shouldSpareNeighboursWhenTheLimitIsLoweredDuringTheirLock() {
     // given

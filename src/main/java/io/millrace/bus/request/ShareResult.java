@@ -41,7 +41,7 @@ public record ShareResult(Acknowledged acknowledged, Fetched fetched) {
    * @param lockMs the duration of their locks
    * @param isAvailable for a fetch of no records: whether there may be some
    * @param isLastAttempt for a worker whose hand is known: whether the acquired record is in its
-   *     last attempt; without one, whether such a record is next
+   *     last attempt and must run alone; without one, whether such a record is next
    */
   public record Fetched(
       ErrorCode error,

@@ -25,6 +25,11 @@ public record Acknowledgement(
   /** The delay that the group's settings give. */
   public static final long BACKOFF = -1;
 
+  /**
+   * The reason of a release by a worker that stops. Nodes compare this text, so it never changes.
+   */
+  public static final String ABANDONED = "the worker stopped before it had finished the record";
+
   /** The longest delay: ten years. */
   public static final long MAX_DELAY_MS = 3_650L * 24 * 3_600_000;
 
@@ -58,6 +63,11 @@ public record Acknowledgement(
   /** Whether one of these lets a count go back. */
   public static boolean anyReturns(List<Acknowledgement> acknowledgements) {
     return acknowledgements.stream().anyMatch(each -> each.type().returns());
+  }
+
+  /** Tells a release by a worker that stops, which says no more about the record than a crash. */
+  public boolean isAbandoned() {
+    return type == AcknowledgeType.RELEASE && delayMs == BACKOFF && reason.equals(ABANDONED);
   }
 
   public Acknowledgement withReason(String text) {

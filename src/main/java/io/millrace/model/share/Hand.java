@@ -4,8 +4,10 @@ package io.millrace.model.share;
 public enum Hand {
   /** Kafka's rules apply: a last attempt is alone in its fetch, whatever else the worker holds. */
   UNKNOWN,
-  /** The worker holds nothing, and fetches nothing more while it has a last attempt. */
+  /**
+   * The worker holds nothing, and fetches nothing more while it has a last attempt that came alone.
+   */
   EMPTY,
-  /** The worker holds records, and so gets no last attempt. */
+  /** The worker holds records, and so gets no last attempt that must come alone. */
   HOLDING
 }

@@ -72,8 +72,8 @@ final class QueueFetcher {
    * The outcome of a fetch.
    *
    * @param isIdle whether all partitions were asked, and had nothing until the end of the wait
-   * @param isLastAttempt whether the one delivered record is in its last attempt; without a
-   *     delivery, whether such a record waits for an empty hand
+   * @param isLastAttempt whether the one delivered record is in its last attempt and must run
+   *     alone; without a delivery, whether such a record waits for an empty hand
    * @param failures those that will not pass by themselves or have lasted long, each once
    */
   record Outcome(

@@ -11,6 +11,7 @@ import io.millrace.endpoint.session.SessionLimits;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.share.AcknowledgeType;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * uses it until its lock ends. Records are locked only when credit, quota and socket allow to send
  * them, and fetches do not wait for acknowledgements.
  *
- * <p>A worker gets nothing while it has a record in its last attempt, and after a lock that has
+ * <p>A worker gets nothing while it has a last attempt that came alone, and after a lock that has
  * ended unanswered until it shows life.
  *
  * <p>Threading: its session's.
@@ -62,6 +63,12 @@ public final class QueueStream implements OpenStream {
 
   /** Whether the next fetch waits until the worker holds nothing. */
   private boolean awaitsEmptyHand;
+
+  /**
+   * Set if the only record from an earlier stream is in its last attempt, which may have come
+   * alone.
+   */
+  private boolean hasAdoptedLastAttempt;
 
   private LoopTimers.@Nullable Timer lastAttemptPoll;
   private LoopTimers.@Nullable Timer expiry;
@@ -164,9 +171,10 @@ public final class QueueStream implements OpenStream {
         || !sendOutput()
         || fetcher.isFetching()
         || isSilent
-        || (awaitsEmptyHand && held.records() > 0)) {
+        || ((awaitsEmptyHand || hasAdoptedLastAttempt) && held.records() > 0)) {
       return;
     }
+    hasAdoptedLastAttempt = false;
     stopAwaitingEmptyHand();
     SessionLimits limits = loop.limits();
     long records = Math.min(creditRecords, limits.maxLockedRecords()) - held.records();
@@ -284,13 +292,14 @@ public final class QueueStream implements OpenStream {
    * @throws StreamException if they are invalid; none has counted then
    */
   public void acknowledge(Acknowledge message, String reason, int sizeBytes) {
+    // A client that closes takes its credit back, and then releases what its program still holds.
+    String cause = reason.isEmpty() && creditRecords == 0 ? abandonedReason() : reason;
     AcknowledgeCall call =
-        new AcknowledgeCall(access, held, message.getItems(), reason, fetcher::topic);
+        new AcknowledgeCall(access, held, message.getItems(), cause, fetcher::topic);
 
     int adoptedCount = call.adoptRenewed();
-    if (adoptedCount > 0 && adoptedCount >= access.deliveryLimit()) {
-      stopAwaitingEmptyHand();
-      awaitsEmptyHand = true;
+    if (adoptedCount > 0) {
+      hasAdoptedLastAttempt = adoptedCount >= access.deliveryLimit() && held.records() == 1;
     }
     Request request = Request.begin(session, message, sizeBytes);
     unanswered++;
@@ -300,6 +309,10 @@ public final class QueueStream implements OpenStream {
         refused -> new Acknowledged(message.getRequestId(), refused),
         () -> onAnswered(adoptedCount > 0));
     pump();
+  }
+
+  private String abandonedReason() {
+    return loop.image().supports(Feature.QUEUE_ATTEMPTS) ? Acknowledgement.ABANDONED : "";
   }
 
   private void onAnswered(boolean hasAdopted) {
@@ -388,6 +401,8 @@ public final class QueueStream implements OpenStream {
       releases.replaceAll((partition, all) -> List.of());
     }
     return access.send(
-        releases, forGood ? ShareRequest.Action.LEAVE : ShareRequest.Action.DISCONNECT, "");
+        releases,
+        forGood ? ShareRequest.Action.LEAVE : ShareRequest.Action.DISCONNECT,
+        abandonedReason());
   }
 }

@@ -124,6 +124,21 @@ class QueueStreamTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"1, 5", "5, 1"})
+  void shouldFetchBesideARenewedLastAttemptThatHadNeighbours(int first, int second) {
+    // given
+    subscribe(0);
+
+    // when
+    acknowledge(0, first, "renew");
+    acknowledge(1, second, "renew");
+    fixture.send(new Credit(1, 10L, 0L));
+
+    // then
+    assertThat(shares.fetch.limits().maxRecords()).isEqualTo(8);
+  }
+
+  @ParameterizedTest
   @CsvSource({"1, 9", "5, 0"})
   void shouldCountARenewedRecordOfAnEarlierStream(int count, int fetched) {
     // given
