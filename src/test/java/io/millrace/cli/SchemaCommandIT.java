@@ -10,6 +10,7 @@ import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
 import io.millrace.testing.Http;
+import io.millrace.testing.Search;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -147,8 +148,11 @@ class SchemaCommandIT {
                 port,
                 "POST /v1/topics/mine/records [{'valueBase64':'AAAAAAIO'},{'valueBase64':'AAAAAAEQ'}]"))
         .startsWith("200");
-    for (String read : List.of("records", "find")) {
-      assertThat(asAnn(port, "GET /v1/topics/mine/" + read + "?decode=schema"))
+    for (String read :
+        List.of(
+            asAnn(port, "GET /v1/topics/mine/records?decode=schema"),
+            Search.all(ann(port), "/v1/topics/mine/find?decode=schema").responses().toString())) {
+      assertThat(read)
           .contains("no schema has the id 2", "{\"id\":\"8\"}")
           .doesNotContain("{\"id\":\"7\"}");
     }
@@ -177,9 +181,11 @@ class SchemaCommandIT {
   private static String asAnn(int port, String request) throws Exception {
     String[] parts = request.replace('\'', '"').split(" ", 3);
     HttpResponse<String> answer =
-        Http.at(port)
-            .as("Basic YW5uOndvbmRlcmxhbmQ=")
-            .send(parts[0], parts[1], parts.length > 2 ? parts[2] : "");
+        ann(port).send(parts[0], parts[1], parts.length > 2 ? parts[2] : "");
     return answer.statusCode() + " " + answer.body();
+  }
+
+  private static Http ann(int port) {
+    return Http.at(port).as("Basic YW5uOndvbmRlcmxhbmQ=");
   }
 }

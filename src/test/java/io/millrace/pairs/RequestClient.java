@@ -2,6 +2,7 @@ package io.millrace.pairs;
 
 import io.millrace.pairs.Message.Stored;
 import io.millrace.testing.Http;
+import io.millrace.testing.Search;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -44,11 +45,11 @@ final class RequestClient extends Client {
   }
 
   /** Only a search begins at a time; it finds committed records. */
-  private String offsetAt(Read read) throws IOException {
+  private String offsetAt(Read read) {
     String path =
         "/v1/topics/%s/find?partition=%s&from=%s&limit=1"
             .formatted(topic, read.partition(), read.from());
-    return Http.objects(login.http().get(path), "records").get(0).getString("offset");
+    return Search.until(login.http(), path, 1).records().get(0).getString("offset");
   }
 
   /** Reads in pages that end within batches. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.testing.BrowserPage;
+import io.millrace.testing.Http;
+import io.millrace.testing.Search;
 import io.millrace.testing.TestLoop;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.Json;
@@ -493,14 +495,9 @@ class ConsoleTasksIT {
     for (String key : List.of("a", "a", "a", "b")) {
       write("gates", 1, i -> JsonObject.of("key", key, "value", "x".repeat(700)));
     }
-    TestLoop.until(
-        () ->
-            "4"
-                .equals(
-                    get("/v1/topics/gates/find?from=earliest")
-                        .getJsonArray("records")
-                        .getJsonObject(0)
-                        .getString("offset")));
+    Http http = broker.http().as(broker.authorization());
+    String search = "/v1/topics/gates/find?from=earliest";
+    TestLoop.until(() -> Search.all(http, search).records().get(0).getString("offset").equals("4"));
     assertThat(stored("gates", "?offset=0&max=1")).as("the first page").isEmpty();
 
     // when

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.record.KeyHash;
 import io.millrace.testing.Http;
+import io.millrace.testing.Search;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.Socket;
@@ -102,7 +103,9 @@ class FiltersIT {
     assertThat(values(rest)).containsExactly("{\"sum\":3}");
     assertThat(rest.getString("nextOffset")).isEqualTo("4");
     assertThat(rest.getString("undecodableRecords")).isEqualTo("1");
-    assertThat(values(broker.get(read.replace("records", "find"))))
+    assertThat(
+            Search.all(broker.http().as(broker.authorization()), read.replace("records", "find"))
+                .values())
         .containsExactly("{\"sum\":3}", "{\"sum\":1}");
   }
 

@@ -7,6 +7,7 @@ import io.millrace.client.Subscription;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.Http;
+import io.millrace.testing.Search;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -244,36 +245,26 @@ class HttpRoutesIT {
                     "{\"partition\":%s,\"timestampMs\":%s,\"value\":\"v%s\"}"
                         .formatted(i % 3, 1000 + i, i))
             .collect(Collectors.joining(",", "[", "]")));
-    String path = "/v1/topics/stands/find?";
 
     // when
-    String middle = get(path + "from=timestamp:1004&limit=2").getString("previous");
-    String end = get(path + "from=newest").getString("previous");
+    String middle = search("stands", "from=timestamp:1004&limit=2").previous();
+    String end = search("stands", "from=newest").previous();
     post("/v1/topics/stands/records", "{\"value\":\"later\"}");
 
     // then
-    assertThat(objects(get(path + "from=newest&next=" + middle), "records"))
-        .extracting(record -> record.getString("value"))
+    assertThat(find("stands", "from=newest&next=" + middle))
         .containsExactly("v3", "v2", "v1", "v0");
-    assertThat(objects(get(path + "from=earliest&next=" + end), "records"))
-        .extracting(record -> record.getString("value"))
-        .containsExactly("later");
+    assertThat(find("stands", "from=earliest&next=" + end)).containsExactly("later");
   }
 
   /** The values of all records that a search finds, piece by piece. */
-  private static List<String> find(String topic, String query) throws Exception {
-    List<String> found = new ArrayList<>();
-    String next = "";
-    for (int pieces = 0; pieces < 100; pieces++) {
-      JsonObject piece = get("/v1/topics/" + topic + "/find?" + query + "&next=" + next);
-      assertThat(piece.getJsonArray("missing")).isEmpty();
-      objects(piece, "records").forEach(record -> found.add(record.getString("value")));
-      if (piece.getBoolean("done")) {
-        return found;
-      }
-      next = piece.getString("next");
-    }
-    throw new AssertionError("the search for " + query + " does not end");
+  private static List<String> find(String topic, String query) {
+    return search(topic, query).values();
+  }
+
+  private static Search search(String topic, String query) {
+    return Search.all(
+        Http.at(server.port(Listener.HTTP)), "/v1/topics/" + topic + "/find?" + query);
   }
 
   @Test
@@ -290,7 +281,7 @@ class HttpRoutesIT {
             .formatted(umlauts));
 
     // when
-    JsonObject cut = objects(get("/v1/topics/belts/find?match=source:tower"), "records").get(0);
+    JsonObject cut = search("belts", "match=source:tower").records().get(0);
 
     // then
     assertThat(find("belts", "match=belt:7+STOPPED")).hasSize(1);
@@ -316,11 +307,11 @@ class HttpRoutesIT {
     }
 
     // when
-    JsonObject piece = get("/v1/topics/radar/find?match=needle");
+    Search search = search("radar", "match=needle");
 
     // then
-    assertThat(objects(piece, "records")).hasSize(1);
-    assertThat(piece.getString("scannedRecords")).isEqualTo("3600");
+    assertThat(search.values()).containsExactly("needle");
+    assertThat(search.scannedRecords()).isEqualTo(3_600);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.TerminalRun;
+import io.millrace.testing.Await;
 import io.millrace.testing.Http;
 import io.millrace.testing.ScrapedMetrics;
 import io.vertx.core.json.JsonObject;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -133,6 +135,19 @@ class DiagnosisIT {
     return cause;
   }
 
+  /**
+   * The first answer that has this text. A node examines groups and transactions for less than a
+   * second, and answers without those that it has not reached.
+   */
+  private static String awaitText(String text, Callable<String> question) {
+    return Await.until(
+        () -> {
+          String answer = question.call();
+          Await.require(answer.contains(text), answer);
+          return answer;
+        });
+  }
+
   /** What the command says; it ends with a command that works when it is pasted. */
   private static String explain(List<String> words) throws Exception {
     List<String> lines = TerminalRun.run(words.toArray(new String[0])).lines().toList();
@@ -219,11 +234,12 @@ class DiagnosisIT {
       // then
       String stuck = "packer at 127.0.0.1 is stuck in parcels 2 at offset 141:";
       String path = "/v1/why?about=group+of-parcels";
-      KafkaCluster.until("it is known to be stuck", () -> get(path).encode().contains(stuck));
-      JsonObject problem = get(path);
+      JsonObject problem = new JsonObject(awaitText(stuck, () -> get(path).encode()));
       assertThat(problem.getJsonObject("record").encode())
           .isEqualTo("{\"topic\":\"parcels\",\"partition\":2,\"offset\":\"141\"}");
-      assertThat(why("group of-parcels")).startsWith(stuck).endsWith("2 other partitions.");
+      assertThat(awaitText(stuck, () -> why("group of-parcels")))
+          .startsWith(stuck)
+          .endsWith("2 other partitions.");
       String show = problem.getString("todo").replaceAll(".*'(millrace .*)' shows.*", "$1");
       assertThat(TerminalRun.paste(show + " -b 127.0.0.1:" + broker.tcpPort())).startsWith("2@141");
     }
@@ -266,7 +282,14 @@ class DiagnosisIT {
       other.poll(Duration.ofMillis(200));
 
       // then
-      assertThat(why("group of-gates")).contains("other", "waiting for member hanging-");
+      String cause =
+          awaitText(
+              "waiting for member hanging-",
+              () -> {
+                other.poll(Duration.ofMillis(20));
+                return why("group of-gates");
+              });
+      assertThat(cause).contains("other");
     }
   }
 
@@ -281,7 +304,7 @@ class DiagnosisIT {
       producer.flush();
 
       // when // then
-      assertThat(why("topic fees")).contains("producer fee-writer");
+      awaitText("producer fee-writer", () -> why("topic fees"));
       producer.abortTransaction();
     }
   }
@@ -380,7 +403,11 @@ class DiagnosisIT {
       // when
       commit("seats", 1, 35);
       String why =
-          explain(List.of("why", "-b", "127.0.0.1:" + broker.tcpPort(), "group", "of-seats"));
+          awaitText(
+              "held back",
+              () ->
+                  explain(
+                      List.of("why", "-b", "127.0.0.1:" + broker.tcpPort(), "group", "of-seats")));
       // Deleted records add nothing to the lag.
       commit("seats", 1, 0);
 
@@ -457,8 +484,8 @@ class DiagnosisIT {
           });
 
       // then
-      assertThat(why("group of-fares"))
-          .contains("the transaction of fare-writer in fares is still open");
+      awaitText(
+          "the transaction of fare-writer in fares is still open", () -> why("group of-fares"));
       assertThat(get("/v1/groups/of-fares").getString("behindTransaction")).isEqualTo("3");
       producer.abortTransaction();
     }
@@ -573,7 +600,7 @@ class DiagnosisIT {
         admin
             .deleteRecords(Map.of(new TopicPartition("meals", 0), RecordsToDelete.beforeOffset(4)))
             .all());
-    String before = why("group of-meals");
+    String before = awaitText("were deleted", () -> why("group of-meals"));
     try (KafkaConsumer<String, String> consumer = consumer("late", "meals")) {
       readOne(consumer);
     }

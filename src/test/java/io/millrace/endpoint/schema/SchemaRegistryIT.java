@@ -8,6 +8,7 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.schema.format.SchemaPrefix;
 import io.millrace.server.Server;
 import io.millrace.testing.Http;
+import io.millrace.testing.Search;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -343,7 +344,9 @@ class SchemaRegistryIT {
       assertThat(
               List.of(
                   answer(http, "GET /v1/topics/people/records?decode=schema"),
-                  answer(http, "GET /v1/topics/people/find?decode=schema"),
+                  Search.all(Http.at(http), "/v1/topics/people/find?decode=schema")
+                      .records()
+                      .toString(),
                   firstEvent(http, "/v1/topics/people?from=earliest&decode=schema")))
           .allMatch(read -> read.contains("\"valueJson\":{\"age\":5}"));
     }
