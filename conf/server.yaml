@@ -126,6 +126,9 @@
 # Maximum size of messages from other voters waiting to be processed; more are dropped, and sent again. [int, bytes, 1048576 to 1073741824]
 #metadata.raft.inbound.bytes: 8388608
 
+# Size above which the controller commits a change of many partitions in parts; a part has at least one partition. [int, bytes, 1 to 524288]
+#metadata.raft.batch.bytes: 524288
+
 # How long a voter waits for absent voters after its start, before it helps to elect a controller. [int, ms, 0 to 2147483647]
 #metadata.raft.voter.wait.ms: 5000
 

@@ -55,6 +55,9 @@ public record Problem(
   /** The kinds of problems, the most severe first. */
   public enum Kind {
     NO_CONTROLLER("a node has no controller", "nodes have no controller"),
+    DECISION_FAILED("the controller cannot commit a change", "controllers cannot commit a change"),
+    FAILOVER_UNFINISHED(
+        "a stopped node still leads partitions", "stopped nodes still lead partitions"),
     NO_LEADER("a partition is not served", "partitions are not served"),
     NO_LEASE("a leader has no lease and does not serve", "leaders have no lease and do not serve"),
     RECORDS_LOST("a replica has lost records", "replicas have lost records"),

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
@@ -19,9 +20,13 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +78,7 @@ public final class BrokerDecisions {
    */
   public Decision<BrokerImage> register(BrokerRegistration registration) {
     Decision<BrokerImage> decision =
-        controller.decide(RegistrationRules.register(controller.latest(), registration));
+        parts().repeating(() -> RegistrationRules.register(controller.latest(), registration));
     // Also if it is registered already: a new controller may hear of it first by a retry.
     if (!(decision instanceof Decision.Refused)) {
       recovery.onRunning(registration.nodeId());
@@ -103,7 +108,20 @@ public final class BrokerDecisions {
     registrations.stream()
         .filter(broker -> !isEnding(broker))
         .forEach(broker -> recovery.onGone(broker.id()));
-    return controller.decide(BrokerRules.fence(controller.latest(), registrations));
+    Grant<Integer> fencing = BrokerRules.fence(controller.latest(), registrations);
+    int fenced = fencing.result().apply(controller.latest());
+    // The rest must not fence again: the broker may have returned and got a lease meanwhile.
+    return parts().decide(fencing, part -> failOver().map(changed -> fenced));
+  }
+
+  /** Finishes the failover of all fenced brokers; returns the number of changed partitions. */
+  Decision<Integer> failOver() {
+    return parts().counting(() -> BrokerRules.failOver(latest()));
+  }
+
+  /** Makes a decision that must not take a fenced broker for a leader or for an in-sync replica. */
+  private <T> Decision<T> afterFailover(Supplier<Decision<T>> decision) {
+    return failOver().andThen(changed -> changed == 0 ? decision.get() : afterFailover(decision));
   }
 
   /**
@@ -111,7 +129,13 @@ public final class BrokerDecisions {
    * BROKER_NOT_FOUND.
    */
   public Decision<BrokerImage> drain(NodeId node, boolean draining) {
-    return controller.decide(BrokerRules.drain(controller.latest(), node, draining));
+    return parts()
+        .decide(
+            BrokerRules.drain(controller.latest(), node, draining),
+            part ->
+                parts()
+                    .counting(() -> BrokerRules.relieveDraining(latest()))
+                    .map(moved -> latest().lastRegistration(node).orElseThrow()));
   }
 
   /**
@@ -119,7 +143,8 @@ public final class BrokerDecisions {
    * as in a drain. Refused as {@link NodeRemoval#forgetRefusal} says.
    */
   public Decision<NodeId> forget(NodeId node) {
-    return controller.decide(BrokerRules.forget(latest(), node));
+    return afterFailover(
+        () -> parts().decide(BrokerRules.forget(latest(), node), part -> forget(node)));
   }
 
   /**
@@ -129,7 +154,8 @@ public final class BrokerDecisions {
    *     UNSUPPORTED_VERSION
    */
   public Decision<TopicImage> alterReplicationFactor(TopicName topic, int factor) {
-    return controller.decide(ReplicationFactorRules.alter(latest(), topic, factor));
+    return afterFailover(
+        () -> parts().repeating(() -> ReplicationFactorRules.alter(latest(), topic, factor)));
   }
 
   /**
@@ -138,18 +164,35 @@ public final class BrokerDecisions {
    */
   public Decision<List<PartitionResult>> alterIsr(
       NodeId node, long incarnation, List<IsrChange> changes) {
-    return controller.decide(PartitionRequestRules.alterIsr(latest(), node, incarnation, changes));
+    return parts()
+        .perPartition(
+            isOpen ->
+                PartitionRequestRules.alterIsr(
+                    latest(),
+                    node,
+                    incarnation,
+                    changes.stream().filter(each -> isOpen.test(each.partition())).toList()));
   }
 
   /** Completes the moves that waited for these replicas of a node; returns their number. */
   public Decision<Integer> confirmReplicas(NodeId node, List<VerifiedReplica> replicas) {
-    return controller.decide(MoveRules.confirm(latest(), node, replicas));
+    return afterFailover(() -> parts().counting(() -> MoveRules.confirm(latest(), node, replicas)));
   }
 
   /** Moves partitions to other replicas, or cancels the move if none are given. */
   public Decision<List<PartitionResult>> reassign(
       Map<PartitionId, Optional<List<NodeId>>> targets) {
-    return controller.decide(MoveRules.reassign(controller.latest(), targets));
+    return perPartition(
+        isOpen -> {
+          Map<PartitionId, Optional<List<NodeId>>> open = new LinkedHashMap<>(targets);
+          open.keySet().removeIf(isOpen.negate());
+          return MoveRules.reassign(controller.latest(), open);
+        });
+  }
+
+  private Decision<List<PartitionResult>> perPartition(
+      Function<Predicate<PartitionId>, RuleResult<List<PartitionResult>>> rule) {
+    return afterFailover(() -> parts().perPartition(rule));
   }
 
   /**
@@ -159,8 +202,12 @@ public final class BrokerDecisions {
    * @param partitions empty for all partitions that need it
    */
   public Decision<List<PartitionResult>> elect(List<PartitionId> partitions, boolean unclean) {
-    List<PartitionId> some = partitions.isEmpty() ? partitionsToElect(unclean) : partitions;
-    return controller.decide(PartitionRequestRules.elect(latest(), some, unclean, recovery));
+    return perPartition(
+        isOpen -> {
+          List<PartitionId> some = partitions.isEmpty() ? partitionsToElect(unclean) : partitions;
+          return PartitionRequestRules.elect(
+              latest(), some.stream().filter(isOpen).toList(), unclean, recovery);
+        });
   }
 
   private List<PartitionId> partitionsToElect(boolean unclean) {
@@ -182,12 +229,12 @@ public final class BrokerDecisions {
    * move.
    */
   public Decision<Integer> rebalance() {
-    return controller.decide(maintenance.rebalance(latest()));
+    return parts().counting(() -> maintenance.rebalance(latest()));
   }
 
   /** Lets partitions continue without the records that they have lost; see {@link LossRules}. */
   public Decision<List<PartitionResult>> acceptLoss(ControllerCommand.AcceptLoss command) {
-    return controller.decide(LossRules.accept(latest(), command, recovery));
+    return perPartition(isOpen -> LossRules.accept(latest(), command, recovery, isOpen));
   }
 
   /** The partitions for which a broker must report its position. */
@@ -230,7 +277,9 @@ public final class BrokerDecisions {
 
   /** Proposes {@link #elections} or {@link #declarations} that were found just now. */
   Decision<Integer> propose(List<MetadataRecord> records) {
-    return controller.decide(new RuleResult.Grant<>(records, next -> records.size()));
+    // A declaration is one record, so only elections can be left.
+    return parts()
+        .decide(new Grant<>(records, next -> records.size()), part -> propose(elections()));
   }
 
   /**
@@ -256,12 +305,16 @@ public final class BrokerDecisions {
    *     auto.leader.rebalance.enable} is set
    */
   public Decision<Integer> maintain(boolean isCalm) {
-    return controller.decide(maintenance.next(controller.latest(), isCalm));
+    return parts().counting(() -> maintenance.next(controller.latest(), isCalm));
   }
 
   /** Whether {@link #maintain} has to write down other voters or learners. */
   public boolean hasOtherVoters() {
     return !maintenance.changeVoters(latest()).records().isEmpty();
+  }
+
+  private DecisionParts parts() {
+    return controller.parts();
   }
 
   private ClusterImage latest() {

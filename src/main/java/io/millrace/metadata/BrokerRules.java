@@ -20,13 +20,16 @@ import io.millrace.model.image.NodeRemoval;
 import io.millrace.model.image.ProcessIncarnation;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The rules for changes of the cluster and its brokers, and the records that such changes write.
  * When the state of a broker changes, the leadership and in-sync replicas of its partitions change
- * in the same proposal.
+ * in the same decision. The order of the records keeps each of its {@link DecisionParts} safe.
  */
 final class BrokerRules {
   private BrokerRules() {}
@@ -107,7 +110,7 @@ final class BrokerRules {
   }
 
   /** Fences these brokers, unless they have registered again since; they lose all leaderships. */
-  static RuleResult<Integer> fence(MetadataState state, Collection<BrokerImage> registrations) {
+  static Grant<Integer> fence(MetadataState state, Collection<BrokerImage> registrations) {
     ClusterImage image = state.cluster();
     List<MetadataRecord> records = new ArrayList<>();
     List<NodeId> fenced = new ArrayList<>();
@@ -126,14 +129,54 @@ final class BrokerRules {
       BrokerImage broker = image.broker(node).orElseThrow();
       image = image.withBroker(broker.marked(true, broker.draining()));
     }
-    LeaderElection election = new LeaderElection(image.brokers());
-    records.addAll(
-        PartitionChanges.of(
-                image,
-                partition -> fenced.stream().anyMatch(partition.inSyncReplicas()::contains),
-                (topic, draft) -> election.ensureLeader(draft))
-            .records());
+    records.addAll(failOver(image).records());
     return new Grant<>(records, next -> fenced.size());
+  }
+
+  /**
+   * Takes all fenced brokers out of the partitions that have a leader; the result is the number of
+   * those. The image alone says what is left of a failover, so any controller can finish it.
+   *
+   * <p>New leaders come first. A controller of an earlier release does not finish a failover, but a
+   * leader removes a silent follower under that one too.
+   */
+  static Grant<Integer> failOver(ClusterImage image) {
+    Set<NodeId> fenced =
+        image.brokers().stream()
+            .filter(BrokerImage::fenced)
+            .map(BrokerImage::id)
+            .collect(Collectors.toSet());
+    if (fenced.isEmpty()) {
+      return new Grant<>(List.of(), next -> 0);
+    }
+    LeaderElection election = new LeaderElection(image.brokers());
+    PartitionChanges led =
+        PartitionChanges.nextPart(
+            image,
+            partition -> partition.leader().filter(fenced::contains).isPresent(),
+            (topic, draft) -> election.ensureLeader(draft));
+    PartitionChanges followed =
+        PartitionChanges.nextPart(
+            image,
+            partition ->
+                partition.leader().filter(election::isActive).isPresent()
+                    && !Collections.disjoint(fenced, partition.inSyncReplicas()),
+            (topic, draft) -> election.ensureLeader(draft));
+    List<MetadataRecord> records = new ArrayList<>(led.records());
+    records.addAll(followed.records());
+    return new Grant<>(records, next -> led.count() + followed.count());
+  }
+
+  /** Moves leaderships off the brokers that are being drained; the result is their number. */
+  static Grant<Integer> relieveDraining(ClusterImage image) {
+    LeaderElection election = new LeaderElection(image.brokers());
+    PartitionChanges changes =
+        PartitionChanges.nextPart(
+            image,
+            partition ->
+                partition.leader().flatMap(image::broker).filter(BrokerImage::draining).isPresent(),
+            (topic, draft) -> election.moveLeadership(draft, draft.leader().orElseThrow()));
+    return new Grant<>(changes.records(), next -> changes.count());
   }
 
   /**
@@ -153,15 +196,9 @@ final class BrokerRules {
     }
     ClusterImage image =
         state.cluster().withBroker(broker.get().marked(broker.get().fenced(), draining));
-    LeaderElection election = new LeaderElection(image.brokers());
     List<MetadataRecord> records = new ArrayList<>();
     records.add(marks(broker.get(), broker.get().fenced(), draining));
-    records.addAll(
-        PartitionChanges.of(
-                image,
-                partition -> draining && partition.isLedBy(node),
-                (topic, draft) -> election.moveLeadership(draft, node))
-            .records());
+    records.addAll(relieveDraining(image).records());
     return new Grant<>(records, next -> next.cluster().broker(node).orElseThrow());
   }
 
@@ -175,13 +212,13 @@ final class BrokerRules {
       return new Deny<>(refusal.get().code(), String.valueOf(refusal.get().getMessage()));
     }
     List<MetadataRecord> records = new ArrayList<>();
-    records.add(new BrokerForgotten(node));
     records.addAll(
-        PartitionChanges.of(
+        PartitionChanges.nextPart(
                 image,
                 partition -> partition.mayLead(node),
                 (topic, draft) -> draft.markIncomplete(node))
             .records());
+    records.add(new BrokerForgotten(node));
     return new Grant<>(records, next -> node);
   }
 

@@ -71,7 +71,8 @@ final class BrokerSettingRules {
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new BrokerSettingsChanged(node, changes));
     if (changes.containsKey(TopicDefaults.brokerWide(TopicSettings.MIN_INSYNC_REPLICAS))) {
-      records.addAll(new EligibilityRules(settings).onDefaultChanged(image, next).records());
+      // First, so that no replica is still eligible when leaders commit without it.
+      records.addAll(0, new EligibilityRules(settings).onDefaultChanged(image, next).records());
     }
     return new Grant<>(records, done -> changes.size());
   }

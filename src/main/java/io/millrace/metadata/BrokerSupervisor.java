@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The controller's supervision of brokers: fences those whose sessions end and unfences those that
- * return, each with the changes of leadership in one proposal.
+ * return. It also finishes a failover whose later parts were lost, here or by a former controller.
  *
  * <p>A heartbeat is answered only after a majority of the voters has confirmed, by a request sent
  * after the heartbeat arrived, that this node still is the controller. So the next controller
@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
 public final class BrokerSupervisor {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerSupervisor.class);
 
+  private static final String FAIL_OVER = "move partitions off stopped nodes";
+
   private final ControllerDriver driver;
   private final BrokerSessions sessions;
   private final LeadershipConfirmation rounds;
@@ -38,6 +40,8 @@ public final class BrokerSupervisor {
   private final int sessionTimeoutMs;
   private ClusterImage image = ClusterImage.empty();
   private boolean leading;
+  private boolean isFailoverDue;
+  private int failoversUnderWay;
   private final List<Applied> waiting = new ArrayList<>();
 
   /** A caller that waits until all brokers have applied an image. */
@@ -56,10 +60,11 @@ public final class BrokerSupervisor {
   /** This node became the controller, with this committed state. */
   public void onLeading(ClusterImage committed, long nowNanos) {
     leading = true;
+    isFailoverDue = true;
     image = committed;
     sessions.onElected(committed, nowNanos);
     states.clear();
-    driver.inform(controller -> controller.brokers().onTime(nowNanos));
+    driver.onTime(nowNanos);
   }
 
   public void onDeposed() {
@@ -75,6 +80,9 @@ public final class BrokerSupervisor {
 
   /** The committed metadata changed to this image. */
   public void onImage(ClusterImage committed, long nowNanos) {
+    isFailoverDue |=
+        committed.brokers().stream()
+            .anyMatch(now -> now.fenced() && !image.broker(now.id()).equals(Optional.of(now)));
     image = committed;
     if (leading) {
       sessions.onImage(committed, nowNanos);
@@ -134,11 +142,11 @@ public final class BrokerSupervisor {
     sessions.onApplied(report.nodeId(), report.imageVersion());
     states.add(report.nodeId(), report.stateBytes(), report.stateLimitBytes());
     completeApplied(nowNanos);
-    driver.inform(controller -> controller.brokers().onTime(nowNanos));
+    driver.onTime(nowNanos);
     driver.inform(controller -> controller.brokers().onHeartbeat(broker, report));
     CompletionStage<Boolean> decided = decided(report, broker);
     // A broker that starts is answered once it leads; a running one needs its lease regardless.
-    CompletionStage<?> elected = propose(BrokerDecisions::elections);
+    CompletionStage<?> elected = propose("elect leaders", BrokerDecisions::elections);
     return (broker.fenced() ? decided.thenCombine(elected, (mayStop, done) -> mayStop) : decided)
         .thenCombine(rounds.confirm(nowNanos), (mayStop, confirmed) -> answer(report, mayStop));
   }
@@ -149,18 +157,19 @@ public final class BrokerSupervisor {
    */
   public CompletionStage<HeartbeatReply> onStatus(
       HeartbeatRequest report, long nowNanos, long wallClockMs) {
-    propose(brokers -> brokers.declarations(report, wallClockMs));
+    propose("record the retention of nodes", brokers -> brokers.declarations(report, wallClockMs));
     return onHeartbeat(report, nowNanos);
   }
 
   /**
    * Proposes records if there are any; those that are lost are found again at the next heartbeat.
    */
-  private CompletionStage<Integer> propose(Function<BrokerDecisions, List<MetadataRecord>> rule) {
+  private CompletionStage<Integer> propose(
+      String action, Function<BrokerDecisions, List<MetadataRecord>> rule) {
     List<MetadataRecord> records = driver.read(controller -> rule.apply(controller.brokers()));
     return records.isEmpty()
         ? CompletableFuture.completedFuture(0)
-        : driver.execute(controller -> controller.brokers().propose(records));
+        : driver.attempt(action, controller -> controller.brokers().propose(records));
   }
 
   private Optional<BrokerImage> known(HeartbeatRequest report) {
@@ -177,9 +186,7 @@ public final class BrokerSupervisor {
   /** Carries out what the heartbeat asks for; completes with whether the broker may stop. */
   private CompletionStage<Boolean> decided(HeartbeatRequest report, BrokerImage broker) {
     if (report.wantsToStop()) {
-      return driver
-          .execute(controller -> controller.brokers().fence(List.of(broker)))
-          .thenApply(fenced -> true);
+      return failOver(brokers -> brokers.fence(List.of(broker))).thenApply(fenced -> true);
     }
     if (broker.fenced() && report.isReady()) {
       if (report.imageVersion() > 0
@@ -188,7 +195,9 @@ public final class BrokerSupervisor {
         return CompletableFuture.failedFuture(openBroker(broker));
       }
       return driver
-          .execute(controller -> controller.brokers().unfence(broker.id(), broker.incarnation()))
+          .attempt(
+              "unfence node " + broker.id(),
+              controller -> controller.brokers().unfence(broker.id(), broker.incarnation()))
           .thenApply(unfenced -> false);
     }
     return CompletableFuture.completedFuture(false);
@@ -244,13 +253,26 @@ public final class BrokerSupervisor {
       return List.of();
     }
     rounds.tick(nowNanos);
-    driver.inform(controller -> controller.brokers().onTime(nowNanos));
+    driver.onTime(nowNanos);
     completeApplied(nowNanos);
     BrokerSessions.Due due = sessions.due(nowNanos);
     if (!due.expired().isEmpty()) {
       // Repeated at every tick until it is committed; a repeated decision changes nothing.
-      driver.execute(controller -> controller.brokers().fence(due.expired()));
+      failOver(brokers -> brokers.fence(due.expired()));
+    } else if (isFailoverDue && failoversUnderWay == 0) {
+      isFailoverDue = !BrokerRules.failOver(driver.committed()).records().isEmpty();
+      if (isFailoverDue) {
+        failOver(BrokerDecisions::failOver);
+      }
     }
     return due.probe();
+  }
+
+  private CompletionStage<Integer> failOver(Function<BrokerDecisions, Decision<Integer>> decision) {
+    CompletionStage<Integer> done =
+        driver.attempt(FAIL_OVER, controller -> decision.apply(controller.brokers()));
+    failoversUnderWay++;
+    done.whenComplete((count, error) -> failoversUnderWay--);
+    return done;
   }
 }

@@ -21,6 +21,7 @@ import io.millrace.model.link.LinkChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -43,6 +44,7 @@ public final class Controller {
   private final TierRules tiers;
   private final BrokerDecisions brokers;
   private final StateMemory memory;
+  private final DecisionParts parts = new DecisionParts(this);
   private MetadataState committed = MetadataState.empty();
   private MetadataState latest = committed;
   private boolean leading;
@@ -164,6 +166,10 @@ public final class Controller {
     return latest;
   }
 
+  DecisionParts parts() {
+    return parts;
+  }
+
   <T> Decision<T> decide(RuleResult<T> ruleResult) {
     return decide(ruleResult, false);
   }
@@ -212,7 +218,8 @@ public final class Controller {
    * @return the topic with the change; refused with UNKNOWN_TOPIC_OR_PARTITION or INVALID_CONFIG
    */
   public Decision<TopicImage> alterTopic(TopicName name, Map<String, String> changes) {
-    return decide(LinkRules.keepingMirror(latest.cluster(), topics.alter(latest, name, changes)));
+    return parts.repeating(
+        () -> LinkRules.keepingMirror(latest.cluster(), topics.alter(latest, name, changes)));
   }
 
   /**
@@ -234,8 +241,9 @@ public final class Controller {
    */
   public Decision<Integer> alterBrokerSettings(
       Optional<NodeId> node, Map<String, String> changes, boolean validateOnly) {
-    return decide(
-        withinBudget(brokerSettings.alter(latest.cluster(), node, changes)), validateOnly);
+    Supplier<RuleResult<Integer>> rule =
+        () -> withinBudget(brokerSettings.alter(latest.cluster(), node, changes));
+    return validateOnly ? decide(rule.get(), true) : parts.repeating(rule);
   }
 
   /**
@@ -270,7 +278,7 @@ public final class Controller {
    * @return a result for each commit, in their order
    */
   public Decision<List<PartitionResult>> commitTier(List<TierCommit> commits) {
-    return decide(tiers.commit(latest, commits));
+    return parts.repeating(() -> tiers.commit(latest, commits));
   }
 
   /**

@@ -3,14 +3,17 @@ package io.millrace.metadata;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
+import io.millrace.model.control.DecisionFailure;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.QuorumImage;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The link between the controller and the metadata log: proposes the controller's decisions and
@@ -36,6 +39,7 @@ public final class ControllerDriver implements MetadataLog.Listener {
   private final CompletableFuture<MetadataLog.Outcome> firstElection = new CompletableFuture<>();
   private final QuorumReconciler quorum;
   private final LostProposals lost;
+  private final FailedDecisions failed = new FailedDecisions();
   private LeadershipListener leadership = LeadershipListener.NOBODY;
   private boolean leading;
   private long electedTerm = NO_TERM;
@@ -79,6 +83,7 @@ public final class ControllerDriver implements MetadataLog.Listener {
     this.onFailure = onFailure;
     this.quorum = new QuorumReconciler(log, controller.brokers()::onMembers);
     this.lost = new LostProposals(log, () -> leading, controller::onProposalLost);
+    controller.parts().setLimit(log.entryLimit());
   }
 
   /** Sets the listener; call this before {@link #start}. */
@@ -142,6 +147,8 @@ public final class ControllerDriver implements MetadataLog.Listener {
     Decision<T> decision = request.apply(controller);
     if (decision instanceof Decision.Propose<T> propose) {
       return propose(propose.proposal()).thenApply(applied -> propose.result());
+    } else if (decision instanceof Decision.Part<T> part) {
+      return propose(part.proposal()).thenCompose(applied -> execute(same -> part.rest().get()));
     }
     CompletableFuture<T> answer = new CompletableFuture<>();
     if (controller.pendingProposals() == 0) {
@@ -150,6 +157,50 @@ public final class ControllerDriver implements MetadataLog.Listener {
       completeOnceCommitted(answer, decision);
     }
     return answer;
+  }
+
+  /**
+   * Like {@link #execute}, for a decision that no user waits for. Its failure is logged, and listed
+   * by {@link #failures}. A request that the rules refuse is no failure of the controller.
+   *
+   * @param action such as "register node 3"
+   */
+  public <T> CompletionStage<T> attempt(String action, Function<Controller, Decision<T>> request) {
+    try {
+      if (lost.isBarrierPending()) {
+        failed.onPostponed(action);
+        return CompletableFuture.failedFuture(unresolved());
+      }
+      Decision<T> decision = request.apply(controller);
+      CompletionStage<T> result = execute(same -> decision);
+      if (!(decision instanceof Decision.Refused<T> refused)
+          || refused.code() == ErrorCode.THROTTLED) {
+        result.whenComplete((done, error) -> onAttempted(action, error));
+      }
+      return result;
+    } catch (RuntimeException e) {
+      onAttempted(action, e);
+      throw e;
+    }
+  }
+
+  private void onAttempted(String action, @Nullable Throwable error) {
+    if (error == null) {
+      failed.onSuccess(action);
+    } else if (leading) {
+      failed.onFailure(action, error);
+    }
+  }
+
+  /** The decisions whose last {@link #attempt} failed; callable on any thread. */
+  public List<DecisionFailure> failures() {
+    return failed.current();
+  }
+
+  /** Passes on the monotonic time. */
+  void onTime(long nowNanos) {
+    failed.onTime(nowNanos);
+    controller.brokers().onTime(nowNanos);
   }
 
   /**
@@ -213,7 +264,7 @@ public final class ControllerDriver implements MetadataLog.Listener {
   private static StreamException leaderChanged() {
     return new StreamException(
         ErrorCode.LEADER_NOT_AVAILABLE,
-        "the controller changed before the request was committed; nothing was changed, retry");
+        "the controller changed before the request was committed in full; retry");
   }
 
   private static StreamException unresolved() {
@@ -309,6 +360,7 @@ public final class ControllerDriver implements MetadataLog.Listener {
     electedTerm = NO_TERM;
     isTermStartPending = false;
     lost.onDeposed();
+    failed.clear();
     if (leading) {
       leading = false;
       leadership.onDeposed();

@@ -1,6 +1,8 @@
 package io.millrace.metadata;
 
 import io.millrace.model.ErrorCode;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The controller's answer to a request.
@@ -23,4 +25,35 @@ public sealed interface Decision<T> {
 
   /** Refused; the sentence says what was wrong, what was expected and what to do. */
   record Refused<T>(ErrorCode code, String sentence) implements Decision<T> {}
+
+  /**
+   * Begun: this proposal is the first part of the decision.
+   *
+   * @param rest decides the rest; call it once, after the proposal is committed
+   */
+  record Part<T>(Proposal proposal, Supplier<Decision<T>> rest) implements Decision<T> {}
+
+  /** This decision, and another that is made once this one is committed. */
+  default <R> Decision<R> andThen(Function<T, Decision<R>> next) {
+    if (this instanceof Propose<T> last) {
+      return new Part<>(last.proposal(), () -> next.apply(last.result()));
+    } else if (this instanceof Part<T> part) {
+      Supplier<Decision<T>> rest = part.rest();
+      return new Part<>(part.proposal(), () -> rest.get().andThen(next));
+    } else if (this instanceof Refused<T> refused) {
+      return new Refused<>(refused.code(), refused.sentence());
+    }
+    return next.apply(((Unchanged<T>) this).result());
+  }
+
+  /** The same decision with another result. */
+  default <R> Decision<R> map(Function<T, R> mapper) {
+    if (this instanceof Propose<T> last) {
+      return new Propose<>(last.proposal(), mapper.apply(last.result()));
+    } else if (this instanceof Part<T> part) {
+      Supplier<Decision<T>> rest = part.rest();
+      return new Part<>(part.proposal(), () -> rest.get().map(mapper));
+    }
+    return andThen(result -> new Unchanged<>(mapper.apply(result)));
+  }
 }

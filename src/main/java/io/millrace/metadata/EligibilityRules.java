@@ -43,6 +43,9 @@ final class EligibilityRules {
   PartitionChanges onDefaultChanged(ClusterImage image, ClusterImage next) {
     PartitionChanges changes = new PartitionChanges();
     for (TopicImage topic : image.topics()) {
+      if (changes.exceedPart()) {
+        break;
+      }
       judgeAgain(image, topic, partition -> new PartitionDraft(next, topic, partition), changes);
     }
     return changes;

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The rules for an operator who lets partitions continue without records that they have lost. */
@@ -41,7 +42,10 @@ final class LossRules {
    * that only wait for a node, and those that are served have no result.
    */
   static RuleResult<List<PartitionResult>> accept(
-      ClusterImage image, ControllerCommand.AcceptLoss command, RecoveryRules recovery) {
+      ClusterImage image,
+      ControllerCommand.AcceptLoss command,
+      RecoveryRules recovery,
+      Predicate<PartitionId> isOpen) {
     TopicImage topic = image.topic(command.name()).orElse(null);
     if (topic == null) {
       return new RuleResult.Deny<>(
@@ -60,7 +64,7 @@ final class LossRules {
         isEachNamed
             ? command.partitions().stream().distinct()
             : topic.partitions().stream().map(PartitionImage::partition);
-    List<PartitionId> ids = numbers.map(topic::partitionId).toList();
+    List<PartitionId> ids = numbers.map(topic::partitionId).filter(isOpen).toList();
     return recovery
         .<List<PartitionResult>>ask(image, ids)
         .orElseGet(
@@ -75,7 +79,7 @@ final class LossRules {
             .toList();
     List<MetadataRecord> records = new ArrayList<>(changes.records());
     if (results.stream().anyMatch(result -> result.error() == ErrorCode.NONE)) {
-      copyingMirror().ifPresent(mirror -> records.add(stop(mirror)));
+      copyingMirror().ifPresent(mirror -> records.add(0, stop(mirror)));
     }
     return new RuleResult.Grant<>(dryRun ? List.of() : records, next -> results);
   }

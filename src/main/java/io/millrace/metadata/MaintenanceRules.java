@@ -15,7 +15,8 @@ import io.millrace.model.image.QuorumImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rules for the controller's periodic maintenance. Each returns the number of changes; without
@@ -27,6 +28,22 @@ final class MaintenanceRules {
   private final RecoveryRules recovery;
   private final AccessRules access;
   private QuorumMembers quorum = QuorumMembers.NONE;
+
+  /** The last input for which the partitions needed no change. */
+  private @Nullable PlanInput idle;
+
+  private long plans;
+
+  /** The state that plans for partitions depend on. */
+  private record PlanInput(ClusterImage image, boolean isCalm) {
+    boolean isSameAs(PlanInput older) {
+      return isCalm == older.isCalm
+          && image.metadataVersion() == older.image.metadataVersion()
+          && image.storedSettings().equals(older.image.storedSettings())
+          && List.copyOf(image.brokers()).equals(List.copyOf(older.image.brokers()))
+          && image.changesSince(older.image).isEmpty();
+    }
+  }
 
   MaintenanceRules(NodeSettings settings, RecoveryRules recovery, AccessRules access) {
     this.settings = settings;
@@ -48,16 +65,48 @@ final class MaintenanceRules {
    */
   Grant<Integer> next(MetadataState state, boolean isCalm) {
     ClusterImage image = state.cluster();
-    return Stream.of(
-            raiseVersion(state),
-            access.makeKeys(image),
-            of(recovery.elections(image)),
-            changeVoters(image),
-            preferredLeaders(image, isCalm),
-            MoveRules.maintain(
-                image,
-                settings.get(ControllerSettings.CLUSTER_BALANCE_MOVES_MAX),
-                settings.get(ControllerSettings.CLUSTER_BALANCE_ENABLE)))
+    return firstOf(
+        List.of(
+            () -> raiseVersion(state),
+            () -> access.makeKeys(image),
+            () -> of(recovery.elections(image)),
+            () -> changeVoters(image),
+            () -> plan(new PlanInput(image, isCalm))));
+  }
+
+  /**
+   * Runs the tasks that look at every partition, unless nothing has changed since they were idle.
+   */
+  private Grant<Integer> plan(PlanInput input) {
+    if (idle != null && input.isSameAs(idle)) {
+      idle = input;
+      return none();
+    }
+    plans++;
+    ClusterImage image = input.image();
+    Grant<Integer> task =
+        firstOf(
+            List.of(
+                () -> BrokerRules.failOver(image),
+                () -> BrokerRules.relieveDraining(image),
+                () -> preferredLeaders(image, input.isCalm()),
+                () ->
+                    MoveRules.maintain(
+                        image,
+                        settings.get(ControllerSettings.CLUSTER_BALANCE_MOVES_MAX),
+                        settings.get(ControllerSettings.CLUSTER_BALANCE_ENABLE))));
+    idle = task.records().isEmpty() ? input : null;
+    return task;
+  }
+
+  /** The number of times that maintenance has looked at every partition. */
+  long plans() {
+    return plans;
+  }
+
+  private static Grant<Integer> firstOf(List<Supplier<Grant<Integer>>> tasks) {
+    return tasks.stream()
+        .map(Supplier::get)
         .filter(task -> !task.records().isEmpty())
         .findFirst()
         .orElseGet(MaintenanceRules::none);
@@ -122,7 +171,7 @@ final class MaintenanceRules {
     }
     LeaderElection election = new LeaderElection(image.brokers());
     return of(
-        PartitionChanges.of(
+        PartitionChanges.nextPart(
             image,
             partition ->
                 partition.leader().isPresent() && !partition.isLedBy(partition.replicas().get(0)),

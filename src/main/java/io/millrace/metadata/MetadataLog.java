@@ -24,6 +24,11 @@ public interface MetadataLog {
    */
   CompletionStage<Outcome> propose(Proposal proposal);
 
+  /** The size above which the controller divides a decision into several proposals. */
+  default EntryLimit entryLimit() {
+    return EntryLimit.NONE;
+  }
+
   /**
    * Completes when the listener has seen everything that was committed, or proposed here, before
    * this call; with that state or a later one. On other nodes than the leader it fails with

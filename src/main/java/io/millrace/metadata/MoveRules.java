@@ -33,7 +33,7 @@ final class MoveRules {
     LeaderElection election = new LeaderElection(image.brokers());
     // An election or a setting can complete a move without a change of the in-sync replicas.
     PartitionChanges completed =
-        PartitionChanges.of(
+        PartitionChanges.nextPart(
             image,
             PartitionImage::isMoving,
             (topic, draft) -> Reassignment.completeIfDone(draft, election));
@@ -47,6 +47,9 @@ final class MoveRules {
     LeaderElection election = new LeaderElection(image.brokers());
     PartitionChanges changes = new PartitionChanges();
     for (VerifiedReplica replica : replicas.stream().distinct().toList()) {
+      if (changes.exceedPart()) {
+        break;
+      }
       PartitionImage partition = image.partition(replica.partition()).orElse(null);
       if (partition != null
           && partition.partitionEpoch() == replica.partitionEpoch()
@@ -126,11 +129,13 @@ final class MoveRules {
         isPlacing.merge(each.partition().topicId(), hasTarget, Boolean::logicalOr);
       }
     }
-    List<MetadataRecord> records = new ArrayList<>(moves.records());
+    List<MetadataRecord> records = new ArrayList<>();
     isPlacing.forEach(
         (id, placing) ->
             ReplicationFactorRules.reassigned(image.topic(id).orElseThrow(), newTargets, placing)
                 .ifPresent(records::add));
+    // Last, so that the balancer undoes no move between two parts.
+    records.addAll(moves.records());
     return new Grant<>(records, moves.result());
   }
 }

@@ -22,10 +22,28 @@ final class PartitionChanges {
       ClusterImage image,
       Predicate<PartitionImage> some,
       BiConsumer<TopicImage, PartitionDraft> decision) {
+    return collect(image, some, decision, changes -> false);
+  }
+
+  /** Like {@link #of}, but stops once the changes {@link #exceedPart exceed a part}. */
+  static PartitionChanges nextPart(
+      ClusterImage image,
+      Predicate<PartitionImage> some,
+      BiConsumer<TopicImage, PartitionDraft> decision) {
+    return collect(image, some, decision, PartitionChanges::exceedPart);
+  }
+
+  private static PartitionChanges collect(
+      ClusterImage image,
+      Predicate<PartitionImage> some,
+      BiConsumer<TopicImage, PartitionDraft> decision,
+      Predicate<PartitionChanges> isEnough) {
     PartitionChanges changes = new PartitionChanges();
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
-        if (some.test(partition)) {
+        if (isEnough.test(changes)) {
+          return changes;
+        } else if (some.test(partition)) {
           PartitionDraft draft = new PartitionDraft(image, topic, partition);
           decision.accept(topic, draft);
           changes.add(topic, partition, draft.finished());
@@ -41,6 +59,11 @@ final class PartitionChanges {
       byTopic.computeIfAbsent(topic.id(), id -> new ArrayList<>()).add(now);
       count++;
     }
+  }
+
+  /** True once {@link DecisionParts} is certain to ask for the rest, so that a rule may stop. */
+  boolean exceedPart() {
+    return count > EntryLimit.MAX_PARTITIONS;
   }
 
   int count() {

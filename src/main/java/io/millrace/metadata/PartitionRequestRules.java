@@ -155,6 +155,9 @@ final class PartitionRequestRules {
     Set<PartitionId> seen = new HashSet<>();
     Results results = new Results();
     for (IsrChange change : changes) {
+      if (results.changes.exceedPart()) {
+        break;
+      }
       results.add(
           image,
           change.partition(),
@@ -172,6 +175,9 @@ final class PartitionRequestRules {
       BiFunction<TopicImage, PartitionImage, PartitionDecision> rule) {
     Results results = new Results();
     for (PartitionId id : new LinkedHashSet<>(partitions)) {
+      if (results.changes.exceedPart()) {
+        break;
+      }
       PartitionDecision decision =
           image
               .topic(id.topicId())

@@ -44,8 +44,9 @@ final class PartitionRules {
     boolean isNewEpoch =
         !now.leader().equals(before.leader()) || (now.leaderUnclean() && !before.leaderUnclean());
     int leastEpoch = isNewEpoch ? before.leaderEpoch() + 1 : before.leaderEpoch();
-    require(now.leaderEpoch() >= leastEpoch, now, "does not follow " + before);
-    require(now.partitionEpoch() > before.partitionEpoch(), now, "does not follow " + before);
+    if (now.leaderEpoch() < leastEpoch || now.partitionEpoch() <= before.partitionEpoch()) {
+      throw new IllegalStateException("metadata log: " + now + " does not follow " + before);
+    }
     checkReplicas(now);
     checkAmong(
         now.lastKnownInSync(),
@@ -131,7 +132,7 @@ final class PartitionRules {
   }
 
   private static boolean isSet(List<NodeId> nodes) {
-    return new HashSet<>(nodes).size() == nodes.size();
+    return nodes.size() < 2 || new HashSet<>(nodes).size() == nodes.size();
   }
 
   private static void require(boolean holds, PartitionImage partition, String otherwise) {

@@ -37,6 +37,7 @@ final class RecoveryRules {
   private final long startNanos;
   private final Map<PartitionId, Round> rounds = new LinkedHashMap<>();
   private final Map<NodeId, Long> runsUntilNanos = new HashMap<>();
+  private final LeaderlessPartitions leaderless = new LeaderlessPartitions();
   private long nowNanos;
 
   /** The reports on one partition in one leader epoch. */
@@ -82,25 +83,20 @@ final class RecoveryRules {
 
   /** The partitions for which this broker must report its position; offline logs may recover. */
   List<PartitionId> wanted(ClusterImage image, BrokerImage broker) {
+    Set<PartitionId> asked = new LinkedHashSet<>(leaderless.in(image));
+    rounds.keySet().stream()
+        .filter(id -> image.partition(id).flatMap(now -> round(id, now)).isPresent())
+        .forEach(asked::add);
     List<PartitionId> wanted = new ArrayList<>();
-    for (TopicImage topic : image.topics()) {
-      for (PartitionImage partition : topic.partitions()) {
-        if (isAsked(topic, partition) && partition.replicas().contains(broker.id())) {
-          PartitionId id = topic.partitionId(partition.partition());
-          ReplicaPosition known = known(image, id).get(broker.id());
-          if (known == null || (known.isOffline() && known.loss().isEmpty())) {
-            wanted.add(id);
-          }
+    for (PartitionId id : asked) {
+      if (image.partition(id).orElseThrow().replicas().contains(broker.id())) {
+        ReplicaPosition known = known(image, id).get(broker.id());
+        if (known == null || (known.isOffline() && known.loss().isEmpty())) {
+          wanted.add(id);
         }
       }
     }
     return wanted;
-  }
-
-  private boolean isAsked(TopicImage topic, PartitionImage partition) {
-    return partition.leader().isEmpty()
-        || (!rounds.isEmpty()
-            && round(topic.partitionId(partition.partition()), partition).isPresent());
   }
 
   private Optional<Round> round(PartitionId id, PartitionImage partition) {
@@ -211,6 +207,9 @@ final class RecoveryRules {
     LeaderElection election = new LeaderElection(image.brokers());
     PartitionChanges changes = new PartitionChanges();
     for (PartitionId id : rounds.keySet()) {
+      if (changes.exceedPart()) {
+        break;
+      }
       TopicImage topic = image.topic(id.topicId()).orElseThrow();
       PartitionImage partition = topic.partitions().get(id.partition());
       if (partition.leader().isEmpty() && awaited(image, id).isEmpty()) {

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.MetadataRecord.BrokerChanged;
 import io.millrace.metadata.MetadataRecord.BrokerRegistered;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
@@ -31,6 +32,9 @@ final class RegistrationRules {
    * <p>A broker that lost records, or its whole disk, leaves all in-sync replica sets. If no other
    * replica with all committed records could lead now, the last known in-sync replicas are
    * remembered (KIP-966).
+   *
+   * <p>The former incarnation is fenced first, and the registration is the last record. So a broker
+   * whose registration was committed in part asks again, and reports its loss again.
    */
   static RuleResult<BrokerImage> register(MetadataState state, BrokerRegistration registration) {
     Optional<BrokerImage> before = state.cluster().lastRegistration(registration.nodeId());
@@ -47,13 +51,19 @@ final class RegistrationRules {
     boolean replaced = before.filter(known -> hasOtherDirectory(known, registration)).isPresent();
     BrokerImage broker = begun(before, registration);
     List<MetadataRecord> records = new ArrayList<>();
-    records.add(new BrokerRegistered(broker));
+    before
+        .filter(known -> !known.fenced())
+        .ifPresent(
+            known ->
+                records.add(
+                    new BrokerChanged(known.id(), known.incarnation(), true, known.draining())));
     records.addAll(
         endFormerLife(
             state.cluster().withBroker(broker),
             broker.id(),
             registration.unclean() || replaced,
             replaced));
+    records.add(new BrokerRegistered(broker));
     return new Grant<>(records, next -> next.cluster().broker(broker.id()).orElseThrow());
   }
 
@@ -90,7 +100,7 @@ final class RegistrationRules {
   private static List<MetadataRecord> endFormerLife(
       ClusterImage image, NodeId node, boolean lost, boolean replaced) {
     LeaderElection election = new LeaderElection(image.brokers());
-    return PartitionChanges.of(
+    return PartitionChanges.nextPart(
             image,
             partition ->
                 partition.mayLead(node) || (replaced && partition.lastKnownInSync().contains(node)),

@@ -156,8 +156,9 @@ final class TopicRules {
       records.add(new MetadataRecord.TierRemoved(topic.id()));
     }
     if (changes.containsKey(TopicSettings.MIN_INSYNC_REPLICAS.name())) {
+      // First, so that no replica is still eligible when leaders commit without it.
       records.addAll(
-          new EligibilityRules(settings).onTopicChanged(state.cluster(), topic, next).records());
+          0, new EligibilityRules(settings).onTopicChanged(state.cluster(), topic, next).records());
     }
     return new Grant<>(records, topicOf(topic.id()));
   }

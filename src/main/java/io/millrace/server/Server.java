@@ -12,6 +12,7 @@ import io.millrace.bus.report.StartReport;
 import io.millrace.bus.report.StoreReport;
 import io.millrace.bus.report.TrashReport;
 import io.millrace.cli.ServerStarter;
+import io.millrace.diagnosis.ControllerProblems;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.KeyIndexProblems;
 import io.millrace.diagnosis.ListenerProblems;
@@ -419,6 +420,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     List<ProblemSource> sources = new ArrayList<>();
     sources.add(new MissingReplicas());
     sources.add(new UnleasedLeader(metadataLog.self(), replication().lease()));
+    sources.add(new ControllerProblems(metadataLog.self(), metadata::decisionFailures));
     sources.add(new RetentionProblems());
     sources.add(new ListenerProblems(metadataLog.self()));
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));

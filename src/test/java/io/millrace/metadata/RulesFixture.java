@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A controller whose proposals are committed as it makes them, in a cluster of some brokers. */
@@ -33,6 +34,9 @@ final class RulesFixture {
   final Controller controller;
   private MetadataState state = MetadataState.empty();
   private long starts;
+
+  /** Sees each proposal after it is committed. */
+  Consumer<Proposal> onCommit = proposal -> {};
 
   RulesFixture() {
     this(Map.of("cluster.balance.enable", "false"));
@@ -56,15 +60,19 @@ final class RulesFixture {
     return state;
   }
 
-  private void commit(Proposal proposal) {
+  void commit(Proposal proposal) {
     state = ImageApplier.apply(state, state.index() + 1, proposal);
     controller.onCommitted(state);
+    onCommit.accept(proposal);
   }
 
   <T> T take(Decision<T> decision) {
     if (decision instanceof Decision.Propose<T> propose) {
       commit(propose.proposal());
       return propose.result();
+    } else if (decision instanceof Decision.Part<T> part) {
+      commit(part.proposal());
+      return take(part.rest().get());
     } else if (decision instanceof Decision.Unchanged<T> unchanged) {
       return unchanged.result();
     }
@@ -189,6 +197,13 @@ final class RulesFixture {
 
   void tellPosition(NodeId node, ReplicaPosition position) {
     controller.brokers().onPositions(broker(node), Map.of(partitionId(), position));
+  }
+
+  /** Runs the changes of voters, which maintenance does before any change of a partition. */
+  void settleVoters() {
+    for (int step = 0; step < 10 && controller.brokers().hasOtherVoters(); step++) {
+      maintain();
+    }
   }
 
   void maintain() {

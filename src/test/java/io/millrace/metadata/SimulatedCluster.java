@@ -41,6 +41,7 @@ final class SimulatedCluster {
   private final Map<Integer, Boolean> registeringUnclean = new HashMap<>();
   private final Map<LeaderEpoch, NodeId> leaders = new HashMap<>();
   private final SettingValues settings = BrokerSettings.of(Map.of());
+  private final boolean hasTinyEntries;
   private boolean quiet;
   private long starts;
   int elections;
@@ -51,6 +52,10 @@ final class SimulatedCluster {
   SimulatedCluster(long seed) {
     world = new SimulatedWorld(seed);
     log = new SimulatedMetadataLog(world, this::onCommit);
+    hasTinyEntries = seed % 2 == 0;
+    if (hasTinyEntries) {
+      log.useTinyEntries();
+    }
   }
 
   SimulatedBroker broker(int node) {
@@ -325,6 +330,7 @@ final class SimulatedCluster {
     PartitionImage earlier =
         before.topic(topic.id()).map(found -> found.partitions().get(now.partition())).orElse(null);
     checkAlone(image, id, now);
+    checkFenced(before, image, earlier, now);
     if (earlier == null || earlier == now) {
       return;
     }
@@ -352,8 +358,27 @@ final class SimulatedCluster {
       NodeId first = leaders.computeIfAbsent(new LeaderEpoch(id, now.leaderEpoch()), e -> leader);
       require(first.equals(leader), "SingleLeaderPerEpoch", now);
       require(now.inSyncReplicas().contains(leader), "LeaderInSync", now);
-      for (NodeId member : now.inSyncReplicas()) {
-        require(!image.broker(member).orElseThrow().fenced(), "NoFencedBrokerInSync", now);
+    }
+  }
+
+  /**
+   * A fenced broker is in sync only between the parts of its failover. It does not enter, become
+   * the leader, or take its place into another incarnation.
+   */
+  private void checkFenced(
+      ClusterImage before, ClusterImage image, PartitionImage earlier, PartitionImage now) {
+    for (NodeId member : now.inSyncReplicas()) {
+      BrokerImage broker = image.broker(member).orElseThrow();
+      if (broker.fenced() && now.leader().isPresent()) {
+        require(
+            hasTinyEntries
+                && earlier != null
+                && earlier.leader().isPresent()
+                && earlier.inSyncReplicas().contains(member)
+                && (earlier.isLedBy(member) || !now.isLedBy(member))
+                && before.broker(member).orElseThrow().incarnation() == broker.incarnation(),
+            "NoFencedBrokerInSync",
+            now);
       }
     }
   }

@@ -33,6 +33,7 @@ public final class SimulatedMetadataLog {
   private long term;
   private int leader = -1;
   private boolean confirmsSlowly;
+  private EntryLimit entryLimit = EntryLimit.NONE;
 
   /** Where nodes live. */
   public interface World {
@@ -59,6 +60,11 @@ public final class SimulatedMetadataLog {
     this.world = world;
     this.random = world.random();
     this.onCommit = onCommit;
+  }
+
+  /** Makes controllers commit one partition at a time; call this before a node starts. */
+  public void useTinyEntries() {
+    entryLimit = new EntryLimit(0, (record, version) -> 1);
   }
 
   private boolean chance(int oneIn) {
@@ -174,6 +180,11 @@ public final class SimulatedMetadataLog {
 
     private Copy(int node) {
       this.node = node;
+    }
+
+    @Override
+    public EntryLimit entryLimit() {
+      return entryLimit;
     }
 
     private void seeUpTo(int index) {

@@ -92,6 +92,9 @@ final class OperatorWorld {
     settings.put("metadata.snapshot.records", pick(List.of("10", "2000")));
     settings.put("metadata.raft.snapshot.entries", pick(List.of("20", "2000")));
     settings.put("metadata.raft.learner.timeout.ms", "5000");
+    if (seed % 2 == 0) {
+      settings.put("metadata.raft.batch.bytes", "1");
+    }
     settings.put("remote.storage.url", "/store");
     settings.put("remote.upload.interval.ms", "1000");
     settings.put("remote.backup.retention.ms", pick(List.of("20000", "86400000")));

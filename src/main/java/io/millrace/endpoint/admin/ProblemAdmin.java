@@ -325,7 +325,10 @@ public final class ProblemAdmin {
             ? capital(Kind.NO_LEADER.phrase(unserved))
             : topics.isEmpty()
                 ? "Ready, there is no topic to show yet"
-                : counts.containsKey(Kind.NODE_UNKNOWN) || counts.containsKey(Kind.NO_LEASE)
+                : counts.containsKey(Kind.NODE_UNKNOWN)
+                        || counts.containsKey(Kind.NO_LEASE)
+                        || counts.containsKey(Kind.DECISION_FAILED)
+                        || counts.containsKey(Kind.FAILOVER_UNFINISHED)
                     ? "Every partition has a leader"
                     : "Every partition is served";
     List<String> others = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.millrace.metadata.file;
 
+import io.millrace.metadata.EntryLimit;
 import io.millrace.metadata.MetadataRecord;
 import io.millrace.metadata.Proposal;
 import io.millrace.metadata.codec.MetadataRecordCodec;
@@ -43,6 +44,13 @@ public final class ProposalBytes {
     return new StreamException(
         ErrorCode.THROTTLED,
         maxPending + " metadata changes are waiting (metadata.pending.max); retry shortly");
+  }
+
+  /** The limit under which proposals are encoded in at most so many bytes. */
+  public EntryLimit limit(int maxBytes) {
+    return new EntryLimit(
+        maxBytes - FIXED_BYTES - Integer.BYTES,
+        (record, version) -> Integer.BYTES + codec.encode(record, version).length);
   }
 
   public byte[] encode(Proposal proposal) {

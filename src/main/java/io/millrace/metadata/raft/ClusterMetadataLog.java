@@ -1,5 +1,6 @@
 package io.millrace.metadata.raft;
 
+import io.millrace.metadata.EntryLimit;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataState;
@@ -445,6 +446,11 @@ public final class ClusterMetadataLog implements MetadataLog {
   private MetadataLog log() {
     RaftMetadataLog current = member;
     return current == null ? observer : current;
+  }
+
+  @Override
+  public EntryLimit entryLimit() {
+    return config.entryLimit();
   }
 
   @Override

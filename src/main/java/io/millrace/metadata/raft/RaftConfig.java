@@ -1,7 +1,11 @@
 package io.millrace.metadata.raft;
 
+import io.millrace.metadata.EntryLimit;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MemberId;
+import io.millrace.metadata.codec.MetadataRecordCodec;
+import io.millrace.metadata.file.ProposalBytes;
+import io.millrace.model.config.RaftSettings;
 import io.millrace.model.config.SettingValues;
 import java.nio.file.Path;
 
@@ -25,12 +29,17 @@ public record RaftConfig(
   public static final int MAX_MESSAGE_BYTES = 1024 * 1024;
 
   /** The largest proposal, so that it fits into a message. */
-  static final int MAX_PROPOSAL_BYTES = 512 * 1024;
+  static final int MAX_PROPOSAL_BYTES = RaftSettings.MAX_ENTRY_BYTES;
 
   /** The configuration of a member whose journal is beyond doubt. */
   public RaftConfig(
       Path directory, MemberId self, LogMembers initialMembers, SettingValues settings) {
     this(directory, self, initialMembers, settings, MemberHistory.NONE);
+  }
+
+  EntryLimit entryLimit() {
+    return new ProposalBytes(new MetadataRecordCodec())
+        .limit(settings.get(RaftSettings.BATCH_BYTES));
   }
 
   /** Whether this member is one of the initial members. */

@@ -4,6 +4,9 @@ import java.util.List;
 
 /** The settings of a cluster's metadata log. */
 public final class RaftSettings {
+  /** The largest entry of the log. */
+  public static final int MAX_ENTRY_BYTES = 512 * 1024;
+
   public static final Setting<Integer> HEARTBEAT_INTERVAL_MS =
       Setting.integer("metadata.raft.heartbeat.interval.ms", 1_000, 1_000, 60_000)
           .doc("Interval of the controller's heartbeats to the voters; in whole seconds.");
@@ -30,6 +33,10 @@ public final class RaftSettings {
               "Maximum size of messages from other voters waiting to be processed; more are"
                   + " dropped, and sent again.");
 
+  public static final Setting<Integer> BATCH_BYTES =
+      Setting.integer("metadata.raft.batch.bytes", MAX_ENTRY_BYTES, 1, MAX_ENTRY_BYTES)
+          .doc(
+              "Size above which the controller commits a change of many partitions in parts; a part has at least one partition.");
   public static final Setting<Integer> VOTER_WAIT_MS =
       Setting.integer("metadata.raft.voter.wait.ms", 5_000, 0, Integer.MAX_VALUE)
           .doc(

@@ -14,6 +14,7 @@ import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.ServerSettings;
+import io.millrace.model.control.DecisionFailure;
 import io.millrace.model.control.VerifiedReplica;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   private @Nullable BrokerSupervisor brokerSupervisor;
   private volatile @Nullable BrokerLifecycle lifecycle;
   private volatile @Nullable IsrProposals proposals;
+  private volatile Supplier<List<DecisionFailure>> failures = List::of;
   private long maintenanceDueNanos;
   private volatile boolean holdsLeadership;
 
@@ -68,6 +71,11 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   public ReplicationEnvironment replication() {
     return new ReplicationEnvironment(
         lease, this::brokerEpoch, this::propose, this::confirm, moves);
+  }
+
+  /** The decisions that this node cannot commit as the controller; callable on any thread. */
+  public List<DecisionFailure> decisionFailures() {
+    return failures.get();
   }
 
   private void confirm(List<VerifiedReplica> replicas) {
@@ -114,6 +122,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
             this::onLogFailed);
     BrokerSupervisor supervisor = createSupervisor(driver);
     brokerSupervisor = supervisor;
+    failures = driver::failures;
     driver.setLeadershipListener(leadership(driver, supervisor));
     ControllerService service =
         new ControllerService(
@@ -272,7 +281,9 @@ public final class ClusterMetadataVerticle extends VerticleBase {
       maintenanceDueNanos = now + intervalMs * 1_000_000;
       long delayMs = environment.settings().get(ControllerSettings.AUTO_LEADER_REBALANCE_DELAY_MS);
       boolean isCalm = supervisor.isCalm(delayMs * 1_000_000, now);
-      driver.execute(controller -> controller.brokers().maintain(isCalm));
+      driver.attempt(
+          "maintain leaders, replicas and voters",
+          controller -> controller.brokers().maintain(isCalm));
       driver.reconcileQuorum();
     }
   }

@@ -43,6 +43,7 @@ import io.millrace.model.control.ControllerResult.ProducerIdsAllocated;
 import io.millrace.model.control.ControllerResult.TopicChanged;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.LinkChange;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
@@ -100,10 +101,7 @@ final class ControllerService {
     on(Rebalance.class, ask -> counted(c -> c.brokers().rebalance()));
 
     on(AcceptLoss.class, ask -> partitions(c -> c.brokers().acceptLoss(ask)));
-    on(
-        AlterPartition.class,
-        ask ->
-            partitions(c -> c.brokers().alterIsr(ask.nodeId(), ask.incarnation(), ask.changes())));
+    on(AlterPartition.class, this::alterPartition);
     on(
         ConfirmReplicas.class,
         ask -> counted(c -> c.brokers().confirmReplicas(ask.nodeId(), ask.replicas())));
@@ -131,7 +129,7 @@ final class ControllerService {
     on(ChangeTier.class, ask -> counted(c -> c.changeTier(ask.change())));
     on(AwaitStore.class, ask -> counted(Controller::awaitStore));
     on(PromoteLink.class, ask -> counted(c -> c.promoteLink(ask)));
-    on(ChangeLink.class, ask -> counted(c -> c.changeLink(ask.name(), ask.change())));
+    on(ChangeLink.class, this::changeLink);
   }
 
   private <R extends ControllerResult, C extends ControllerCommand<R>> void on(
@@ -169,8 +167,26 @@ final class ControllerService {
 
   private Future<ControllerResult.Registered> register(RegisterBroker ask) {
     checkCluster(ask.clusterId());
-    return decide(c -> c.brokers().register(ask.registration()))
+    return attempt(
+            "register node " + ask.registration().nodeId(),
+            c -> c.brokers().register(ask.registration()))
         .map(broker -> new ControllerResult.Registered(broker.incarnation(), version()));
+  }
+
+  private Future<ControllerResult.PartitionsDone> alterPartition(AlterPartition ask) {
+    return attempt(
+            "change in-sync replicas",
+            c -> c.brokers().alterIsr(ask.nodeId(), ask.incarnation(), ask.changes()))
+        .map(results -> new ControllerResult.PartitionsDone(results, version()));
+  }
+
+  private Future<Done> changeLink(ChangeLink ask) {
+    String action =
+        ask.change() instanceof LinkChange.EndMirrors
+            ? "end the mirrors of a link"
+            : "change a link";
+    return attempt(action, c -> c.changeLink(ask.name(), ask.change()))
+        .map(count -> new Done(count, version()));
   }
 
   private Future<ControllerResult.BrokerHeartbeat> heartbeat(BrokerHeartbeat ask) {
@@ -262,6 +278,10 @@ final class ControllerService {
 
   private <T> Future<Done> done(Function<Controller, Decision<T>> request) {
     return decide(request).map(changed -> new Done(1, version()));
+  }
+
+  private <T> Future<T> attempt(String action, Function<Controller, Decision<T>> request) {
+    return StageFuture.of(driver.attempt(action, request));
   }
 
   private <T> Future<T> decide(Function<Controller, Decision<T>> request) {

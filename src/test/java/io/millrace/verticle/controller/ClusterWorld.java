@@ -118,6 +118,9 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
     }
     network = new SimulatedNetwork(time);
     log = new SimulatedMetadataLog(this, this::onCommit);
+    if (seed % 2 == 0) {
+      log.useTinyEntries();
+    }
     topicSettings =
         TopicSettings.of(
             Map.of(
