@@ -197,13 +197,13 @@
 # Maximum number of open connections. [int, 1 to 2147483647; live]
 #max.connections: 20000
 
-# Maximum number of open connections from one address. [int, 1 to 2147483647; live]
+# Maximum number of open connections from one address; unless it is set, Kafka connections count only while they have to authenticate. [int, 1 to 2147483647; live]
 #max.connections.per.ip: 256
 
 # Exceptions from max.connections.per.ip, as address:number (the last colon counts). [list, comma-separated; live]
 #max.connections.per.ip.overrides: "127.0.0.1:20000,::1:20000"
 
-# A new connection must complete its handshake within this time. [int, ms, 100 to 3600000]
+# A new connection must complete its handshake within this time; Kafka clients that need not authenticate may stay silent. [int, ms, 100 to 3600000]
 #handshake.timeout.ms: 10000
 
 # Largest frame accepted before the handshake is complete. [int, bytes, 256 to 16777216]
@@ -212,7 +212,7 @@
 # A connection that receives nothing for this long is closed. [long, ms, 1000 or more]
 #connections.max.idle.ms: 600000
 
-# Maximum size of a request, frame or HTTP body. [int, bytes, 1024 to 1073741824]
+# Maximum size of a frame or HTTP body; if it is set, also the default of kafka.request.max.bytes. [int, bytes, 1024 to 1073741824]
 #socket.request.max.bytes: 8388608
 
 # A frame must be received completely within this time after its length. [int, ms, 100 to 3600000]
@@ -394,6 +394,9 @@
 
 # Kafka clients that logged in must do so again on their open connection within this time, or are disconnected (KIP-368); 0 for never. [long, ms, 0 or more]
 #connections.max.reauth.ms: 0
+
+# Maximum size of a Kafka request; auto: socket.request.max.bytes if that is set, else up to 100 MiB, as request.memory.bytes allows. [int, bytes, auto, or 1 to 1073741824]
+#kafka.request.max.bytes: auto
 
 # Maximum number of fields of one Kafka request, in all its arrays. [int, 1000 to 2147483647]
 #kafka.request.max.fields: 1000000
@@ -840,7 +843,7 @@
 #transaction.max.timeout.ms: 900000
 
 # Maximum number of partitions in one transaction. [int, 1 to 100000]
-#transaction.max.partitions: 2000
+#transaction.max.partitions: 10000
 
 # A transactional id without a transaction for this long is forgotten. [int, ms, 1 to 2147483647; live]
 #transactional.id.expiration.ms: 604800000

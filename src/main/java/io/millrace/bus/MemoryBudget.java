@@ -16,6 +16,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * eighth of the limit for them alone. So the server still answers new clients while large requests
  * fill the memory.
  *
+ * <p>Large requests, above 8 MiB, first wait for their turn in a queue of their own. Together they
+ * leave 8 MiB of the limit free, so the others never wait for a large one to arrive.
+ *
  * <p>Invariant: without the extra memory for small requests, {@code reservedBytes <= limitBytes},
  * unless a single request is larger.
  *
@@ -25,11 +28,15 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class MemoryBudget {
   private static final int SMALL_PART = 1024;
   private static final int EXTRA_PART = 8;
+  private static final long LARGE_BYTES = 8 << 20;
 
   private final long limitBytes;
   private final AtomicLong smallRequestBytes = new AtomicLong();
   private final AtomicLong reservedBytes = new AtomicLong();
   private final ArrayDeque<Reservation> waiting = new ArrayDeque<>();
+  // These two are guarded by the lock of the queue above.
+  private final ArrayDeque<Reservation> awaitingTurn = new ArrayDeque<>();
+  private long largeBytes;
   // Volatile so that the fast path sees waiting reservations without the lock.
   private volatile int waitingCount;
   private volatile long grants;
@@ -49,6 +56,9 @@ public final class MemoryBudget {
     if (sizeBytes < 0) {
       throw new IllegalArgumentException("sizeBytes is " + sizeBytes + ", expected 0 or more");
     }
+    if (takesTurns(sizeBytes)) {
+      return reserveLarge(sizeBytes, whenGranted);
+    }
     if (waitingCount == 0 && tryTake(sizeBytes)) {
       return new Reservation(sizeBytes, 0, whenGranted, State.GRANTED);
     }
@@ -65,6 +75,32 @@ public final class MemoryBudget {
     return reservation;
   }
 
+  private Reservation reserveLarge(long sizeBytes, Runnable whenGranted) {
+    Reservation reservation = new Reservation(sizeBytes, 0, whenGranted, State.WAITING);
+    synchronized (waiting) {
+      awaitingTurn.add(reservation);
+    }
+    grantWaiting();
+    return reservation;
+  }
+
+  /** Whether a request is large, and still leaves room for the others. */
+  public boolean takesTurns(long sizeBytes) {
+    return sizeBytes > LARGE_BYTES && sizeBytes <= largeLimitBytes();
+  }
+
+  /** The part of the limit that large requests may use together. */
+  public long largeLimitBytes() {
+    return Math.max(0, limitBytes - LARGE_BYTES);
+  }
+
+  /** Whether a large request waits for other large ones. */
+  public boolean isTurnAwaited() {
+    synchronized (waiting) {
+      return !awaitingTurn.isEmpty();
+    }
+  }
+
   /** Bytes granted and not released yet. */
   public long reservedBytes() {
     return reservedBytes.get() + smallRequestBytes.get();
@@ -74,7 +110,7 @@ public final class MemoryBudget {
     return limitBytes;
   }
 
-  /** The number of waiting reservations. */
+  /** The number of waiting reservations, without those that await their turn. */
   public int waiting() {
     return waitingCount;
   }
@@ -114,6 +150,14 @@ public final class MemoryBudget {
   private void grantWaiting() {
     List<Reservation> granted = new ArrayList<>();
     synchronized (waiting) {
+      while (!awaitingTurn.isEmpty()
+          && largeBytes + awaitingTurn.peek().sizeBytes <= largeLimitBytes()) {
+        Reservation next = awaitingTurn.remove();
+        next.turnBytes = next.sizeBytes;
+        largeBytes += next.sizeBytes;
+        waiting.add(next);
+        waitingCount = waiting.size(); // Before tryTake, so that no release goes unnoticed.
+      }
       while (!waiting.isEmpty() && tryTake(waiting.peek().sizeBytes)) {
         Reservation next = waiting.remove();
         next.state.set(State.GRANTED);
@@ -136,6 +180,8 @@ public final class MemoryBudget {
     // These two change only on the owner's thread.
     private long sizeBytes;
     private long extraBytes;
+    // Its part of largeBytes, which changes under the same lock.
+    private volatile long turnBytes;
     private final Runnable whenGranted;
     private final boolean grantedAtOnce;
     private final AtomicReference<State> state;
@@ -162,6 +208,7 @@ public final class MemoryBudget {
       long unneeded = Math.min(sizeBytes, sizeBytes + extraBytes - neededBytes);
       sizeBytes -= unneeded;
       releaseBytes(unneeded);
+      shrinkTurnTo(sizeBytes);
     }
 
     /** Adds the memory of another granted reservation, which is released by this. */
@@ -172,6 +219,7 @@ public final class MemoryBudget {
       }
       sizeBytes += other.sizeBytes;
       extraBytes += other.extraBytes;
+      other.shrinkTurnTo(0);
     }
 
     /** Releases the memory, or stops waiting for it; a second call does nothing. */
@@ -186,12 +234,24 @@ public final class MemoryBudget {
           releaseBytes(sizeBytes);
         }
       }
+      shrinkTurnTo(0);
+    }
+
+    private void shrinkTurnTo(long keptBytes) {
+      if (turnBytes > keptBytes) {
+        synchronized (waiting) {
+          largeBytes -= turnBytes - keptBytes;
+          turnBytes = keptBytes;
+        }
+        grantWaiting();
+      }
     }
 
     private void stopWaiting() {
       synchronized (waiting) {
         if (state.compareAndSet(State.WAITING, State.RELEASED)) {
           waiting.remove(this);
+          awaitingTurn.remove(this);
           waitingCount = waiting.size();
         } else if (!state.compareAndSet(State.GRANTED, State.RELEASED)) {
           return;

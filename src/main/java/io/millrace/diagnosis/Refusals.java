@@ -13,6 +13,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -20,6 +21,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The record of what clients of this node were refused lately: connections, log-ins, operations
@@ -29,7 +32,10 @@ import java.util.function.Predicate;
  * <p>Threading: thread-safe.
  */
 public final class Refusals {
+  private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
   private static final int MAX_REFUSALS = 1_000;
+  private static final int MAX_LINES_PER_MINUTE = 100;
+  private static final int MAX_REASON = 500;
 
   /** The errors of records that would be refused again. */
   private static final Set<ErrorCode> OF_RECORDS =
@@ -37,6 +43,7 @@ public final class Refusals {
 
   private static final String LOG_IN = "log in";
   private static final String CONNECT = "connect";
+  private static final String LIMIT = "exceed a limit";
   private static final String NEW_ID = "take a transactional id";
   private static final String READ_ONLY = "write to a read-only topic";
 
@@ -46,6 +53,8 @@ public final class Refusals {
   private final TimeSource time;
   private final UnusedAddresses addresses;
   private final Map<Refusal, Count> counts = new LinkedHashMap<>(16, 0.75f, true);
+  private final Set<Refusal> loggedThisMinute = new HashSet<>();
+  private long minute;
 
   public Refusals(TimeSource time) {
     this.time = time;
@@ -87,12 +96,19 @@ public final class Refusals {
 
   /** A connection was closed for a limit, which the reason names. */
   public void onConnection(String address, String reason) {
-    add(new Refusal(Kind.CLIENT_REFUSED, "", address, CONNECT, Resource.CLUSTER), reason);
+    addAndLog(new Refusal(Kind.CLIENT_REFUSED, "", address, CONNECT, Resource.CLUSTER), reason);
+  }
+
+  /** A request was refused or its connection closed for a limit, which the reason names. */
+  public void onLimit(String clientId, String address, String reason) {
+    addAndLog(
+        new Refusal(Kind.CLIENT_REFUSED, clientId, address, LIMIT, Resource.CLUSTER),
+        reason.substring(0, Math.min(MAX_REASON, reason.length())));
   }
 
   /** A producer got no new transactional id for a limit, which the reason names. */
   public void onTransactionalId(String address, String reason) {
-    add(new Refusal(Kind.CLIENT_REFUSED, "", address, NEW_ID, Resource.CLUSTER), reason);
+    addAndLog(new Refusal(Kind.CLIENT_REFUSED, "", address, NEW_ID, Resource.CLUSTER), reason);
   }
 
   /** No ACL allows a user to do this. */
@@ -116,7 +132,7 @@ public final class Refusals {
     boolean isReadOnly = error == ErrorCode.POLICY_VIOLATION;
     if (isReadOnly || OF_RECORDS.contains(error)) {
       String what = isReadOnly ? READ_ONLY : "write";
-      add(
+      addAndLog(
           new Refusal(Kind.RECORDS_REFUSED, clientId, address, what, Resource.topic(topic)),
           reason);
     }
@@ -142,6 +158,32 @@ public final class Refusals {
     return address.matches("[^:]+:\\d+|\\[.*]:\\d+")
         ? address.substring(0, address.lastIndexOf(':'))
         : address;
+  }
+
+  private void addAndLog(Refusal refusal, String reason) {
+    add(refusal, reason);
+    if (isDueForLog(refusal)) {
+      LOG.info(
+          "refused a client: client={} address={} resource={} cause={}",
+          printable(refusal.client()),
+          refusal.address(),
+          refusal.resource().name(),
+          printable(reason));
+    }
+  }
+
+  /** Clients retry, so a refusal is logged once a minute. */
+  private synchronized boolean isDueForLog(Refusal refusal) {
+    long now = TimeUnit.NANOSECONDS.toMinutes(time.monotonicNanos());
+    if (now != minute) {
+      minute = now;
+      loggedThisMinute.clear();
+    }
+    return loggedThisMinute.size() < MAX_LINES_PER_MINUTE && loggedThisMinute.add(refusal);
+  }
+
+  private static String printable(String text) {
+    return text.replaceAll("\\p{C}", "?");
   }
 
   private synchronized void add(Refusal refusal, String reason) {
@@ -207,6 +249,7 @@ public final class Refusals {
               switch (refusal.what()) {
                 case LOG_IN -> ofLogin(name, count.reason, refusal.client(), isUser);
                 case CONNECT -> ofConnection(name, count.reason);
+                case LIMIT -> ofLimit(name, count.reason);
                 case NEW_ID -> ofTransactionalId(name, count.reason);
                 default -> ofOperation(name, refusal);
               };
@@ -233,6 +276,14 @@ public final class Refusals {
         sentence(reason.replace("your address", "its address")),
         "Raise the limit, unless the client leaks connections. Behind a published port or a load"
             + " balancer, all clients have one address: see max.connections.per.ip.overrides.",
+        "millrace config list");
+  }
+
+  private static Wording ofLimit(String client, String reason) {
+    return new Wording(
+        "Client %s exceeds a limit.".formatted(client),
+        sentence(reason),
+        "Change the client, or change that setting on every node.",
         "millrace config list");
   }
 

@@ -18,6 +18,9 @@ import java.util.function.Supplier;
  * listeners and event loops. Where clients must log in, half of the connections are kept for those
  * that have done so.
  *
+ * <p>Kafka has no limit per address by default, and all clients behind a load balancer share one.
+ * So the default of that limit exempts Kafka connections that have authenticated or need not.
+ *
  * <p>Invariant: {@code 0 <= unknown <= open <= max.connections}, and per address no more than its
  * limit.
  *
@@ -29,6 +32,7 @@ public final class ConnectionLimits {
   private SettingValues applied;
   private final Map<String, Integer> overrides = new HashMap<>();
   private final Map<String, Integer> openByAddress = new HashMap<>();
+  private final Map<String, Integer> exemptByAddress = new HashMap<>();
   private int open;
   private int unknown;
 
@@ -63,23 +67,32 @@ public final class ConnectionLimits {
    * @return what counts it out again, once
    * @throws StreamException LIMIT_EXCEEDED if there are too many
    */
-  public synchronized Slot open(String address) {
+  public Slot open(String address) {
+    return open(address, false, false);
+  }
+
+  /** Registers a new connection of a Kafka client, as {@link #open(String)} does. */
+  public Slot openKafka(String address, boolean mustLogIn) {
+    return open(address, true, !mustLogIn);
+  }
+
+  private synchronized Slot open(String address, boolean isKafka, boolean isExempt) {
     SettingValues now = settings.get();
     if (!now.given().equals(applied.given())) {
       applied = now;
       readOverrides();
     }
     int wanted = now.get(ListenerSettings.MAX_CONNECTIONS);
-    int maxTotal = Math.min(wanted, files.forConnections());
+    int maxTotal = maxTotal();
     String totalLimit =
         maxTotal == wanted ? "max.connections" : "half of the open files, see ulimit -n";
-    int maxUnknown =
-        now.get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE
-            ? (maxTotal + 1) / 2
-            : maxTotal;
+    int maxUnknown = maxUnknown();
     String peer = normalized(address);
-    int limit = overrides.getOrDefault(peer, now.get(ListenerSettings.MAX_CONNECTIONS_PER_IP));
+    int limit = limitOf(peer);
     int mine = openByAddress.getOrDefault(peer, 0);
+    if (!hasGivenLimit(peer)) {
+      mine = isExempt ? 0 : mine - exemptByAddress.getOrDefault(peer, 0);
+    }
     if (open >= maxTotal) {
       throw refused("this server has " + open + " connections open", maxTotal, totalLimit);
     }
@@ -95,8 +108,43 @@ public final class ConnectionLimits {
     }
     open++;
     unknown++;
-    openByAddress.put(peer, mine + 1);
-    return new Slot(peer);
+    openByAddress.merge(peer, 1, Integer::sum);
+    Slot slot = new Slot(peer, isKafka);
+    if (isExempt) {
+      slot.exempt();
+    }
+    return slot;
+  }
+
+  private int maxTotal() {
+    return Math.min(applied.get(ListenerSettings.MAX_CONNECTIONS), files.forConnections());
+  }
+
+  private int maxUnknown() {
+    return applied.get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE
+        ? (maxTotal() + 1) / 2
+        : maxTotal();
+  }
+
+  private int limitOf(String peer) {
+    return overrides.getOrDefault(peer, applied.get(ListenerSettings.MAX_CONNECTIONS_PER_IP));
+  }
+
+  private boolean hasGivenLimit(String peer) {
+    return overrides.containsKey(peer)
+        || applied.given().containsKey(ListenerSettings.MAX_CONNECTIONS_PER_IP.name());
+  }
+
+  /** Whether nine tenths of a limit on the Kafka connections of this address are in use. */
+  public synchronized boolean isRunningShort(String address) {
+    String peer = normalized(address);
+    return isNear(open, maxTotal())
+        || isNear(unknown, maxUnknown())
+        || (hasGivenLimit(peer) && isNear(openByAddress.getOrDefault(peer, 0), limitOf(peer)));
+  }
+
+  private static boolean isNear(int count, int limit) {
+    return count >= limit - limit / 10;
   }
 
   private static StreamException refused(String what, int limit, String setting) {
@@ -110,7 +158,10 @@ public final class ConnectionLimits {
     return open;
   }
 
-  private synchronized void close(String peer, boolean isKnown) {
+  private synchronized void close(String peer, boolean isKnown, boolean isExempt) {
+    if (isExempt) {
+      exemptByAddress.computeIfPresent(peer, (address, count) -> count == 1 ? null : count - 1);
+    }
     open--;
     unknown -= isKnown ? 0 : 1;
     openByAddress.computeIfPresent(peer, (address, count) -> count == 1 ? null : count - 1);
@@ -130,11 +181,21 @@ public final class ConnectionLimits {
   /** One registered connection. */
   public final class Slot implements AutoCloseable {
     private final String peer;
+    private final boolean isKafka;
+    private boolean isExempt;
     private boolean closed;
     private boolean known;
 
-    private Slot(String peer) {
+    private Slot(String peer, boolean isKafka) {
       this.peer = peer;
+      this.isKafka = isKafka;
+    }
+
+    private void exempt() {
+      if (isKafka && !isExempt) {
+        isExempt = true;
+        exemptByAddress.merge(peer, 1, Integer::sum);
+      }
     }
 
     /** The client has logged in, or need not. */
@@ -143,6 +204,7 @@ public final class ConnectionLimits {
         if (!closed && !known) {
           known = true;
           unknown--;
+          exempt();
         }
       }
     }
@@ -153,7 +215,7 @@ public final class ConnectionLimits {
       synchronized (ConnectionLimits.this) {
         if (!closed) {
           closed = true;
-          ConnectionLimits.this.close(peer, known);
+          ConnectionLimits.this.close(peer, known, isExempt);
         }
       }
     }

@@ -2,6 +2,7 @@ package io.millrace.endpoint;
 
 import io.millrace.bus.MemoryBudget;
 import io.millrace.model.Metrics;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
@@ -21,6 +22,11 @@ public record ConnectionMemory(MemoryBudget incoming, OutgoingMemory outgoing) {
     return new ConnectionMemory(
         new MemoryBudget(bytes(settings, ServerSettings.REQUEST_MEMORY_BYTES)),
         new OutgoingMemory(bytes(settings, ServerSettings.RESPONSE_MEMORY_BYTES)));
+  }
+
+  /** The largest request on Kafka's port. */
+  public int kafkaRequestBytes(SettingValues settings) {
+    return RequestSizes.kafkaRequestBytes(settings, incoming.largeLimitBytes());
   }
 
   /** Registers gauges for the memory in use. */

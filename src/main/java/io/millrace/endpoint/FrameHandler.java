@@ -28,4 +28,13 @@ public interface FrameHandler {
 
   /** The largest frame that is accepted now. */
   int maxFrameBytes();
+
+  /**
+   * Counts the new connection in the node's limits.
+   *
+   * @throws StreamException LIMIT_EXCEEDED if there are too many
+   */
+  default ConnectionLimits.Slot register(ConnectionLimits limits, String address) {
+    return limits.open(address);
+  }
 }

@@ -165,7 +165,7 @@ public abstract class FrameListener extends ListenerVerticle {
    * at once if it were not closed late (KIP-612).
    */
   private void closeLater(NetSocket connection, String peer, int delayMs) {
-    onRefused(peer, "its address opens too many connections per second");
+    onRefused(peer, "its address opens too many connections per second (connection_creation_rate)");
     connection.pause();
     try {
       ConnectionLimits.Slot slot = services.limits().open(peer);
@@ -181,7 +181,7 @@ public abstract class FrameListener extends ListenerVerticle {
    */
   private ConnectionLimits.@Nullable Slot slot(FrameHandler handler, String peer) {
     try {
-      return services.limits().open(peer);
+      return handler.register(services.limits(), peer);
     } catch (StreamException e) {
       onRefused(peer, String.valueOf(e.getMessage()));
       handler.onMalformed(e);

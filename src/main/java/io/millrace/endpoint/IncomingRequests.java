@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * for requests is used up, slow senders first lose the memory reserved for bytes that they have not
  * sent; if nobody can go on after that, the slowest request is refused.
  *
+ * <p>A large request keeps its memory, because two halves would block each other. It is refused if
+ * it stalls while others wait.
+ *
  * <p>Threading: one event loop.
  */
 public final class IncomingRequests {
@@ -27,6 +30,8 @@ public final class IncomingRequests {
 
   /** How long requests may wait for memory, with no progress at all, before one is refused. */
   private static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long STALLED_TURN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -64,8 +69,14 @@ public final class IncomingRequests {
     tickedNanos = nowNanos;
     requests.stream()
         .filter(IncomingRequest::isIncomplete)
-        .forEach(request -> request.memory().waited(passedNanos));
+        .forEach(request -> request.memory().waited(passedNanos, request.receivedBytes()));
     refuseLate();
+    if (memory.waiting() > 0 || memory.isTurnAwaited()) {
+      requests.stream()
+          .filter(one -> one.memory().hasTurn() && one.memory().stalledNanos() > STALLED_TURN_NANOS)
+          .toList()
+          .forEach(this::refuseSlow);
+    }
     if (memory.waiting() == 0) {
       standstillNanos = 0;
     } else {
@@ -91,7 +102,7 @@ public final class IncomingRequests {
     List<IncomingRequest> slow =
         requests.stream()
             .filter(one -> one.isIncomplete() && one.memory().heldBytes() > one.receivedBytes())
-            .filter(one -> one.memory().isSlow(one.receivedBytes()))
+            .filter(one -> !one.memory().hasTurn() && one.memory().isSlow(one.receivedBytes()))
             .toList();
     if (!slow.isEmpty()) {
       log(slow, nowNanos);
@@ -128,21 +139,25 @@ public final class IncomingRequests {
     Optional<IncomingRequest> slowest =
         requests.stream()
             .filter(one -> one.heldBytes() > 0)
+            .filter(
+                one ->
+                    !one.memory().hasTurn() && !(one.isIncomplete() && one.memory().isArriving()))
             .max(Comparator.comparingLong(one -> one.memory().waitedNanos()));
-    slowest.ifPresent(
-        request -> {
-          LOG.warn(
-              "memory for requests is used up (request.memory.bytes={}) and other requests wait:"
-                  + " closing the connection of {}, which holds {} bytes for an incomplete request",
-              memory.limitBytes(),
-              request.peer(),
-              request.heldBytes());
-          requests.remove(request);
-          request.refuse(
-              new StreamException(
-                  ErrorCode.THROTTLED,
-                  "this request arrived too slowly while others waited for its memory"
-                      + " (request.memory.bytes): send it again, faster or in smaller parts"));
-        });
+    slowest.ifPresent(this::refuseSlow);
+  }
+
+  private void refuseSlow(IncomingRequest request) {
+    LOG.warn(
+        "memory for requests is used up (request.memory.bytes={}) and other requests wait:"
+            + " closing the connection of {}, which holds {} bytes for an incomplete request",
+        memory.limitBytes(),
+        request.peer(),
+        request.heldBytes());
+    requests.remove(request);
+    request.refuse(
+        new StreamException(
+            ErrorCode.THROTTLED,
+            "this request arrived too slowly while others waited for its memory"
+                + " (request.memory.bytes): send it again, faster or in smaller parts"));
   }
 }

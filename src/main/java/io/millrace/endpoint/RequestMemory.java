@@ -29,6 +29,9 @@ public final class RequestMemory {
   /** A sender is slow if its request would take longer than this in total at its present rate. */
   private static final long SLOW_SECONDS = 10;
 
+  /** A request makes progress with each such part of its size that arrives. */
+  private static final int PROGRESS_STEPS = 50;
+
   private final MemoryBudget budget;
   private final Executor loop;
   private final Consumer<Boolean> whenHeldUp;
@@ -37,6 +40,8 @@ public final class RequestMemory {
   private long sizeBytes;
   private long heldBytes;
   private long waitedNanos;
+  private long progressBytes;
+  private long stalledNanos;
 
   /**
    * @param whenHeldUp called with true when there is no memory, and with false when there is again
@@ -53,6 +58,8 @@ public final class RequestMemory {
    */
   public boolean begin(long requestBytes) {
     sizeBytes = requestBytes;
+    progressBytes = 0;
+    stalledNanos = 0;
     return ask(requestBytes);
   }
 
@@ -152,8 +159,32 @@ public final class RequestMemory {
   }
 
   /** Adds time in which the peer could have sent more and the request stayed incomplete. */
-  void waited(long nanos) {
+  void waited(long nanos, long receivedBytes) {
     waitedNanos += nanos;
+    if (receivedBytes - progressBytes > sizeBytes / PROGRESS_STEPS) {
+      progressBytes = receivedBytes;
+      stalledNanos = 0;
+    } else {
+      stalledNanos += Math.min(nanos, GRACE_NANOS); // A pause of this node is not the sender's.
+    }
+  }
+
+  /** The time for which the request has made no progress. */
+  long stalledNanos() {
+    return stalledNanos;
+  }
+
+  /** Whether the request has all its memory and makes progress, so that it will end. */
+  boolean isArriving() {
+    return heldBytes == sizeBytes
+        && progressBytes > 0
+        && sizeBytes > 0
+        && stalledNanos <= GRACE_NANOS;
+  }
+
+  /** Whether the request is a large one whose turn has come. */
+  boolean hasTurn() {
+    return heldBytes == sizeBytes && budget.takesTurns(sizeBytes);
   }
 
   long waitedNanos() {

@@ -6,6 +6,7 @@ import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
@@ -186,7 +187,7 @@ final class TopicSettingRules {
   }
 
   private void checkMessageSize(int bytes) {
-    int largestRequest = broker.get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES);
+    int largestRequest = RequestSizes.topicLimitBytes(broker.ofBroker());
     if (bytes > largestRequest) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,

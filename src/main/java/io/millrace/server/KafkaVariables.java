@@ -1,6 +1,8 @@
 package io.millrace.server;
 
+import io.millrace.endpoint.ConnectionMemory;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
@@ -150,6 +152,11 @@ final class KafkaVariables {
     long message = TopicDefaults.of(own.values()).get(TopicSettings.MAX_MESSAGE_BYTES);
     long needed = Math.min(KAFKAS_REQUEST_BYTES, message + REQUEST_OVERHEAD_BYTES);
     if (needed > request.defaultValue()) {
+      int ofKafka = ConnectionMemory.of(own.values()).kafkaRequestBytes(own.values());
+      if (!own.has(request.name()) && ofKafka > needed) {
+        // Otherwise the next setting would lower the limit of Kafka's port.
+        own.imply(KafkaSettings.KAFKA_REQUEST_MAX_BYTES.name(), Integer.toString(ofKafka), size);
+      }
       own.imply(request.name(), Long.toString(needed), size);
     }
   }

@@ -12,6 +12,7 @@ import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.ListenerSettings.TlsClientAuth;
 import io.millrace.model.config.RemoteSettings;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.ServerSettings;
@@ -127,13 +128,13 @@ final class SettingsCheck {
     int request = settings.get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES);
     int message = TopicDefaults.of(settings).get(TopicSettings.MAX_MESSAGE_BYTES);
 
-    if (message > request) {
+    int batch = RequestSizes.batchBytes(settings);
+    if (message > batch) {
       warnings.add(
           String.format(
-              "topic.defaults.max.message.bytes is %s, but no request larger than %s bytes is read;"
-                  + " raise socket.request.max.bytes, or clients send larger records again and"
-                  + " again",
-              message, request));
+              "topic.defaults.max.message.bytes is %s, but no batch larger than %s bytes is accepted;"
+                  + " raise socket.request.max.bytes, or larger records are refused",
+              message, batch));
     }
     int frame = settings.get(ClusterSettings.CLUSTER_FRAME_MAX_BYTES);
     if (ClusterConfig.isWanted(settings) && request > frame) {

@@ -5,6 +5,7 @@ import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.ShareSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
@@ -159,7 +160,10 @@ final class DeadLetterMover {
                       : result.reason()));
       return;
     }
-    int maxBytes = context.settings().ofTopic(topic).get(TopicSettings.MAX_MESSAGE_BYTES);
+    int maxBytes =
+        Math.min(
+            context.settings().ofTopic(topic).get(TopicSettings.MAX_MESSAGE_BYTES),
+            RequestSizes.batchBytes(context.settings().ofBroker()));
     DeadLetterBatch.Form form =
         new DeadLetterBatch.Form(
             groupId,

@@ -228,7 +228,7 @@ final class TransactionRequests {
           ErrorCode.TRANSACTION_ABORTABLE,
           "a transaction can have "
               + config.maxPartitions()
-              + " partitions at most; write to fewer in each");
+              + " partitions at most; write to fewer in each (transaction.max.partitions)");
       return;
     }
     Refusal refusal = memory.refusePartitions(request.transactionalId(), value, known.size());

@@ -123,4 +123,37 @@ class ConnectionLimitsTest {
         .hasMessageContaining("'" + override + "'")
         .hasMessageContaining("expected address:number");
   }
+
+  @Test
+  void shouldCountKafkaClientsOfAnAddressByDefaultOnlyUntilTheyAuthenticate() {
+    // given
+    var defaults = BrokerSettings.of(Map.of());
+    ConnectionLimits limits = new ConnectionLimits(() -> defaults);
+    limits.openKafka("10.0.0.1", false).close();
+    limits.openKafka("10.0.0.1", false);
+    limits.openKafka("10.0.0.1", true).setKnown();
+
+    // when
+    for (int i = 0; i < 256; i++) {
+      limits.openKafka("10.0.0.1", true);
+    }
+
+    // then
+    assertThatThrownBy(() -> limits.openKafka("10.0.0.1", true)).hasMessageContaining("per.ip");
+    assertThatThrownBy(() -> limits.open("10.0.0.1")).hasMessageContaining("per.ip");
+    limits.openKafka("10.0.0.1", false);
+    assertThat(limits.openNow()).isEqualTo(259);
+  }
+
+  @Test
+  void shouldApplyAGivenLimitToKafkaClients() {
+    // given
+    ConnectionLimits limits = limits("10", "1", "");
+    limits.openKafka("10.0.0.1", false).setKnown();
+
+    // when // then
+    assertThatThrownBy(() -> limits.openKafka("10.0.0.1", false)).hasMessageContaining("per.ip");
+    assertThat(limits.isRunningShort("10.0.0.1")).isTrue();
+    assertThat(limits.isRunningShort("10.0.0.2")).isFalse();
+  }
 }

@@ -134,7 +134,7 @@ class SettingsCheckTest {
             "cluster.frame.max.bytes", "4000000");
 
     // then
-    assertThat(warnings(Map.of("topic.defaults.max.message.bytes", "9000000")))
+    assertThat(warnings(Map.of("topic.defaults.max.message.bytes", "90000000")))
         .singleElement()
         .asString()
         .contains("raise socket.request.max.bytes");

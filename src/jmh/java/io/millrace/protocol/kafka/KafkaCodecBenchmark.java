@@ -38,7 +38,7 @@ public class KafkaCodecBenchmark {
   @Param({"1", "100"})
   public int partitions;
 
-  private final RequestDecoder decoder = new RequestDecoder(1 << 20);
+  private final RequestDecoder decoder = new RequestDecoder(1 << 20, 8 << 20);
   private ByteBuffer batch;
   private ByteBuffer produceRequest;
   private RequestHeader produceHead;

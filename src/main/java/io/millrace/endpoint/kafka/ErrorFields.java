@@ -6,6 +6,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
@@ -29,6 +30,7 @@ final class ErrorFields {
       };
 
   private final List<Method> codes = new ArrayList<>();
+  private final List<Method> messages = new ArrayList<>();
   private final List<Method> entries = new ArrayList<>();
 
   private ErrorFields(Class<?> type) {
@@ -39,6 +41,8 @@ final class ErrorFields {
       // A topic is created even if its settings may not be shown (topicConfigErrorCode).
       if (getter.getName().matches("errorCode|partitionErrorCode")) {
         codes.add(getter);
+      } else if (getter.getName().equals("errorMessage")) {
+        messages.add(getter);
       } else if (Collection.class.isAssignableFrom(getter.getReturnType()) && hasCodes(getter)) {
         entries.add(getter);
       }
@@ -113,5 +117,26 @@ final class ErrorFields {
       }
     }
     return NONE;
+  }
+
+  /** The error message of the whole response, or else the first of its entries. */
+  static Optional<String> firstMessage(Object response) {
+    ErrorFields fields = OF_CLASS.get(response.getClass());
+    try {
+      for (Method getter : fields.messages) {
+        if (getter.invoke(response) instanceof String text && !text.isEmpty()) {
+          return Optional.of(text);
+        }
+      }
+      List<Object> entries = new ArrayList<>();
+      for (Method getter : fields.entries) {
+        if (getter.invoke(response) instanceof Collection<?> all) {
+          entries.addAll(all);
+        }
+      }
+      return entries.stream().flatMap(entry -> firstMessage(entry).stream()).findFirst();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot read the errors of " + response.getClass(), e);
+    }
   }
 }

@@ -195,6 +195,7 @@ public final class KafkaCall {
       short error = ErrorFields.firstError(answer);
       if (error != Errors.NONE.code()) {
         meters().onError(Errors.forCode(error).name());
+        LimitErrors.reason(Errors.forCode(error), answer).ifPresent(connection::onLimit);
       }
       connection.throttle().onAnswer(this, answer);
       encoded = ResponseEncoder.encode(head, version, answer, connection::newFrame);

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.kafka;
 
 import io.millrace.access.login.LoginExchange;
+import io.millrace.endpoint.ConnectionLimits;
 import io.millrace.endpoint.FrameHandler;
 import io.millrace.endpoint.FrameSocket;
 import io.millrace.endpoint.access.ClientAccess;
@@ -15,9 +16,9 @@ import io.millrace.quota.ClientQuotas;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.message.ApiMessageType;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +69,8 @@ public final class KafkaConnection implements FrameHandler {
   private long inFlightBytes;
   private long heardNanos;
   private Phase phase = Phase.HANDSHAKE;
+  private String clientId = "";
+  private boolean isHeldUp;
   private boolean heard;
   private boolean starting;
 
@@ -153,6 +156,17 @@ public final class KafkaConnection implements FrameHandler {
     return mustLogIn() ? loop.limits().maxHandshakeBytes() : loop.limits().maxRequestBytes();
   }
 
+  @Override
+  public ConnectionLimits.Slot register(ConnectionLimits limits, String address) {
+    return limits.openKafka(address, mustLogIn());
+  }
+
+  @Override
+  public void setHeldUp(boolean heldUp) {
+    isHeldUp = heldUp;
+    heard = true;
+  }
+
   /** Whether the client must log in before it can do anything else. */
   boolean mustLogIn() {
     return login.isAnonymous() && loop.requiresLogin();
@@ -191,6 +205,7 @@ public final class KafkaConnection implements FrameHandler {
 
   private KafkaCall callOf(ByteBuf frame) {
     RequestHeader head = loop.decoder().head(KafkaCall.bytes(frame));
+    clientId = Objects.requireNonNullElse(head.clientId(), "");
     if (!LOGIN_APIS.contains(head.api())) {
       requireLogin(head);
     }
@@ -327,7 +342,30 @@ public final class KafkaConnection implements FrameHandler {
 
   @Override
   public void onMalformed(StreamException reason) {
-    close(String.valueOf(reason.getMessage()));
+    String text = String.valueOf(reason.getMessage());
+    if (reason.code() == ErrorCode.FRAME_TOO_LARGE) {
+      String setting = mustLogIn() ? "handshake.max.bytes" : loop.limits().requestSetting();
+      String hint =
+          phase == Phase.HANDSHAKE ? "; TLS or HTTP sent to this port looks the same" : "";
+      refuse("%s (%s)%s".formatted(text, setting, hint));
+    } else if (LimitErrors.namesLimit(text)) {
+      refuse(text);
+    } else {
+      close(text);
+    }
+  }
+
+  /** Closes the connection because of a limit, whose setting the reason names. */
+  private void refuse(String reason) {
+    if (phase != Phase.CLOSED) {
+      onLimit(reason);
+      close(reason);
+    }
+  }
+
+  /** Reports that a limit has refused something, in the log and to {@code why}. */
+  void onLimit(String reason) {
+    loop.logins().journal().refusals().onLimit(clientId, peer, reason);
   }
 
   /** Closes the connection at once and logs the reason. */
@@ -421,33 +459,34 @@ public final class KafkaConnection implements FrameHandler {
       }
       return;
     }
+    // Nothing but the log-in extends the time for it.
+    boolean awaitsLogin = phase == Phase.HANDSHAKE && mustLogIn();
     // A client that does not read its responses must not keep its requests in memory for ever.
-    if ((heard && phase != Phase.HANDSHAKE) || (!calls.isEmpty() && socket.isWritable())) {
+    if (((heard || (isHeldUp && calls.isEmpty())) && !awaitsLogin)
+        || (!calls.isEmpty() && socket.isWritable())) {
       heard = false;
       heardNanos = nowNanos;
       return;
     }
-    if (socket.takeProgress() && phase != Phase.HANDSHAKE) {
+    if (socket.takeProgress() && !awaitsLogin) {
       heardNanos = nowNanos;
       return;
     }
-    long silentNanos = nowNanos - heardNanos;
-    String late = lateness(silentNanos);
-    if (late != null) {
-      close(late);
-    }
+    closeIfLate(nowNanos - heardNanos);
   }
 
-  private @Nullable String lateness(long silentNanos) {
+  private void closeIfLate(long silentNanos) {
     KafkaLimits limits = loop.limits();
-    if (phase == Phase.HANDSHAKE && silentNanos > limits.handshakeNanos()) {
-      return "no request or log-in arrived in time (handshake.timeout.ms)";
+    boolean hasNotBegun = phase == Phase.HANDSHAKE && silentNanos > limits.handshakeNanos();
+    if (hasNotBegun && mustLogIn()) {
+      refuse("the client did not authenticate in time (handshake.timeout.ms)");
+    } else if (hasNotBegun && loop.isShortOfConnections(peer)) {
+      refuse(
+          "no request arrived within handshake.timeout.ms, and connections are running short (max.connections, max.connections.per.ip)");
+    } else if (socket.isMidFrame() && silentNanos > limits.requestNanos()) {
+      refuse("the rest of a request did not arrive in time (request.timeout.ms)");
+    } else if (silentNanos > limits.idleNanos()) {
+      close("the connection was idle for too long (connections.max.idle.ms)");
     }
-    if (socket.isMidFrame() && silentNanos > limits.requestNanos()) {
-      return "the rest of a request did not arrive in time (request.timeout.ms)";
-    }
-    return silentNanos > limits.idleNanos()
-        ? "the connection was idle for too long (connections.max.idle.ms)"
-        : null;
   }
 }

@@ -23,6 +23,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.config.KafkaListener;
 import io.millrace.model.config.KafkaListeners;
 import io.millrace.model.config.KafkaSettings;
+import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.image.ClusterImage;
@@ -79,8 +80,11 @@ public final class KafkaLoop {
     this.settings =
         NodeSettings.of(
             services.listener().settings(), () -> new NodeId(nodeId()), metadata::image);
-    this.limits = KafkaLimits.of(settings.ofBroker());
-    this.decoder = new RequestDecoder(settings().get(KafkaSettings.KAFKA_REQUEST_MAX_FIELDS));
+    this.limits = KafkaLimits.of(settings.ofBroker(), services.listener().memory());
+    this.decoder =
+        new RequestDecoder(
+            settings().get(KafkaSettings.KAFKA_REQUEST_MAX_FIELDS),
+            settings().get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES));
     this.partitions = clients.localPartitions();
     this.groups = clients.localGroups();
     this.transactions = clients.localTransactions();
@@ -168,6 +172,15 @@ public final class KafkaLoop {
 
   KafkaLimits limits() {
     return limits;
+  }
+
+  /** The largest batch that this node accepts, whatever its topic allows. */
+  public int maxBatchBytes() {
+    return limits.maxBatchBytes();
+  }
+
+  boolean isShortOfConnections(String peer) {
+    return services.listener().limits().isRunningShort(peer);
   }
 
   RequestMeters meters() {

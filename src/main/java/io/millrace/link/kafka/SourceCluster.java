@@ -10,8 +10,8 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.access.Acl;
 import io.millrace.model.config.LinkSettings;
-import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.ReplicationSettings;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.link.LagCause;
 import java.nio.file.Path;
@@ -61,9 +61,7 @@ final class SourceCluster implements Source, Runnable {
     this.settings = settings;
     Path directory = Path.of(node.get(ReplicationSettings.LINK_CONFIG_DIR));
     // A larger batch could not be passed on to the other replicas.
-    int maxReplyBytes =
-        (int)
-            Math.min(memory.limitBytes() / 2, node.get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES));
+    int maxReplyBytes = (int) Math.min(memory.limitBytes() / 2, RequestSizes.batchBytes(node));
     SourceLogin login = new SourceLogin(settings, directory, firstUsed);
     this.network = new SourceNetwork("millrace-link-" + name, login::open, maxReplyBytes);
     this.metadata = new SourceMetadata(network, login::addresses);

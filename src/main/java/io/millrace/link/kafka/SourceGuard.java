@@ -47,7 +47,7 @@ final class SourceGuard implements HostResolver, MemoryPool {
     if (refusedBytes > 0) {
       return new SourceException(
           LagCause.INVALID_REPLY,
-          "%s announced a reply of %s bytes, more than %s (half of link.memory.bytes); if it has no batch of that size, it speaks TLS or is no Kafka listener"
+          "%s announced a reply of %s bytes, more than %s (half of link.memory.bytes, or the node's largest batch: see socket.request.max.bytes); if it has no batch of that size, it speaks TLS or is no Kafka listener"
               .formatted(address, refusedBytes, maxReplyBytes));
     }
     return new SourceException(

@@ -9,6 +9,7 @@ import io.millrace.log.TransientDiskException;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
 import java.io.IOException;
@@ -104,6 +105,12 @@ final class LogAppender {
     if (rewritten.remaining() > config.maxMessageBytes()) {
       Refused tooLarge = AppendValidator.tooLarge(rewritten.remaining(), config);
       throw new StreamException(tooLarge.error(), tooLarge.reason());
+    }
+    int limitBytes = state.limits().batchBytes();
+    if (rewritten.remaining() > Math.max(limitBytes, batch.remaining())) {
+      throw new StreamException(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          RequestSizes.batchTooLarge(rewritten.remaining(), limitBytes));
     }
     return rewritten;
   }

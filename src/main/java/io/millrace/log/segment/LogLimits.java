@@ -1,6 +1,7 @@
 package io.millrace.log.segment;
 
 import io.millrace.model.config.LogSettings;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.SettingValues;
 
 /**
@@ -13,13 +14,15 @@ import io.millrace.model.config.SettingValues;
  *     that has been inactive longest is removed
  * @param decompressionBytes the maximum size of a batch's decompressed records, where the broker
  *     has to read them
+ * @param batchBytes the size to which a batch may grow when it gets its topic's compression
  */
 public record LogLimits(
     HotMemory hot,
     ProducerMemory producers,
     long producerIdExpirationMs,
     int maxProducerIds,
-    long decompressionBytes) {
+    long decompressionBytes,
+    int batchBytes) {
   private static final long DEFAULT_HOT_BYTES = 256 << 20;
 
   /** The limits of a broker with default settings, except for 256 MiB of hot data. */
@@ -44,7 +47,8 @@ public record LogLimits(
         ProducerMemory.ofHeap(),
         producerIdExpirationMs,
         maxProducerIds,
-        decompressionBytes);
+        decompressionBytes,
+        Integer.MAX_VALUE);
   }
 
   /** Creates the limits from a broker's settings; call this once for all of its logs. */
@@ -57,6 +61,7 @@ public record LogLimits(
         producerBytes < 0 ? ProducerMemory.ofHeap() : new ProducerMemory(producerBytes),
         broker.get(LogSettings.PRODUCER_ID_EXPIRATION_MS),
         broker.get(LogSettings.MAX_PRODUCER_IDS_PER_PARTITION),
-        broker.get(LogSettings.DECOMPRESSION_MAX_BYTES));
+        broker.get(LogSettings.DECOMPRESSION_MAX_BYTES),
+        RequestSizes.batchBytes(broker));
   }
 }

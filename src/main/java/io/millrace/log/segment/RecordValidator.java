@@ -85,7 +85,8 @@ final class RecordValidator {
     } catch (StreamException e) {
       return new Refused(
           e.code() == ErrorCode.CORRUPT_MESSAGE ? ErrorCode.INVALID_RECORD : e.code(),
-          String.valueOf(e.getMessage()));
+          e.getMessage()
+              + (e.code() == ErrorCode.MESSAGE_TOO_LARGE ? " (decompression.max.bytes)" : ""));
     }
     if (records.refused > 0) {
       return records.refusal();

@@ -55,6 +55,10 @@ public final class KafkaSettings {
           .doc(
               "Kafka clients that logged in must do so again on their open connection within this"
                   + " time, or are disconnected (KIP-368); 0 for never.");
+  public static final Setting<Integer> KAFKA_REQUEST_MAX_BYTES =
+      Setting.integerOrAuto("kafka.request.max.bytes", 1_073_741_824)
+          .doc(
+              "Maximum size of a Kafka request; auto: socket.request.max.bytes if that is set, else up to 100 MiB, as request.memory.bytes allows.");
   public static final Setting<Integer> KAFKA_REQUEST_MAX_FIELDS =
       Setting.integer("kafka.request.max.fields", 1_000_000, 1_000, Integer.MAX_VALUE)
           .doc("Maximum number of fields of one Kafka request, in all its arrays.");

@@ -79,7 +79,8 @@ public final class ListenerSettings {
   public static final Setting<Integer> MAX_CONNECTIONS_PER_IP =
       Setting.integer("max.connections.per.ip", 256, 1, Integer.MAX_VALUE)
           .live(SettingScope.NODE)
-          .doc("Maximum number of open connections from one address.");
+          .doc(
+              "Maximum number of open connections from one address; unless it is set, Kafka connections count only while they have to authenticate.");
   public static final Setting<List<String>> MAX_CONNECTIONS_PER_IP_OVERRIDES =
       Setting.list("max.connections.per.ip.overrides", List.of("127.0.0.1:20000", "::1:20000"))
           .live(SettingScope.NODE)
@@ -87,7 +88,8 @@ public final class ListenerSettings {
               "Exceptions from max.connections.per.ip, as address:number (the last colon counts).");
   public static final Setting<Integer> HANDSHAKE_TIMEOUT_MS =
       Setting.integer("handshake.timeout.ms", 10_000, 100, 3_600_000)
-          .doc("A new connection must complete its handshake within this time.");
+          .doc(
+              "A new connection must complete its handshake within this time; Kafka clients that need not authenticate may stay silent.");
   public static final Setting<Integer> HANDSHAKE_MAX_BYTES =
       Setting.integer("handshake.max.bytes", 65_536, 256, 16_777_216)
           .doc("Largest frame accepted before the handshake is complete.");
@@ -96,7 +98,8 @@ public final class ListenerSettings {
           .doc("A connection that receives nothing for this long is closed.");
   public static final Setting<Integer> SOCKET_REQUEST_MAX_BYTES =
       Setting.integer("socket.request.max.bytes", 8_388_608, 1_024, 1_073_741_824)
-          .doc("Maximum size of a request, frame or HTTP body.");
+          .doc(
+              "Maximum size of a frame or HTTP body; if it is set, also the default of kafka.request.max.bytes.");
   public static final Setting<Integer> SOCKET_REQUEST_RECEIVE_TIMEOUT_MS =
       Setting.integer("socket.request.receive.timeout.ms", 120_000, 100, 3_600_000)
           .doc("A frame must be received completely within this time after its length.");

@@ -8,7 +8,7 @@ public final class TransactionSettings {
       Setting.integer("transaction.max.timeout.ms", 900_000, 1, Integer.MAX_VALUE)
           .doc("Maximum transaction timeout of a producer; its open transaction delays consumers.");
   public static final Setting<Integer> TRANSACTION_MAX_PARTITIONS =
-      Setting.integer("transaction.max.partitions", 2_000, 1, 100_000)
+      Setting.integer("transaction.max.partitions", 10_000, 1, 100_000)
           .doc("Maximum number of partitions in one transaction.");
   public static final Setting<Integer> TRANSACTIONAL_ID_EXPIRATION_MS =
       Setting.integer("transactional.id.expiration.ms", 604_800_000, 1, Integer.MAX_VALUE)

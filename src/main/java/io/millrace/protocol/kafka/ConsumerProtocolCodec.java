@@ -139,6 +139,6 @@ public final class ConsumerProtocolCodec implements SubscriptionCodec {
   }
 
   private static RequestReader reader(OpaqueBytes bytes) {
-    return new RequestReader(ByteBuffer.wrap(bytes.array()), MAX_FIELDS);
+    return new RequestReader(ByteBuffer.wrap(bytes.array()), MAX_FIELDS, Integer.MAX_VALUE);
   }
 }

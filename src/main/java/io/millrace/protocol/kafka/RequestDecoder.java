@@ -18,12 +18,15 @@ import org.apache.kafka.common.protocol.ApiMessage;
 public final class RequestDecoder {
   private static final int FIXED_BYTES = 2 + 2 + 4;
   private final int maxFields;
+  private final int maxCopiedBytes;
 
   /**
    * @param maxFields the most fields that a request may have: a small frame can hold very many
    *     empty ones, each of which would become an object
+   * @param maxCopiedBytes the most bytes of strings and byte arrays, which go to the heap
    */
-  public RequestDecoder(int maxFields) {
+  public RequestDecoder(int maxFields, int maxCopiedBytes) {
+    this.maxCopiedBytes = maxCopiedBytes;
     this.maxFields = maxFields;
   }
 
@@ -42,13 +45,13 @@ public final class RequestDecoder {
     short key = frame.getShort(frame.position());
     short version = frame.getShort(frame.position() + 2);
     ApiMessageType api = api(key, version);
-    RequestReader reader = new RequestReader(frame, maxFields);
+    RequestReader reader = new RequestReader(frame, maxFields, maxCopiedBytes);
     RequestHeaderData data =
         guarded(
             () -> new RequestHeaderData(reader, api.requestHeaderVersion(version)),
             api.name + " v" + version);
     return new RequestHeader(
-        api, version, data.correlationId(), data.clientId(), frame.limit() - reader.remaining());
+        api, version, data.correlationId(), data.clientId(), reader.position());
   }
 
   private static ApiMessageType api(short key, short version) {
@@ -71,7 +74,7 @@ public final class RequestDecoder {
     ByteBuffer rest = frame.duplicate().position(head.bodyOffset());
     return guarded(
         () -> {
-          RequestReader reader = new RequestReader(rest, maxFields);
+          RequestReader reader = new RequestReader(rest, maxFields, maxCopiedBytes);
           message.read(reader, head.version());
           return new DecodedRequest(message, reader.records());
         },

@@ -18,20 +18,28 @@ final class RequestReader implements Readable {
   private final int maxFields;
   private List<RecordRange> records = List.of();
   private int fields;
+  private final int maxCopiedBytes;
+  private long copiedBytes;
+  private int lastNumber;
 
   /** Reads from the buffer's position to its limit; the buffer itself is not changed. */
-  RequestReader(ByteBuffer buffer, int maxFields) {
+  RequestReader(ByteBuffer buffer, int maxFields, int maxCopiedBytes) {
+    this.maxCopiedBytes = maxCopiedBytes;
     this.buffer = buffer.duplicate();
     this.maxFields = maxFields;
   }
 
   private ByteBuffer next() {
-    if (++fields > maxFields) {
+    requireFields(++fields);
+    return buffer;
+  }
+
+  private void requireFields(long count) {
+    if (count > maxFields) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
           "more than " + maxFields + " fields in one request (kafka.request.max.fields)");
     }
-    return buffer;
   }
 
   private int checked(int length) {
@@ -55,7 +63,8 @@ final class RequestReader implements Readable {
 
   @Override
   public int readInt() {
-    return next().getInt();
+    lastNumber = next().getInt();
+    return lastNumber;
   }
 
   @Override
@@ -70,14 +79,22 @@ final class RequestReader implements Readable {
 
   @Override
   public byte[] readArray(int length) {
-    byte[] bytes = new byte[checked(length)];
+    copiedBytes += checked(length);
+    if (copiedBytes > maxCopiedBytes) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "more than %s bytes besides records in one request (socket.request.max.bytes)"
+              .formatted(maxCopiedBytes));
+    }
+    byte[] bytes = new byte[length];
     next().get(bytes);
     return bytes;
   }
 
   @Override
   public int readUnsignedVarint() {
-    return ByteUtils.readUnsignedVarint(next());
+    lastNumber = ByteUtils.readUnsignedVarint(next());
+    return lastNumber;
   }
 
   @Override
@@ -115,13 +132,27 @@ final class RequestReader implements Readable {
     return ByteUtils.readVarlong(next());
   }
 
+  /** The index of the next byte in the buffer. */
+  int position() {
+    return buffer.position();
+  }
+
+  /**
+   * The bytes left. Kafka's generated readers call this between reading an array's length and
+   * allocating it. They accept one element for each byte, which for a large request exceeds the
+   * heap.
+   */
   @Override
   public int remaining() {
+    if (lastNumber <= buffer.remaining()) {
+      requireFields(fields + (lastNumber - 1L));
+    }
     return buffer.remaining();
   }
 
   @Override
   public Readable slice() {
-    return new RequestReader(buffer.slice(), maxFields - fields);
+    return new RequestReader(
+        buffer.slice(), maxFields - fields, (int) (maxCopiedBytes - copiedBytes));
   }
 }

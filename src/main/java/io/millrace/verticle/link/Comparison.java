@@ -14,7 +14,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.LinkSettings;
-import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.ComparisonRequest;
 import io.millrace.model.link.LinkComparison;
@@ -75,8 +75,7 @@ final class Comparison {
 
   /** Compares; fails if a side does not tell something, so that silence never counts as equal. */
   Future<LinkComparison> run() {
-    MirrorTopics choice =
-        new MirrorTopics(link, node.settings().get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES));
+    MirrorTopics choice = new MirrorTopics(link, RequestSizes.topicLimitBytes(node.settings()));
     TopicComparison topics =
         new TopicComparison(
             node.image(), link, choice, Set.copyOf(request.topics()), notes, findings);

@@ -8,7 +8,7 @@ import io.millrace.link.TopicComparison;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
-import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LagCause;
@@ -170,8 +170,7 @@ final class SourceSync {
   }
 
   private Future<Void> followTopics(LinkImage link, Round round) {
-    MirrorTopics choice =
-        new MirrorTopics(link, node.settings().get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES));
+    MirrorTopics choice = new MirrorTopics(link, RequestSizes.topicLimitBytes(node.settings()));
     Map<String, TopicImage> mirrors = new HashMap<>();
     node.image()
         .mirrorsOf(name)

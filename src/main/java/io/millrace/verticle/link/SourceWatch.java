@@ -4,7 +4,7 @@ import io.millrace.link.MirrorTopics;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.LinkSettings;
-import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkImage;
@@ -72,8 +72,7 @@ final class SourceWatch {
   private Predicate<String> newTopics() {
     ClusterImage image = node.image();
     LinkImage link = image.requireLink(name);
-    MirrorTopics choice =
-        new MirrorTopics(link, node.settings().get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES));
+    MirrorTopics choice = new MirrorTopics(link, RequestSizes.topicLimitBytes(node.settings()));
     Set<String> known = new HashSet<>(mirrored);
     image.topic(InternalTopics.SCHEMAS).ifPresent(own -> known.add(own.name().value()));
     if (link.state() == MirrorState.FAILED_OVER) {

@@ -125,7 +125,8 @@ class ProducerStateTest {
   private static ProducerState sharing(ProducerMemory memory) {
     ProducerState state =
         new ProducerState(
-            new LogLimits(new HotMemory(0), memory, Long.MAX_VALUE / 4_000_000, 1_000, 1 << 20));
+            new LogLimits(
+                new HotMemory(0), memory, Long.MAX_VALUE / 4_000_000, 1_000, 1 << 20, 1 << 20));
     state.setCounted(true);
     return state;
   }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.ApiMessageType;
  * The seeds are requests of Kafka's own clients as they were sent.
  */
 final class RequestDecoderFuzzTest {
-  private final RequestDecoder decoder = new RequestDecoder(10_000);
+  private final RequestDecoder decoder = new RequestDecoder(10_000, 10_000);
 
   @FuzzTest
   void shouldReadOrRefuseAnyRequest(byte[] data) {

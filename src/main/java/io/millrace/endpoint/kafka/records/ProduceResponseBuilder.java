@@ -6,11 +6,13 @@ import io.millrace.bus.request.ProduceRequest;
 import io.millrace.endpoint.kafka.Brokers;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
+import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordError;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.model.transaction.ProducerTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +66,14 @@ final class ProduceResponseBuilder {
       PartitionId partition,
       OwnedBuffer batch,
       Optional<ProducerTransaction> transaction) {
+    KafkaLoop loop = call.connection().loop();
+    if (batch.sizeBytes() > loop.maxBatchBytes()) {
+      String reason = RequestSizes.batchTooLarge(batch.sizeBytes(), loop.maxBatchBytes());
+      batch.cancel();
+      refuse(slot, Errors.MESSAGE_TOO_LARGE, reason);
+      loop.onRefusedRecords(call, partition, ErrorCode.MESSAGE_TOO_LARGE, reason);
+      return;
+    }
     for (ProduceRequest.Entry entry : entries) {
       if (entry.partition().equals(partition)) {
         batch.cancel();
