@@ -44,7 +44,8 @@ public final class MetadataRecordCodec {
    * Releases whose schemas a log may contain, oldest first, one for each metadata version; each has
    * a folder of resources.
    */
-  static final List<String> RELEASES = List.of("v1", "v2", "v3", "v4", "v5", "v6", "v7", "v8");
+  static final List<String> RELEASES =
+      List.of("v1", "v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9");
 
   static final List<Schema> CURRENT = RecordDecoding.schemas();
 
