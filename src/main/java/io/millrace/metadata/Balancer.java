@@ -2,18 +2,23 @@ package io.millrace.metadata;
 
 import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The planner of replica moves, some partitions at a time: it moves replicas off brokers that are
@@ -21,6 +26,9 @@ import java.util.Optional;
  * partition over the racks, and evens out the number of replicas per broker, also within each
  * topic. For balance it moves only partitions whose replicas are all in sync, so that a move never
  * reduces redundancy, and none that were placed by hand.
+ *
+ * <p>No move for the brokers' totals makes a topic less even. So those moves and the moves for a
+ * single topic cannot undo each other.
  */
 final class Balancer {
   static final int DEFAULT_REPLICAS = 3;
@@ -32,6 +40,25 @@ final class Balancer {
   private final List<NodeId> staying;
   private final List<Move> moves = new ArrayList<>();
   private final int limit;
+  private final Set<PartitionId> moved = new HashSet<>();
+  private final Map<TopicId, FollowerSpread> followers = new HashMap<>();
+  private final Map<NodeId, List<Held>> movable = new HashMap<>();
+  private final Map<Route, Boolean> openRoutes = new HashMap<>();
+
+  /** The moves that a plan includes; each goal includes those before it. */
+  enum Goal {
+    /** Drains, and missing replicas. */
+    NECESSARY,
+    /** Racks, and the totals of the brokers. */
+    EVEN_BROKERS,
+    /** Each topic by itself. Only on request, or an upgrade would move the data of older topics. */
+    EVEN_TOPICS
+  }
+
+  /** A partition of which a broker holds a replica. */
+  private record Held(TopicImage topic, PartitionImage partition) {}
+
+  private record Route(NodeId from, String toRack) {}
 
   /** The move of a partition to these replicas. */
   record Move(TopicImage topic, PartitionImage partition, List<NodeId> target) {}
@@ -67,15 +94,17 @@ final class Balancer {
    * The next moves, most urgent first.
    *
    * @param limit how many partitions may move at a time, including those that are being copied now
-   * @param evenly whether to move replicas for balance as well, not only the necessary moves
    */
-  static List<Move> plan(ClusterImage image, int limit, boolean evenly) {
+  static List<Move> plan(ClusterImage image, int limit, Goal goal) {
     Balancer balancer = new Balancer(image, limit);
     balancer.drainAndGrow();
-    if (evenly && balancer.moves.isEmpty()) {
+    if (goal != Goal.NECESSARY && balancer.moves.isEmpty()) {
       balancer.spreadOverRacks();
       balancer.spreadReplicas();
-      balancer.spreadLeaders();
+      if (goal == Goal.EVEN_TOPICS) {
+        image.topics().forEach(balancer::spreadTopic);
+      }
+      balancer.spreadLeaders(balancer.load, image.topics());
     }
     return balancer.moves;
   }
@@ -87,7 +116,7 @@ final class Balancer {
           return;
         }
         if (partition.leader().isPresent()) {
-          List<NodeId> target = grown(topic, partition, drained(partition));
+          List<NodeId> target = grown(topic, partition, drained(topic, partition));
           if (!target.equals(partition.targetReplicas())) {
             move(topic, partition, target);
           }
@@ -100,11 +129,11 @@ final class Balancer {
    * The replicas without those that are leaving, except as many as brokers that are away could
    * take.
    */
-  private List<NodeId> drained(PartitionImage partition) {
+  private List<NodeId> drained(TopicImage topic, PartitionImage partition) {
     List<NodeId> target = new ArrayList<>(partition.targetReplicas());
     for (NodeId node : partition.targetReplicas()) {
       if (image.broker(node).map(BrokerImage::draining).orElse(true)) {
-        Optional<NodeId> other = another(partition, target);
+        Optional<NodeId> other = another(topic, partition, target);
         if (other.isPresent()) {
           target.set(target.indexOf(node), other.get());
         } else if (target.size() > staying.size()
@@ -124,7 +153,7 @@ final class Balancer {
             topic.replicationGrows() ? DEFAULT_REPLICAS : 0);
     List<NodeId> target = new ArrayList<>(replicas);
     while (target.size() < wanted) {
-      Optional<NodeId> other = another(partition, target);
+      Optional<NodeId> other = another(topic, partition, target);
       if (other.isEmpty()) {
         break;
       }
@@ -134,11 +163,19 @@ final class Balancer {
   }
 
   /** The broker for one more replica; preferably one that a move under way would take it from. */
-  private Optional<NodeId> another(PartitionImage partition, List<NodeId> target) {
+  private Optional<NodeId> another(
+      TopicImage topic, PartitionImage partition, List<NodeId> target) {
     return partition.removingReplicas().stream()
         .filter(node -> candidates.contains(node) && !target.contains(node))
         .findFirst()
-        .or(() -> ReplicaPlacement.another(image, load, target));
+        .or(() -> ReplicaPlacement.another(image, byLoad(topic, target), target));
+  }
+
+  /** The order in which brokers get one more replica of a partition. */
+  private Comparator<NodeId> byLoad(TopicImage topic, List<NodeId> replicas) {
+    return Comparator.<NodeId>comparingInt(node -> loadOf(topic).replicas(node))
+        .thenComparingInt(load::replicas)
+        .thenComparingInt(node -> followersOf(topic).count(replicas.get(0), node));
   }
 
   /** Moves a replica that shares its rack to a rack in which the partition has none. */
@@ -150,14 +187,14 @@ final class Balancer {
         if (moves.size() < limit
             && racks(replicas) < Math.min(replicas.size(), available)
             && isWhole(topic, partition)) {
-          inMoreRacks(replicas).ifPresent(target -> move(topic, partition, target));
+          inMoreRacks(topic, replicas).ifPresent(target -> move(topic, partition, target));
         }
       }
     }
   }
 
-  private Optional<List<NodeId>> inMoreRacks(List<NodeId> replicas) {
-    return ReplicaPlacement.another(image, load, replicas)
+  private Optional<List<NodeId>> inMoreRacks(TopicImage topic, List<NodeId> replicas) {
+    return ReplicaPlacement.another(image, byLoad(topic, replicas), replicas)
         .flatMap(
             to ->
                 replicas.stream()
@@ -172,23 +209,41 @@ final class Balancer {
    * improves the balance.
    */
   private void spreadReplicas() {
-    boolean moved = true;
-    while (moved && moves.size() < limit) {
-      List<NodeId> byLoad = new ArrayList<>(candidates);
-      byLoad.sort(Comparator.comparingInt(load::replicas).thenComparingInt(NodeId::value));
-      moved = moveBetween(byLoad);
+    spreadReplicas(load, this::movableFrom);
+  }
+
+  private void spreadReplicas(BrokerLoad counted, Function<NodeId, List<Held>> partitions) {
+    boolean hasMoved = true;
+    while (hasMoved && moves.size() < limit) {
+      hasMoved = moveBetween(counted, partitions);
     }
   }
 
+  /** Evens out the replicas and the preferred leaders of one topic. */
+  private void spreadTopic(TopicImage topic) {
+    if (topic.partitions().size() == 1) {
+      return;
+    }
+    BrokerLoad ofTopic = loadOf(topic);
+    spreadReplicas(ofTopic, from -> movableFrom(from, List.of(topic)));
+    spreadLeaders(ofTopic, List.of(topic));
+  }
+
   /** Tries several pairs of brokers, since racks may forbid the best move. */
-  private boolean moveBetween(List<NodeId> byLoad) {
+  private boolean moveBetween(BrokerLoad counted, Function<NodeId, List<Held>> partitions) {
+    List<NodeId> byLoad = new ArrayList<>(candidates);
+    byLoad.sort(
+        Comparator.comparingInt(counted::replicas)
+            .thenComparingInt(load::replicas)
+            .thenComparingInt(NodeId::value));
     for (NodeId to : byLoad) {
       for (int most = byLoad.size() - 1; most >= 0; most--) {
         NodeId from = byLoad.get(most);
-        if (load.replicas(from) - load.replicas(to) < 2) {
+        if (counted.replicas(from) - counted.replicas(to) < 2) {
           break;
         }
-        if (moveOne(from, to)) {
+        if (isOpen(from, ReplicaPlacement.rack(image, to))
+            && moveOne(partitions.apply(from), from, to)) {
           return true;
         }
       }
@@ -196,16 +251,50 @@ final class Balancer {
     return false;
   }
 
-  /** Moves a partition of the topic that is spread most unevenly over the two brokers. */
-  private boolean moveOne(NodeId from, NodeId to) {
+  /** False if no replica of the broker may enter the rack, as between racks of unequal size. */
+  private boolean isOpen(NodeId from, String toRack) {
+    return openRoutes.computeIfAbsent(
+        new Route(from, toRack),
+        route ->
+            movableFrom(from).stream()
+                .anyMatch(
+                    each ->
+                        ReplicaPlacement.keepsRacks(
+                            image, each.partition().replicas(), from, toRack)));
+  }
+
+  private List<Held> movableFrom(NodeId node) {
+    return movable.computeIfAbsent(node, from -> movableFrom(from, image.topics()));
+  }
+
+  private List<Held> movableFrom(NodeId node, Collection<TopicImage> topics) {
+    List<Held> held = new ArrayList<>();
+    for (TopicImage topic : topics) {
+      for (PartitionImage partition : topic.partitions()) {
+        if (partition.replicas().contains(node) && isWhole(topic, partition)) {
+          held.add(new Held(topic, partition));
+        }
+      }
+    }
+    return held;
+  }
+
+  /**
+   * Moves a partition of the topic that is spread most unevenly over the two brokers; of those, the
+   * one that gives its leader the most varied followers.
+   */
+  private boolean moveOne(List<Held> partitions, NodeId from, NodeId to) {
     Move best = null;
     int bestGain = Integer.MIN_VALUE;
-    for (TopicImage topic : image.topics()) {
-      for (PartitionImage partition : topic.partitions()) {
-        int gain = gain(topic, partition, from, to);
-        if (gain > bestGain && mayMove(topic, partition, from, to)) {
+    for (Held each : partitions) {
+      int gain = gain(each.topic(), each.partition(), from, to);
+      if (gain >= bestGain && mayMove(each.topic(), each.partition(), from, to)) {
+        Move move =
+            new Move(
+                each.topic(), each.partition(), replaced(each.partition().replicas(), from, to));
+        if (best == null || gain > bestGain || addedOverlap(move) < addedOverlap(best)) {
           bestGain = gain;
-          best = new Move(topic, partition, replaced(partition.replicas(), from, to));
+          best = move;
         }
       }
     }
@@ -213,6 +302,21 @@ final class Balancer {
       move(best.topic(), best.partition(), best.target());
     }
     return best != null;
+  }
+
+  private int addedOverlap(Move move) {
+    FollowerSpread spread = followersOf(move.topic());
+    return spread.overlap(move.target()) - spread.overlap(move.partition().replicas());
+  }
+
+  private FollowerSpread followersOf(TopicImage topic) {
+    return followers.computeIfAbsent(
+        topic.id(),
+        id -> {
+          FollowerSpread spread = new FollowerSpread();
+          topic.partitions().forEach(partition -> spread.add(partition.targetReplicas()));
+          return spread;
+        });
   }
 
   private int gain(TopicImage topic, PartitionImage partition, NodeId from, NodeId to) {
@@ -224,11 +328,9 @@ final class Balancer {
   }
 
   private boolean mayMove(TopicImage topic, PartitionImage partition, NodeId from, NodeId to) {
-    List<NodeId> replicas = partition.replicas();
-    return replicas.contains(from)
-        && !replicas.contains(to)
-        && isWhole(topic, partition)
-        && racks(replaced(replicas, from, to)) >= racks(replicas);
+    return loadOf(topic).replicas(from) > loadOf(topic).replicas(to)
+        && ReplicaPlacement.mayReplace(image, partition.replicas(), from, to)
+        && isWhole(topic, partition);
   }
 
   private static List<NodeId> replaced(List<NodeId> replicas, NodeId from, NodeId to) {
@@ -249,11 +351,13 @@ final class Balancer {
    * Makes another replica the preferred one where its broker leads fewer partitions; this copies no
    * data.
    */
-  private void spreadLeaders() {
-    Optional<Move> next = mostUneven();
-    while (next.isPresent() && moves.size() < limit) {
-      move(next.get().topic(), next.get().partition(), next.get().target());
-      next = mostUneven();
+  private void spreadLeaders(BrokerLoad counted, Collection<TopicImage> topics) {
+    while (moves.size() < limit) {
+      Move next = mostUneven(counted, topics).orElse(null);
+      if (next == null) {
+        return;
+      }
+      move(next.topic(), next.partition(), next.target());
     }
   }
 
@@ -261,17 +365,21 @@ final class Balancer {
    * Picks a partition of the topic whose leaders are spread most unevenly, so that a busy topic
    * does not stay on one broker.
    */
-  private Optional<Move> mostUneven() {
+  private Optional<Move> mostUneven(BrokerLoad counted, Collection<TopicImage> topics) {
+    int fewest = candidates.stream().mapToInt(counted::leaders).min().orElse(0);
     Move best = null;
-    int bestGain = Integer.MIN_VALUE;
-    for (TopicImage topic : image.topics()) {
-      BrokerLoad ofTopic = loadOf(topic);
+    int bestGain = 0;
+    for (TopicImage topic : topics) {
       for (PartitionImage partition : topic.partitions()) {
         NodeId preferred = partition.replicas().get(0);
+        if (counted.leaders(preferred) - fewest < 2) {
+          continue;
+        }
+        BrokerLoad ofTopic = loadOf(topic);
         for (NodeId other : partition.replicas()) {
           int gain = ofTopic.leaders(preferred) - ofTopic.leaders(other);
           if (gain > bestGain
-              && load.leaders(preferred) - load.leaders(other) >= 2
+              && counted.leaders(preferred) - counted.leaders(other) >= 2
               && candidates.contains(other)
               && isWhole(topic, partition)) {
             bestGain = gain;
@@ -294,9 +402,7 @@ final class Balancer {
         && !partition.isMoving()
         && partition.leader().isPresent()
         && partition.inSyncReplicas().size() == partition.replicas().size()
-        && moves.stream()
-            .noneMatch(
-                move -> move.partition().equals(partition) && move.topic().id().equals(topic.id()));
+        && !moved.contains(topic.partitionId(partition.partition()));
   }
 
   private void move(TopicImage topic, PartitionImage partition, List<NodeId> target) {
@@ -306,5 +412,8 @@ final class Balancer {
     BrokerLoad ofTopic = loadOf(topic);
     ofTopic.remove(partition.targetReplicas());
     ofTopic.add(target);
+    followersOf(topic).remove(partition.targetReplicas());
+    followersOf(topic).add(target);
+    moved.add(topic.partitionId(partition.partition()));
   }
 }

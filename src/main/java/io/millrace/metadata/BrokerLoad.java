@@ -64,6 +64,10 @@ final class BrokerLoad {
     count(partition, 1);
   }
 
+  void addFollower(NodeId node) {
+    replicas.merge(node, 1, Integer::sum);
+  }
+
   void remove(List<NodeId> partition) {
     count(partition, -1);
   }

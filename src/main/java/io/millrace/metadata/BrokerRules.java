@@ -149,7 +149,7 @@ final class BrokerRules {
     if (fenced.isEmpty()) {
       return new Grant<>(List.of(), next -> 0);
     }
-    LeaderElection election = new LeaderElection(image.brokers());
+    LeaderElection election = LeaderElection.sharing(image);
     PartitionChanges led =
         PartitionChanges.nextPart(
             image,
@@ -169,7 +169,10 @@ final class BrokerRules {
 
   /** Moves leaderships off the brokers that are being drained; the result is their number. */
   static Grant<Integer> relieveDraining(ClusterImage image) {
-    LeaderElection election = new LeaderElection(image.brokers());
+    if (image.brokers().stream().noneMatch(BrokerImage::draining)) {
+      return new Grant<>(List.of(), next -> 0);
+    }
+    LeaderElection election = LeaderElection.sharing(image);
     PartitionChanges changes =
         PartitionChanges.nextPart(
             image,

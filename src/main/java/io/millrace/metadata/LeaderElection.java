@@ -2,11 +2,13 @@ package io.millrace.metadata;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.ClusterImage;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The election of a partition's leader among its replicas.
@@ -16,11 +18,13 @@ import java.util.function.Predicate;
  * each of them has every acknowledged record. A leader's successor is elected here at once, since
  * the leader has seen its log. A partition without a leader gets one only by a {@link
  * ReplicaComparison}. Candidates are tried in replica order, the preferred one first and those on
- * brokers that are being drained last.
+ * brokers that are being drained last. A {@link #sharing} election prefers the successor that leads
+ * least.
  */
 final class LeaderElection {
   private final Set<NodeId> active = new HashSet<>();
   private final Set<NodeId> draining = new HashSet<>();
+  private @Nullable Leaderships leaderships;
 
   /** Creates an election with the present or future state of the brokers. */
   LeaderElection(Iterable<BrokerImage> brokers) {
@@ -34,6 +38,13 @@ final class LeaderElection {
     }
   }
 
+  /** An election that shares the leaderships of a broker among the others. */
+  static LeaderElection sharing(ClusterImage image) {
+    LeaderElection election = new LeaderElection(image.brokers());
+    election.leaderships = new Leaderships(image);
+    return election;
+  }
+
   boolean isActive(NodeId node) {
     return active.contains(node);
   }
@@ -45,12 +56,33 @@ final class LeaderElection {
       return;
     }
     if (!isActive(leader.get()) || !draft.inSync().contains(leader.get())) {
-      first(draft, draft.inSync()::contains)
+      successor(draft, draft.inSync()::contains)
           .ifPresentOrElse(next -> draft.setLeader(next, true), draft::endLeadership);
     }
     if (draft.leader().isPresent()) {
       draft.setInSync(draft.inSync().stream().filter(this::isActive).toList());
     }
+  }
+
+  /**
+   * Picks the next leader, and counts it. The preferred replica goes first, since it would get the
+   * leadership back anyway. An operator's order of replicas is kept.
+   */
+  private Optional<NodeId> successor(PartitionDraft draft, Predicate<NodeId> may) {
+    Leaderships counts = leaderships;
+    if (counts == null || draft.topic().placedByHand()) {
+      return first(draft, may);
+    }
+    Optional<NodeId> next =
+        draft.replicas().stream()
+            .filter(replica -> isActive(replica) && may.test(replica))
+            .min(
+                Comparator.<NodeId, Boolean>comparing(draining::contains)
+                    .thenComparing(draft.removing()::contains)
+                    .thenComparing(replica -> !replica.equals(draft.replicas().get(0)))
+                    .thenComparing(counts.fewestFirst(draft.topic())));
+    next.ifPresent(node -> counts.add(draft.topic(), node));
+    return next;
   }
 
   /** The first of the active replicas that may lead. */
@@ -77,10 +109,12 @@ final class LeaderElection {
    * one.
    */
   void moveLeadership(PartitionDraft draft, NodeId from) {
-    draft.replicas().stream()
-        .filter(replica -> !replica.equals(from) && isActive(replica))
-        .filter(replica -> !draining.contains(replica) && draft.inSync().contains(replica))
-        .findFirst()
+    successor(
+            draft,
+            replica ->
+                !replica.equals(from)
+                    && !draining.contains(replica)
+                    && draft.inSync().contains(replica))
         .ifPresent(replica -> draft.setLeader(replica, true));
   }
 }

@@ -39,7 +39,11 @@ final class MoveRules {
             (topic, draft) -> Reassignment.completeIfDone(draft, election));
     return completed.count() > 0
         ? new Grant<>(completed.records(), done -> completed.count())
-        : begin(image, ReplicationFactorRules.grow(image), limit, evenly);
+        : begin(
+            image,
+            ReplicationFactorRules.grow(image),
+            limit,
+            evenly ? Balancer.Goal.EVEN_BROKERS : Balancer.Goal.NECESSARY);
   }
 
   /** Completes the moves that waited for these replicas; reports of other epochs are ignored. */
@@ -85,14 +89,14 @@ final class MoveRules {
                     topic.mirror()));
       }
     }
-    return begin(freed, records, limit, true);
+    return begin(freed, records, limit, Balancer.Goal.EVEN_TOPICS);
   }
 
   private static Grant<Integer> begin(
-      ClusterImage image, List<MetadataRecord> first, int limit, boolean evenly) {
+      ClusterImage image, List<MetadataRecord> first, int limit, Balancer.Goal goal) {
     LeaderElection election = new LeaderElection(image.brokers());
     PartitionChanges changes = new PartitionChanges();
-    for (Balancer.Move move : Balancer.plan(image, limit, evenly)) {
+    for (Balancer.Move move : Balancer.plan(image, limit, goal)) {
       PartitionDraft draft = new PartitionDraft(image, move.topic(), move.partition());
       Reassignment.begin(draft, move.target(), election);
       changes.add(move.topic(), move.partition(), draft.finished());

@@ -81,6 +81,10 @@ final class PartitionDraft {
     return canVerify;
   }
 
+  TopicImage topic() {
+    return topic;
+  }
+
   int partition() {
     return before.partition();
   }

@@ -171,7 +171,9 @@ final class RestoreRules {
       throw new StreamException(ErrorCode.LEADER_NOT_AVAILABLE);
     }
     List<PartitionImage> placed =
-        topics.placement().place(draft.image(), wanted.first(), wanted.partitions().size(), factor);
+        topics
+            .placement()
+            .place(draft.image(), topic.partitions(), wanted.partitions().size(), factor);
     draft.add(new PartitionsAdded(topic.id(), withEpochs(placed, wanted)));
     return topic.id();
   }

@@ -93,7 +93,7 @@ final class TopicRules {
             new TopicCreated(
                 id,
                 name,
-                placement.place(image, 0, partitions, replicationFactor),
+                placement.place(image, List.of(), partitions, replicationFactor),
                 given,
                 requestedReplicationFactor == -1 && (name.isInternal() || defaultReplicas == 0))),
         topicOf(id));
@@ -207,7 +207,8 @@ final class TopicRules {
         List.of(
             new PartitionsAdded(
                 topic.id(),
-                placement.place(image, present, totalPartitions - present, replicationFactor))),
+                placement.place(
+                    image, topic.partitions(), totalPartitions - present, replicationFactor))),
         topicOf(topic.id()));
   }
 
