@@ -79,6 +79,7 @@ public record Problem(
     KEY_INDEX_INCOMPLETE("a key index cannot read a batch", "key indexes cannot read batches"),
     KEY_INDEX_BUILDING("a key index is being built", "key indexes are being built"),
     MISSING_REPLICAS("a topic has too few replicas", "topics have too few replicas"),
+    SLOW_NETWORK("a node lags behind a slow network link", "nodes lag behind slow network links"),
     OUT_OF_SYNC("a partition lacks a replica", "partitions lack replicas"),
     SOURCE_STILL_WRITTEN("an old cluster is still written to", "old clusters are still written to"),
     MIRROR_STOPPED("a mirror has stopped", "mirrors have stopped"),

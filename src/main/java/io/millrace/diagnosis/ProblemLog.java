@@ -54,6 +54,7 @@ public final class ProblemLog {
       boolean passes =
           problem.kind() == Kind.REBALANCE
               || problem.kind() == Kind.OUT_OF_SYNC
+              || problem.kind() == Kind.SLOW_NETWORK
               || problem.kind() == Kind.KEY_INDEX_BUILDING;
       if (subject.isEmpty() ? !passes || nowMs - firstMs >= delayMs : problem.isAbout(subject)) {
         lasting.add(problem.since(firstMs));

@@ -290,6 +290,11 @@ public final class ProblemAdmin {
             .map(Entry::text)
             .collect(Collectors.joining(" "));
     List<Evidence> evidence = new ArrayList<>(first.evidence());
+    if (first.kind() == Kind.TOO_FEW_REPLICAS) {
+      problems.stream()
+          .filter(other -> other.kind() == Kind.SLOW_NETWORK)
+          .forEach(slow -> evidence.add(new Evidence("slow network", slow.text())));
+    }
     if (!others.isEmpty()) {
       evidence.add(new Evidence(isOld ? "last known" : "not examined", others));
     }
