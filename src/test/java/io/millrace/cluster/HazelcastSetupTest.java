@@ -31,7 +31,7 @@ class HazelcastSetupTest {
     // then
     assertThat(config.getClusterName())
         .as("members of another minor version are refused under the same name")
-        .isEqualTo("millrace-5.6");
+        .isEqualTo("millrace-5.7");
   }
 
   @Test
