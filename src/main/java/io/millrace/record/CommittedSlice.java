@@ -6,11 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
- * The batches of a slice that readers of committed records see: neither markers nor batches of
- * aborted transactions. They are not copied. The offsets are those of the whole slice, so that the
- * next read begins after the hidden batches; there may be no bytes at all.
+ * The batches of a slice that a reader sees. For readers of committed records these are neither
+ * markers nor batches of aborted transactions. They are not copied. The offsets are those of the
+ * whole slice, so that the next read begins after the hidden batches; there may be no bytes at all.
  *
  * <p>Threading: as the slice.
  */
@@ -54,23 +55,43 @@ public final class CommittedSlice implements RecordSlice {
     return withoutHidden(slice, List.of());
   }
 
+  /**
+   * The batches of a slice that have records. If none has, the last one stays, so that the reader
+   * moves past them all. References are shared with the slice.
+   *
+   * @throws IOException if the slice cannot be read; it stays the caller's
+   */
+  public static RecordSlice withoutEmptyBatches(RecordSlice slice) throws IOException {
+    RecordSlice filled = only(slice, batch -> batch.recordCount() > 0);
+    return filled.sizeBytes() > 0
+        ? filled
+        : only(slice, batch -> batch.position() + batch.sizeBytes() == slice.sizeBytes());
+  }
+
   private static RecordSlice withoutHidden(RecordSlice slice, List<AbortedTransaction> aborted)
       throws IOException {
-    BatchHeaderIterator batches = new BatchHeaderIterator(slice);
     AbortedBatchFilter filter = new AbortedBatchFilter(aborted);
+    return only(
+        slice,
+        batch ->
+            !filter.isAborted(
+                    batch.producerId(),
+                    batch.nextOffset(),
+                    batch.isTransactional(),
+                    batch.isControl())
+                && !batch.isControl());
+  }
+
+  private static RecordSlice only(RecordSlice slice, Predicate<BatchHeaderIterator> isVisible)
+      throws IOException {
+    BatchHeaderIterator batches = new BatchHeaderIterator(slice);
     int[] ends = new int[4];
     int[] hiddenBefore = new int[4];
     int runs = 0;
     int visible = 0;
     long offsets = 0;
     while (batches.advance()) {
-      boolean isAborted =
-          filter.isAborted(
-              batches.producerId(),
-              batches.nextOffset(),
-              batches.isTransactional(),
-              batches.isControl());
-      if (!isAborted && !batches.isControl()) {
+      if (isVisible.test(batches)) {
         int hidden = batches.position() - visible;
         if (runs == 0 || hiddenBefore[runs - 1] != hidden) {
           if (runs == ends.length) {

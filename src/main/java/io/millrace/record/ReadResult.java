@@ -112,4 +112,18 @@ public record ReadResult(
         abortedInSlice,
         markersInSlice);
   }
+
+  /** The same with other batches, which stand for all or the first of its own. */
+  public ReadResult withRecords(RecordSlice batches) {
+    return new ReadResult(
+        error,
+        reason,
+        Optional.of(batches),
+        highWatermark,
+        logStartOffset,
+        leaderEpoch,
+        lastStableOffset,
+        aborted,
+        hasMarkers);
+  }
 }

@@ -28,6 +28,11 @@ public interface RecordSlice {
     return nextOffset() - baseOffset();
   }
 
+  /** False if each batch is known to have a record. Compaction and links leave batches without. */
+  default boolean mayHaveEmptyBatches() {
+    return true;
+  }
+
   /**
    * Transfers up to {@code maxBytes}, starting at {@code position} in the slice, to a channel,
    * without copying them through the heap where the platform allows that.

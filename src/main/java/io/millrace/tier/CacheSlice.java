@@ -23,12 +23,26 @@ record CacheSlice(
     int sizeBytes,
     long baseOffset,
     long nextOffset,
+    boolean mayHaveEmptyBatches,
     ReferenceCount references)
     implements RecordSlice {
   private static final Logger LOG = LoggerFactory.getLogger(CacheSlice.class);
 
-  CacheSlice(DiskFile open, long filePosition, int sizeBytes, long baseOffset, long nextOffset) {
-    this(open, filePosition, sizeBytes, baseOffset, nextOffset, new ReferenceCount());
+  CacheSlice(
+      DiskFile open,
+      long filePosition,
+      int sizeBytes,
+      long baseOffset,
+      long nextOffset,
+      boolean mayHaveEmptyBatches) {
+    this(
+        open,
+        filePosition,
+        sizeBytes,
+        baseOffset,
+        nextOffset,
+        mayHaveEmptyBatches,
+        new ReferenceCount());
   }
 
   @Override

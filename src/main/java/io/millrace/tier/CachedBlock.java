@@ -38,6 +38,7 @@ final class CachedBlock {
 
   private List<AbortedTransaction> aborted = List.of();
   private boolean hasMarkers;
+  private boolean hasEmptyBatches;
 
   private CachedBlock(Disk disk, Path file) {
     this.disk = disk;
@@ -68,6 +69,7 @@ final class CachedBlock {
         positions.put(baseOffset, position);
         indexed = position;
       }
+      hasEmptyBatches |= BatchHeader.recordCount(batch, 0) == 0;
       if (BatchHeader.isControl(batch, 0)) {
         markersByProducer
             .computeIfAbsent(BatchHeader.producerId(batch, 0), first -> new TreeSet<>())
@@ -128,7 +130,8 @@ final class CachedBlock {
         nextOffset = later.getKey();
         end = later.getValue();
       }
-      RecordSlice slice = new CacheSlice(open, start, end - start, baseOffset, nextOffset);
+      RecordSlice slice =
+          new CacheSlice(open, start, end - start, baseOffset, nextOffset, hasEmptyBatches);
       return new ReadOutcome.Batches(slice, abortedIn(baseOffset, nextOffset), hasMarkers);
     } catch (IOException | RuntimeException e) {
       open.close();

@@ -7,8 +7,11 @@ import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.record.BatchHeader;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
+import io.millrace.record.SlicePart;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -317,13 +320,30 @@ final class FetchCall implements PartitionClient.Waiting {
       found = isInVain ? found.unlessPending() : found;
       int sizeBytes = sizeBytes(found);
       if (sum > 0 && sizeBytes > 0 && sum + sizeBytes > request.maxBytes()) {
-        found = found.releaseRecords();
-      } else {
-        sum += sizeBytes;
+        found = shortened(found, request.maxBytes() - sum);
       }
+      sum += sizeBytes(found);
       kept.add(found);
     }
     return kept;
+  }
+
+  /** The result with those of its batches that fit. A slice with hidden batches is not split. */
+  private static ReadResult shortened(ReadResult result, long maxBytes) {
+    RecordSlice slice = result.slice().orElseThrow();
+    if (maxBytes < BatchHeader.SIZE_BYTES
+        || slice.offsetCount() < slice.nextOffset() - slice.baseOffset()) {
+      return result.releaseRecords();
+    }
+    try {
+      return SlicePart.upTo(slice, maxBytes)
+          .map(result::withRecords)
+          .orElseGet(result::releaseRecords);
+    } catch (IOException e) {
+      slice.release();
+      return ReadResult.failed(
+          ErrorCode.STORAGE_ERROR, "cannot read the records from disk: " + e.getMessage());
+    }
   }
 
   private static ReadResult unanswered() {

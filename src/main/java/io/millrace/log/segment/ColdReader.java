@@ -121,18 +121,20 @@ final class ColdReader implements LogTask<ReadOutcome> {
     long nextOffset = start.offset();
     long end = start.position();
     boolean hasMarkers = false;
+    boolean hasEmpty = false;
     while (step == Step.BATCH
         && scanner.expectedOffset() <= limitOffset
         && (end == start.position() || scanner.endPosition() - start.position() <= maxBytes)) {
       nextOffset = scanner.expectedOffset();
       end = scanner.endPosition();
+      hasEmpty |= BatchHeader.recordCount(scanner.header(), 0) == 0;
       hasMarkers |= BatchHeader.isControl(scanner.header(), 0);
       step = scanner.next();
     }
     if (end > start.position()) {
       int size = (int) (end - start.position());
       return new ReadOutcome.Batches(
-          new FileSlice(view.log(), file, start, size, nextOffset, null),
+          new FileSlice(view.log(), file, start, size, nextOffset, hasEmpty, null),
           view.aborted().in(start.offset(), nextOffset),
           hasMarkers);
     }

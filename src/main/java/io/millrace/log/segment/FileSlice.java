@@ -22,6 +22,7 @@ final class FileSlice implements RecordSlice {
   private final int sizeBytes;
   private final long baseOffset;
   private final long nextOffset;
+  private final boolean mayHaveEmptyBatches;
   private final LogTail.@Nullable Copies copies;
   private final ReferenceCount references = new ReferenceCount();
 
@@ -36,6 +37,7 @@ final class FileSlice implements RecordSlice {
       BatchPosition first,
       int sizeBytes,
       long nextOffset,
+      boolean mayHaveEmptyBatches,
       LogTail.@Nullable Copies copies) {
     this.baseOffset = first.offset();
     if (sizeBytes <= 0 || baseOffset >= nextOffset) {
@@ -47,6 +49,7 @@ final class FileSlice implements RecordSlice {
     this.start = first.position();
     this.sizeBytes = sizeBytes;
     this.copies = copies;
+    this.mayHaveEmptyBatches = mayHaveEmptyBatches;
     this.nextOffset = nextOffset;
   }
 
@@ -63,6 +66,11 @@ final class FileSlice implements RecordSlice {
   @Override
   public long nextOffset() {
     return nextOffset;
+  }
+
+  @Override
+  public boolean mayHaveEmptyBatches() {
+    return mayHaveEmptyBatches;
   }
 
   @Override

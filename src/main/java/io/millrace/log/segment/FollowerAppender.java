@@ -56,6 +56,9 @@ final class FollowerAppender {
     }
     try {
       appender.store(batch);
+      if (BatchHeader.recordCount(batch, 0) == 0) {
+        state.emptyBatchAppended(BatchHeader.lastOffset(batch, 0));
+      }
       return null;
     } catch (TransientDiskException e) {
       return appender.cutPartialWrite(e);

@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the log's owner thread.
  */
 final class HotReader {
+  private final LogState state;
   private final HotWindow window;
 
-  HotReader(HotWindow window) {
-    this.window = window;
+  HotReader(LogState state) {
+    this.state = state;
+    this.window = state.window();
   }
 
   /**
@@ -121,6 +123,13 @@ final class HotReader {
     int size = (int) (end - start.position());
     LogTail.Copies copies = window.tail().onRead(segment, start.position());
     return new ReadOutcome.Batches(
-        new FileSlice(segment.log(), file, start, size, nextOffset, copies));
+        new FileSlice(
+            segment.log(),
+            file,
+            start,
+            size,
+            nextOffset,
+            start.offset() <= state.lastEmptyOffset(),
+            copies));
   }
 }

@@ -21,7 +21,7 @@ final class LogReader {
 
   LogReader(LogState state) {
     this.state = state;
-    this.hotReader = new HotReader(state.window());
+    this.hotReader = new HotReader(state);
   }
 
   /**
@@ -35,6 +35,9 @@ final class LogReader {
     }
     if (offset >= limit) {
       return new ReadOutcome.Nothing();
+    }
+    if (skipEmpty && offset <= state.lastEmptyOffset()) {
+      return cold(offset, maxBytes, limit, true); // Only that reader looks at each batch.
     }
     Segment segment = state.segments().get(state.segments().indexOf(offset));
     try {

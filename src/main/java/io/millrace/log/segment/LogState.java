@@ -27,6 +27,7 @@ final class LogState {
   private final Optional<LogRecovered> recovered;
   private long startOffset;
   private long lastMarkerOffset = -1;
+  private long lastEmptyOffset = -1;
   private CompactionCheckpoint compacted;
   private boolean segmentsPinned;
 
@@ -150,6 +151,15 @@ final class LogState {
 
   void markerAppended(long offset) {
     lastMarkerOffset = offset;
+  }
+
+  /** The last offset of the last empty batch that this process appended; -1 for none. */
+  long lastEmptyOffset() {
+    return lastEmptyOffset;
+  }
+
+  void emptyBatchAppended(long lastOffset) {
+    lastEmptyOffset = lastOffset;
   }
 
   /** The progress of compaction. */

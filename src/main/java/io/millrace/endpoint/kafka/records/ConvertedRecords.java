@@ -6,17 +6,18 @@ import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
 import io.millrace.record.BufferSlice;
+import io.millrace.record.CommittedSlice;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The conversion of fetched records to another format, in memory. Every batch keeps its offsets.
+ * The conversion of fetched records to the form that Kafka's clients expect. Every batch keeps its
+ * offsets.
  */
 final class ConvertedRecords {
   /** The size of a fetch with such records, which are converted on the event loop. */
@@ -34,24 +35,36 @@ final class ConvertedRecords {
       return result;
     }
     try {
-      return new ReadResult(
-          result.error(),
-          result.reason(),
-          Optional.of(BufferSlice.of(converted(slice.readAll(), converter))),
-          result.highWatermark(),
-          result.logStartOffset(),
-          result.leaderEpoch(),
-          result.lastStableOffset(),
-          result.aborted(),
-          result.hasMarkers());
+      return result.withRecords(BufferSlice.of(converted(slice.readAll(), converter)));
     } catch (IOException e) {
-      LOG.warn("cannot read records from offset {}: {}", slice.baseOffset(), e.toString());
-      return ReadResult.failed(ErrorCode.STORAGE_ERROR, "cannot read the records from disk");
+      return unreadable(slice, e);
     } catch (StreamException e) {
       return ReadResult.failed(e.code(), String.valueOf(e.getMessage()));
     } finally {
       slice.release();
     }
+  }
+
+  /**
+   * The result without its empty batches, which takes over the slice. A log fills each gap with
+   * such batches, where Kafka's leaves the offsets out, and kafka-go panics at two in a row.
+   */
+  static ReadResult withoutEmptyBatches(ReadResult result) {
+    RecordSlice slice = result.slice().orElse(null);
+    if (slice == null || !slice.mayHaveEmptyBatches()) {
+      return result;
+    }
+    try {
+      return result.withRecords(CommittedSlice.withoutEmptyBatches(slice));
+    } catch (IOException e) {
+      slice.release();
+      return unreadable(slice, e);
+    }
+  }
+
+  private static ReadResult unreadable(RecordSlice slice, IOException cause) {
+    LOG.warn("cannot read records from offset {}: {}", slice.baseOffset(), cause.toString());
+    return ReadResult.failed(ErrorCode.STORAGE_ERROR, "cannot read the records from disk");
   }
 
   private static ByteBuffer converted(ByteBuffer batches, RecordConverter converter) {

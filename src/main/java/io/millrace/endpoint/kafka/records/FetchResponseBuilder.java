@@ -151,7 +151,7 @@ final class FetchResponseBuilder {
       refuse(slot(partition), Errors.TOPIC_AUTHORIZATION_FAILED);
       partition.onErrorReturned();
     } else {
-      add(partition, result);
+      add(partition, ConvertedRecords.withoutEmptyBatches(result));
     }
   }
 
