@@ -23,7 +23,22 @@ public enum AppendOrigin {
    */
   VERIFIED_OLD_CLIENT,
   /** A queue: its dead letters, which need not have the schema that the topic demands. */
-  DEAD_LETTERS;
+  DEAD_LETTERS,
+
+  /**
+   * A Kafka client outside transactions, with no refused or unanswered batch before this one on its
+   * connection. If the log does not know the producer, any sequence may come first. This origin and
+   * the next are never sent to another node.
+   */
+  RESUMING_CLIENT,
+
+  /** The same for a client that resends: it has gone back to its first unacknowledged batch. */
+  RESENDING_CLIENT;
+
+  /** True if a producer that the log does not know may begin with any sequence. */
+  public boolean allowsAnyFirstSequence() {
+    return this == RESUMING_CLIENT || this == RESENDING_CLIENT;
+  }
 
   /** Whether the batch is the marker of a transaction's end. */
   public boolean isMarker() {

@@ -73,7 +73,13 @@ public enum Feature {
    * Checkpoints mark synced replicas and unacknowledged tails; fetches and registrations name the
    * former.
    */
-  REPLICA_MARKS(9);
+  REPLICA_MARKS(9),
+
+  /**
+   * Kafka's producers may begin a partition at any sequence. An older leader would tell them that
+   * the sequences before it are duplicates.
+   */
+  ANY_FIRST_SEQUENCE(9);
 
   private final int version;
 

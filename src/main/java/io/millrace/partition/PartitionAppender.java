@@ -100,7 +100,7 @@ final class PartitionAppender {
     }
     int sizeBytes = batch.remaining();
     AppendOutcome outcome =
-        partition.log().append(batch, partition.leaderEpoch(), origin, precondition);
+        partition.log().append(batch, partition.leaderEpoch(), originInLog(origin), precondition);
     if (outcome instanceof AppendOutcome.Appended appended) {
       KeyIndex keys = partition.keyIndex();
       if (keys != null) {
@@ -127,6 +127,16 @@ final class PartitionAppender {
       partition.checkHealth();
     }
     return !(outcome instanceof AppendOutcome.Unverified);
+  }
+
+  /**
+   * The origin by which the log checks a batch. After a leader change, a producer's earlier batch
+   * may still be on its way to the former leader, so only a resend may begin in mid-sequence.
+   */
+  private AppendOrigin originInLog(AppendOrigin origin) {
+    return origin == AppendOrigin.RESUMING_CLIENT && partition.role().hasFollowedRecently()
+        ? AppendOrigin.CLIENT
+        : origin;
   }
 
   /** The last epoch whose transaction a marker ends; by the new protocol it has the next one. */
@@ -168,7 +178,7 @@ final class PartitionAppender {
           ErrorCode.NOT_ENOUGH_REPLICAS,
           "not enough in-sync replicas for min.insync.replicas; nothing was written");
     }
-    if (acks != Acks.ALL && origin != AppendOrigin.CLIENT) {
+    if (acks != Acks.ALL && origin != AppendOrigin.CLIENT && !origin.allowsAnyFirstSequence()) {
       return BatchResult.failed(
           ErrorCode.INVALID_REQUIRED_ACKS,
           "a transaction needs acks=all: without a batch that is lost later it would be"

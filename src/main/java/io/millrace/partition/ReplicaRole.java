@@ -7,6 +7,8 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Removal;
 import io.millrace.model.image.PartitionImage;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,12 +18,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the partition's owner thread.
  */
 final class ReplicaRole {
+  /** The time for which a producer resends a batch: Kafka's default delivery.timeout.ms. */
+  private static final long RESEND_NANOS = TimeUnit.MINUTES.toNanos(2);
+
   private final PartitionId id;
   private final PartitionEnvironment environment;
   private final PartitionLog log;
   private final UncomparedTail tail;
   private int leaderEpoch = -1;
   private long lastHighWatermark;
+  private OptionalLong followedUntilNanos = OptionalLong.empty();
 
   /** The offset from which this replica has appended all records itself, with acks=all. */
   private long ownFromOffset = Long.MAX_VALUE;
@@ -118,7 +124,16 @@ final class ReplicaRole {
     return ownFromOffset <= highWatermark() && highWatermark() < log.endOffset();
   }
 
+  /** True if producers may still have batches to resend that they sent to another leader. */
+  boolean hasFollowedRecently() {
+    return followedUntilNanos.isPresent()
+        && environment.time().monotonicNanos() - followedUntilNanos.getAsLong() < RESEND_NANOS;
+  }
+
   void stop() {
+    if (follower != null) {
+      followedUntilNanos = OptionalLong.of(environment.time().monotonicNanos());
+    }
     lastHighWatermark = highWatermark();
     leader = null;
     follower = null;

@@ -8,6 +8,7 @@ import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
+import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
@@ -30,7 +31,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * and waiting fetches, no shards and no disk. One object for all event loops.
  */
 public class InMemoryPartitions implements PartitionClient {
+
+  private final Queue<AppendOrigin> origins = new ConcurrentLinkedQueue<>();
   private static final int FIRST_RECORD_AT = 61;
 
   private final Map<PartitionId, List<ByteBuffer>> logs = new HashMap<>();
@@ -131,8 +136,14 @@ public class InMemoryPartitions implements PartitionClient {
     return logs.containsKey(partition) ? ErrorCode.NONE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   }
 
+  /** The origins of all batches that have arrived. */
+  public List<AppendOrigin> origins() {
+    return List.copyOf(origins);
+  }
+
   @Override
   public void produce(ProduceRequest request, Consumer<ProduceReply> whenDone) {
+    request.entries().forEach(entry -> origins.add(entry.origin()));
     List<BatchResult> results = new ArrayList<>();
     synchronized (this) {
       if (held != null) {

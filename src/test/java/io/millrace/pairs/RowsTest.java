@@ -56,6 +56,8 @@ class RowsTest {
               Feature.ELIGIBLE_LEADERS,
               Feature.REPLICA_MARKS,
               Feature.SAFE_OPERATIONS),
+          "it only concerns a producer that a partition has forgotten",
+          List.of(Feature.ANY_FIRST_SEQUENCE),
           "it only refuses or undoes an operator's orders",
           List.of(TopicSettings.DELETION_PROTECTION, Feature.SAFE_REMOVAL),
           "it replaces the timestamps by which the cases steer retention",

@@ -71,6 +71,11 @@ final class LogAppender {
       wrong = transactions().data(batch, at, origin, state.time().monotonicNanos());
     } else if (wrong == null && BatchHeader.producerId(batch, at) >= 0) {
       wrong = state.producers().check(batch, at, state.time().monotonicNanos());
+      if (origin.allowsAnyFirstSequence()
+          && wrong instanceof Refused refused
+          && refused.error() == ErrorCode.UNKNOWN_PRODUCER_ID) {
+        wrong = null;
+      }
     }
     long nowMs = state.time().wallClockMs();
     if (wrong == null && RecordValidator.isNeeded(batch, config, nowMs)) {

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * first sequence number follows the producer's last one, or is 0 for a new producer id or epoch; a
  * batch that equals one of the last five is a duplicate, unless its transaction has ended.
  *
- * <p>An unknown producer must begin at 0, unlike in Kafka, where it may begin with any number: so
- * after a producer was removed, by age or for lack of memory, a resend may be refused but is never
- * appended twice. The exception is a transaction of the old protocol ({@link FirstSequences}). Ages
- * are measured on the monotonic clock.
+ * <p>An unknown producer must begin at 0, so after a producer was removed, by age or for lack of
+ * memory, a resend may be refused but is never appended twice. The exceptions are a transaction of
+ * the old protocol ({@link FirstSequences}), and Kafka's clients ({@link
+ * io.millrace.model.AppendOrigin#RESUMING_CLIENT}). Ages are measured on the monotonic clock.
  *
  * <p>A producer with an open transaction is never removed: the last stable offset would pass the
  * transaction while its outcome is unknown.

@@ -130,11 +130,11 @@ final class KafkaRecordRulesIT {
               .all());
 
       // when
-      var refused = client.produce(++correlationId, "forgotten", 0, later);
+      var taken = client.produce(++correlationId, "forgotten", 0, later);
 
       // then
-      assertThat(refused.errorCode()).isEqualTo(Errors.UNKNOWN_PRODUCER_ID.code());
-      assertThat(refused.logStartOffset()).isEqualTo(1);
+      assertThat(taken.errorCode()).isZero();
+      assertThat(taken.logStartOffset()).isEqualTo(1);
     }
   }
 

@@ -16,6 +16,7 @@ import io.millrace.endpoint.kafka.TopicLookup;
 import io.millrace.model.Acks;
 import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.transaction.ProducerTransaction;
@@ -52,6 +53,8 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
   /** With a shorter timeout, batches would be refused whenever the node is busy. */
   private static final int MIN_TIMEOUT_MS = 1_000;
 
+  private final UnacknowledgedBatches unacknowledged = new UnacknowledgedBatches();
+
   ProduceHandler(KafkaLoop loop) {
     super(
         loop,
@@ -74,7 +77,8 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
 
   @Override
   protected void handle(ProduceRequestData request, KafkaCall call) {
-    ProduceResponseBuilder answer = new ProduceResponseBuilder(call, request.acks() == 0);
+    ProduceResponseBuilder answer =
+        new ProduceResponseBuilder(call, request.acks() == 0, unacknowledged);
     Errors whole = refusal(request, call.access());
     Optional<ProducerTransaction> transaction = transaction(request, call.version());
     Iterator<RecordRange> ranges = call.recordRanges().iterator();
@@ -89,19 +93,43 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
         RecordRange range = data.records() == null ? null : ranges.next();
         PartitionProduceResponse slot = new PartitionProduceResponse().setIndex(data.index());
         answered.partitionResponses().add(slot);
+        UnacknowledgedBatches.Batch sequenced =
+            range == null || transaction.isPresent()
+                ? null
+                : note(call, asked, data.index(), range);
         Errors error = whole == Errors.NONE ? refusal(topic, missing, data, range, call) : whole;
         if (error == Errors.NONE && topic != null && request.acks() == 0) {
           error = unlessLed(topic.partitionId(data.index()), call);
         }
         if (error == Errors.NONE && topic != null && range != null) {
           answer.expect(
-              slot, topic.partitionId(data.index()), batch(call.frame(), range), transaction);
+              slot,
+              topic.partitionId(data.index()),
+              batch(call.frame(), range),
+              transaction,
+              sequenced);
         } else {
           answer.refuse(slot, error, reason(error));
         }
       }
     }
     send(request, answer);
+  }
+
+  private UnacknowledgedBatches.@Nullable Batch note(
+      KafkaCall call, TopicProduceData topic, int partition, RecordRange range) {
+    if (!loop.image().supports(Feature.ANY_FIRST_SEQUENCE)
+        || range.sizeBytes() < BatchHeader.SIZE_BYTES
+        || topic.name().length() > TopicName.MAX_LENGTH) {
+      return null;
+    }
+    return unacknowledged.onArrived(
+        System.identityHashCode(call.connection()),
+        call.version() >= TOPIC_ID_VERSION ? topic.topicId() : topic.name(),
+        partition,
+        call.frame()
+            .nioBuffer(call.frame().readerIndex() + range.offset(), BatchHeader.SIZE_BYTES)
+            .slice());
   }
 
   private void send(ProduceRequestData request, ProduceResponseBuilder answer) {

@@ -23,6 +23,7 @@ import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The response to one produce request while it is being built.
@@ -39,13 +40,18 @@ final class ProduceResponseBuilder {
   private final boolean silent;
   private final ProduceResponseData response = new ProduceResponseData();
   private final List<ProduceRequest.Entry> entries = new ArrayList<>(1);
-  private final List<PartitionProduceResponse> expected = new ArrayList<>(1);
+  private final List<Expected> expected = new ArrayList<>(1);
+  private final UnacknowledgedBatches unacknowledged;
   private String failure = "";
+
+  private record Expected(
+      PartitionProduceResponse slot, UnacknowledgedBatches.@Nullable Batch sequenced) {}
 
   /**
    * @param silent whether the client wants no response
    */
-  ProduceResponseBuilder(KafkaCall call, boolean silent) {
+  ProduceResponseBuilder(KafkaCall call, boolean silent, UnacknowledgedBatches unacknowledged) {
+    this.unacknowledged = unacknowledged;
     this.call = call;
     this.silent = silent;
   }
@@ -65,7 +71,8 @@ final class ProduceResponseBuilder {
       PartitionProduceResponse slot,
       PartitionId partition,
       OwnedBuffer batch,
-      Optional<ProducerTransaction> transaction) {
+      Optional<ProducerTransaction> transaction,
+      UnacknowledgedBatches.@Nullable Batch sequenced) {
     KafkaLoop loop = call.connection().loop();
     if (batch.sizeBytes() > loop.maxBatchBytes()) {
       String reason = RequestSizes.batchTooLarge(batch.sizeBytes(), loop.maxBatchBytes());
@@ -83,8 +90,12 @@ final class ProduceResponseBuilder {
     }
     entries.add(
         new ProduceRequest.Entry(
-            partition, batch, Optional.empty(), AppendOrigin.CLIENT, transaction));
-    expected.add(slot);
+            partition,
+            batch,
+            Optional.empty(),
+            sequenced == null ? AppendOrigin.CLIENT : sequenced.origin(),
+            transaction));
+    expected.add(new Expected(slot, sequenced));
   }
 
   void refuse(PartitionProduceResponse slot, Errors error, String reason) {
@@ -116,8 +127,8 @@ final class ProduceResponseBuilder {
    */
   void fill(ProduceReply reply, boolean isLate) {
     for (int i = 0; i < expected.size(); i++) {
-      BatchResult result = reply.results().get(i);
-      PartitionProduceResponse slot = expected.get(i);
+      BatchResult result = settle(reply.results().get(i), expected.get(i).sequenced());
+      PartitionProduceResponse slot = expected.get(i).slot();
       if (result.error() == ErrorCode.NONE) {
         slot.setBaseOffset(result.baseOffset())
             .setLogAppendTimeMs(result.logAppendTimeMs())
@@ -134,6 +145,27 @@ final class ProduceResponseBuilder {
       }
     }
     send();
+  }
+
+  /** Notes an acknowledgement, and replaces the sequence errors that would harm Kafka's clients. */
+  private BatchResult settle(BatchResult result, UnacknowledgedBatches.@Nullable Batch sequenced) {
+    if (result.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
+      // Clients take that for success, but the producer's first batch here may have been a later
+      // one.
+      return BatchResult.failed(
+              ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+              "the batch's sequence is below those of the producer's last batches")
+          .withLogStartOffset(result.logStartOffset());
+    } else if (sequenced != null && result.error() == ErrorCode.UNKNOWN_PRODUCER_ID) {
+      // All clients retry after this error, and know that nothing was written.
+      return BatchResult.failed(
+              ErrorCode.NOT_ENOUGH_REPLICAS,
+              "an earlier batch of this producer may be missing; retry in order")
+          .withLogStartOffset(result.logStartOffset());
+    } else if (sequenced != null && result.error() == ErrorCode.NONE) {
+      unacknowledged.onAcknowledged(sequenced);
+    }
+    return result;
   }
 
   /** Older clients know no error after which they must abort (KIP-890). */

@@ -1,0 +1,68 @@
+package io.millrace.endpoint.kafka.records;
+
+import io.millrace.model.AppendOrigin;
+import io.millrace.record.BatchHeader;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last batch that each idempotent producer has sent to a partition on a connection, until it is
+ * acknowledged. It decides which batch may be the first of a producer that the partition does not
+ * know, as after a quiet day. The log cannot decide that: it never sees a throttled or misrouted
+ * batch. For example:
+ *
+ * <ol>
+ *   <li>Sequence 7 has nothing before it, so it may be the first. It is throttled.
+ *   <li>Sequence 8 is behind it. It may only follow 7 in the log, so the client is told to retry.
+ *   <li>The client goes back to 7, or to 8 if it has given up on 7. Clients resend in order, so
+ *       either may be the first.
+ * </ol>
+ *
+ * <p>Threading: one event loop.
+ */
+final class UnacknowledgedBatches {
+
+  /** Beyond it the oldest is dropped, and any batch of that producer may be first, as in Kafka. */
+  static final int MAX_BATCHES = 8_192;
+
+  private static final int HALF_OF_ALL_SEQUENCES = 1 << 30;
+
+  private final Map<Key, Integer> lastSequences = new LinkedHashMap<>();
+
+  /**
+   * A producer's batches for one partition on one connection.
+   *
+   * @param topic its name or id in the request; it need not exist
+   */
+  record Key(int connection, Object topic, int partition, long producerId, short epoch) {}
+
+  /** A batch that has arrived, with the origin under which it is appended. */
+  record Batch(Key key, int sequence, AppendOrigin origin) {}
+
+  /** Notes a batch before any check can refuse it; null if it has no producer, or a transaction. */
+  @Nullable Batch onArrived(int connection, Object topic, int partition, ByteBuffer header) {
+    long producerId = BatchHeader.producerId(header, 0);
+    if (producerId < 0 || BatchHeader.isTransactional(header, 0)) {
+      return null;
+    }
+    Key key =
+        new Key(connection, topic, partition, producerId, BatchHeader.producerEpoch(header, 0));
+    int sequence = BatchHeader.baseSequence(header, 0);
+    Integer last = lastSequences.remove(key);
+    lastSequences.put(key, sequence);
+    if (lastSequences.size() > MAX_BATCHES) {
+      lastSequences.remove(lastSequences.keySet().iterator().next());
+    }
+    if (last == null) {
+      return new Batch(key, sequence, AppendOrigin.RESUMING_CLIENT);
+    }
+    boolean goesBack = ((last - sequence) & Integer.MAX_VALUE) < HALF_OF_ALL_SEQUENCES;
+    return new Batch(key, sequence, goesBack ? AppendOrigin.RESENDING_CLIENT : AppendOrigin.CLIENT);
+  }
+
+  void onAcknowledged(Batch batch) {
+    lastSequences.remove(batch.key(), batch.sequence());
+  }
+}
