@@ -13,6 +13,7 @@ import io.millrace.endpoint.http.HttpServices;
 import io.millrace.endpoint.http.SearchSlots;
 import io.millrace.endpoint.kafka.FetchSessionSlots;
 import io.millrace.endpoint.kafka.KafkaServices;
+import io.millrace.endpoint.kafka.NodeShareSessions;
 import io.millrace.endpoint.kafka.listener.KafkaEndpoint;
 import io.millrace.endpoint.schema.SchemaLookups;
 import io.millrace.endpoint.schema.SchemaRoutes;
@@ -52,7 +53,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
@@ -78,7 +78,7 @@ final class Endpoints {
   private final ConnectionLimits connections;
   private final ConnectionMemory memory;
   private final FetchSessionSlots fetchSessions;
-  private final Semaphore shareSessions;
+  private final NodeShareSessions shareSessions;
   private final SearchSlots searches = new SearchSlots();
   private final MemberClaims claims = new MemberClaims();
   private final TableMemory tableMemory;
@@ -122,7 +122,8 @@ final class Endpoints {
     this.tableMemory = new TableMemory(settings);
     this.producers = new NodeProducers(settings);
     this.fetchSessions = new FetchSessionSlots(settings);
-    this.shareSessions = new Semaphore(settings.get(ShareSettings.GROUP_SHARE_MAX_SHARE_SESSIONS));
+    this.shareSessions =
+        new NodeShareSessions(settings.get(ShareSettings.GROUP_SHARE_MAX_SHARE_SESSIONS));
     this.schemaParser = new SchemaParser(settings.get(SchemaSettings.SCHEMA_MEMORY_BYTES));
     this.recordSchemas =
         new RecordSchemas(

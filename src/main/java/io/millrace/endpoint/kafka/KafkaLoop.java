@@ -3,6 +3,7 @@ package io.millrace.endpoint.kafka;
 import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeClients;
+import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.client.TransactionClient;
@@ -59,6 +60,7 @@ public final class KafkaLoop {
   private final AccessControl access;
   private final FetchSessions fetchSessions;
   private final PartitionClient clusterPartitions;
+  private final NodeReportClient reports;
   private final ShareClient shares;
   private final ShareSessions shareSessions;
   private final RequestMeters meters;
@@ -105,6 +107,7 @@ public final class KafkaLoop {
             partitions.localShards(),
             partitions::endSession);
     this.clusterPartitions = clients.partitions();
+    this.reports = clients.reports();
     this.shares = clients.localShares();
     this.shareSessions = new ShareSessions(this, services.shareSessions());
     this.meters = new RequestMeters(services.listener().metrics(), Listener.KAFKA);
@@ -131,6 +134,7 @@ public final class KafkaLoop {
   public void tick() {
     long now = nowNanos();
     List.copyOf(connections).forEach(connection -> connection.sweep(now));
+    shareSessions.tick(now);
   }
 
   /** Accepts no more requests; connections close when their pending ones are answered. */
@@ -202,6 +206,10 @@ public final class KafkaLoop {
   /** The client for the partitions of all nodes. */
   public PartitionClient clusterPartitions() {
     return clusterPartitions;
+  }
+
+  public NodeReportClient reports() {
+    return reports;
   }
 
   public ShareClient shares() {

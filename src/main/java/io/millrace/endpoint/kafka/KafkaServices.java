@@ -8,7 +8,6 @@ import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -19,7 +18,7 @@ import java.util.function.Supplier;
  * event loop; the rest is shared by all endpoints.
  *
  * @param fetchSessions limits the fetch sessions of the node
- * @param shareSessions limits its share sessions
+ * @param shareSessions its share sessions
  * @param readers is told where to ask who reads
  * @param offsetsFormat converts the records of {@code __consumer_offsets} to Kafka's format
  * @param loggers returns the loggers of this node with their levels
@@ -31,7 +30,7 @@ public record KafkaServices(
     ListenerServices listener,
     Supplier<NodeClients> clients,
     FetchSessionSlots fetchSessions,
-    Semaphore shareSessions,
+    NodeShareSessions shareSessions,
     Readers readers,
     Function<ClusterImage, RecordConverter> offsetsFormat,
     Supplier<Map<String, LoggerSettings.LogLevel>> loggers,

@@ -3,58 +3,61 @@ package io.millrace.endpoint.kafka;
 import io.millrace.bus.request.ShareRequest;
 import io.millrace.model.share.Worker;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The share sessions of the connections on one event loop. A session ends with its connection, as
- * in Kafka, and that releases the records of its worker.
+ * The use of share sessions by the connections of one event loop. A session ends shortly after the
+ * last of its connections, and that releases the records of its worker. The delay is for franz-go,
+ * which cancels a fetch by closing its connection, and then acknowledges on another one.
  *
  * <p>Threading: one event loop.
  */
 public final class ShareSessions {
+
   public static final int OPENING_EPOCH = 0;
   public static final int CLOSING_EPOCH = -1;
 
+  /** The time to connect again, counted from the end of the waiting fetch if there is one. */
+  private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final KafkaLoop loop;
-  private final Semaphore slots;
-  private final Map<KafkaConnection, Map<Key, ShareSession>> byConnection = new HashMap<>();
+  private final NodeShareSessions node;
+  private final Map<KafkaConnection, Set<ShareSession>> byConnection = new HashMap<>();
 
-  private record Key(String groupId, String memberId) {}
+  /** The sessions that a closed connection of this loop still holds, with the end of that. */
+  private final Map<ShareSession, Long> heldUntilNanos = new HashMap<>();
 
-  /**
-   * @param slots limits the sessions of the node
-   */
-  ShareSessions(KafkaLoop loop, Semaphore slots) {
+  ShareSessions(KafkaLoop loop, NodeShareSessions node) {
     this.loop = loop;
-    this.slots = slots;
+    this.node = node;
   }
 
   /**
-   * Begins a session, in place of the worker's last one on this connection.
+   * Begins a session in place of the worker's last one. On the same connection the worker keeps its
+   * records. On another one they are released, since a response with records may have been lost.
    *
    * @throws ApiException SHARE_SESSION_LIMIT_REACHED
    */
-  public ShareSession open(KafkaConnection connection, String groupId, String memberId) {
-    Key key = new Key(groupId, memberId);
-    ShareSession before = byConnection.getOrDefault(connection, Map.of()).get(key);
-    if (before == null && !slots.tryAcquire()) {
-      throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
-          "this broker has as many share sessions as group.share.max.share.sessions allows");
-    }
+  public ShareSession open(KafkaCall call, String groupId, String memberId) {
+    NodeShareSessions.Key key = key(call, groupId, memberId);
+    ShareSession last = node.find(key);
     ShareSession session =
-        new ShareSession(
-            before == null
-                ? new Worker(groupId, memberId, ThreadLocalRandom.current().nextLong())
-                : before.worker());
-    if (before != null) {
-      session.fetchedFrom().putAll(before.fetchedFrom());
+        last != null && byConnection.getOrDefault(call.connection(), Set.of()).contains(last)
+            ? last.restarted()
+            : new ShareSession(
+                key, new Worker(groupId, memberId, ThreadLocalRandom.current().nextLong()));
+    ShareSession replaced = node.put(session);
+    if (replaced != null && !replaced.worker().equals(session.worker())) {
+      releaseRecords(replaced);
     }
-    byConnection.computeIfAbsent(connection, first -> new HashMap<>()).put(key, session);
+    attach(call.connection(), session);
     return session;
   }
 
@@ -63,15 +66,14 @@ public final class ShareSessions {
    *
    * @throws ApiException SHARE_SESSION_NOT_FOUND or INVALID_SHARE_SESSION_EPOCH
    */
-  public ShareSession next(KafkaConnection connection, String groupId, String memberId, int epoch) {
-    Key key = new Key(groupId, memberId);
-    Map<Key, ShareSession> sessions = byConnection.getOrDefault(connection, Map.of());
-    ShareSession session = sessions.get(key);
+  public ShareSession next(KafkaCall call, String groupId, String memberId, int epoch) {
+    ShareSession session = node.find(key(call, groupId, memberId));
     if (session == null) {
       throw Errors.SHARE_SESSION_NOT_FOUND.exception();
-    } else if (epoch == CLOSING_EPOCH) {
-      sessions.remove(key);
-      slots.release();
+    }
+    attach(call.connection(), session);
+    if (epoch == CLOSING_EPOCH) {
+      node.remove(session);
     } else if (!session.advance(epoch)) {
       throw Errors.INVALID_SHARE_SESSION_EPOCH.exception();
     }
@@ -79,26 +81,58 @@ public final class ShareSessions {
   }
 
   /** Ends the session of a worker that has lost its right to the group, and with it its locks. */
-  public void revoke(KafkaConnection connection, String groupId, String memberId) {
-    Map<Key, ShareSession> sessions = byConnection.get(connection);
-    ShareSession session = sessions == null ? null : sessions.remove(new Key(groupId, memberId));
-    if (session != null) {
-      end(session);
+  public void revoke(KafkaCall call, String groupId, String memberId) {
+    ShareSession session = node.find(key(call, groupId, memberId));
+    if (session != null && node.remove(session)) {
+      releaseRecords(session);
+    }
+  }
+
+  private static NodeShareSessions.Key key(KafkaCall call, String groupId, String memberId) {
+    return new NodeShareSessions.Key(call.access().identity().principal(), groupId, memberId);
+  }
+
+  private void attach(KafkaConnection connection, ShareSession session) {
+    if (byConnection.computeIfAbsent(connection, first -> new HashSet<>()).add(session)) {
+      session.hold();
     }
   }
 
   void closeOf(KafkaConnection connection) {
-    Map<Key, ShareSession> sessions = byConnection.remove(connection);
-    if (sessions != null) {
-      sessions.values().forEach(this::end);
+    Set<ShareSession> sessions = byConnection.remove(connection);
+    for (ShareSession session : sessions == null ? Set.<ShareSession>of() : sessions) {
+      if (heldUntilNanos.put(session, session.fetchEndNanos(loop.nowNanos()) + RECONNECT_NANOS)
+          != null) {
+        drop(session); // The later hold replaces the earlier one.
+      }
+    }
+  }
+
+  /** Ends the sessions whose workers have not come back, and forgets those that have ended. */
+  void tick(long nowNanos) {
+    byConnection.values().forEach(sessions -> sessions.removeIf(this::hasEnded));
+    for (var held : Map.copyOf(heldUntilNanos).entrySet()) {
+      if (nowNanos - held.getValue() >= 0 || hasEnded(held.getKey())) {
+        heldUntilNanos.remove(held.getKey());
+        drop(held.getKey());
+      }
+    }
+  }
+
+  private boolean hasEnded(ShareSession session) {
+    return node.find(session.key()) != session;
+  }
+
+  private void drop(ShareSession session) {
+    if (session.dropHold() && node.remove(session)) {
+      releaseRecords(session);
     }
   }
 
   /** Nobody waits for the outcome: if the records are not released, their locks end. */
-  private void end(ShareSession session) {
-    slots.release();
+  private void releaseRecords(ShareSession session) {
     List<ShareRequest.Entry> entries =
-        session.fetchedFrom().values().stream()
+        session.lockedPartitions().stream()
             .map(partition -> new ShareRequest.Entry(partition, ShareRequest.Action.DISCONNECT))
             .toList();
     var unused =

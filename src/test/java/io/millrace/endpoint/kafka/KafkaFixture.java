@@ -14,7 +14,6 @@ import io.millrace.testing.SettingPairs;
 import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -40,7 +39,7 @@ final class KafkaFixture extends EndpointFixture {
             listener,
             () -> TestClients.of(metadata, partitions, groups, transactions, shares, null, null),
             fetchSessions,
-            new Semaphore(1),
+            new NodeShareSessions(1),
             new Readers(),
             KafkaGroupRecords::new,
             Map::of,

@@ -12,6 +12,7 @@ import io.vertx.core.Vertx;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
  */
 final class ScriptedShares implements ShareClient {
   final List<ShareRequest> asked = new CopyOnWriteArrayList<>();
+  final AtomicInteger cancelled = new AtomicInteger();
   private volatile Consumer<List<ShareResult>> waiting;
 
   /** Answers the last fetch. */
@@ -44,7 +46,7 @@ final class ScriptedShares implements ShareClient {
 
       @Override
       public void cancel() {
-        // As above.
+        cancelled.incrementAndGet();
       }
     };
   }

@@ -98,15 +98,15 @@ final class SessionRequest {
     ShareSessions sessions = call.connection().loop().shareSessions();
     String member = Objects.requireNonNullElse(memberId, "");
     if (!call.access().allows(READ, GROUP, groupId)) {
-      sessions.revoke(call.connection(), groupId, member);
+      sessions.revoke(call, groupId, member);
       throw Errors.GROUP_AUTHORIZATION_FAILED.exception();
     }
     requireMemberId(member);
     validation.run();
     ShareSession session =
         epoch == ShareSessions.OPENING_EPOCH
-            ? sessions.open(call.connection(), groupId, member)
-            : sessions.next(call.connection(), groupId, member, epoch);
+            ? sessions.open(call, groupId, member)
+            : sessions.next(call, groupId, member, epoch);
     return new SessionRequest(call, session, epoch == ShareSessions.CLOSING_EPOCH, mayRenew);
   }
 
@@ -138,6 +138,23 @@ final class SessionRequest {
    * allow no record.
    */
   void send(ShareLimits limits, int maxWaitMs, Consumer<List<Outcome>> whenDone) {
+    ShareClient.Pending pending;
+    synchronized (session) {
+      pending = exchange(limits, maxWaitMs, whenDone);
+    }
+    if (!call.isAnswered()) {
+      // Once its locks have ended, a session has nothing left to acknowledge.
+      long endNanos = loop.inMs(Math.min(maxWaitMs, lockMs));
+      call.onCancel(
+          () -> {
+            session.onFetchCancelled(endNanos);
+            pending.cancel();
+          });
+    }
+  }
+
+  private ShareClient.Pending exchange(
+      ShareLimits limits, int maxWaitMs, Consumer<List<Outcome>> whenDone) {
     boolean fetches = limits.maxRecords() > 0 && !closes;
     Set<AskedPartition> partitions = new LinkedHashSet<>(listed.keySet());
     partitions.addAll(
@@ -180,30 +197,26 @@ final class SessionRequest {
       }
     }
     entries.addAll(revoked);
-    ShareClient.Pending pending =
-        loop.shares()
-            .exchange(
-                new ShareRequest(
-                    session.worker(),
-                    entries,
-                    limits,
-                    maxWaitMs,
-                    loop.image().version(),
-                    CoordinatorCalls.deadlineNanos(call, maxWaitMs)),
-                results ->
-                    call.guarded(
-                        () -> {
-                          for (int i = 0; i < sent.size(); i++) {
-                            outcomes.add(
-                                outcome(
-                                    sent.get(i),
-                                    stillAllowed(entries.get(i).partition(), results.get(i))));
-                          }
-                          whenDone.accept(outcomes);
-                        }));
-    if (!call.isAnswered()) {
-      call.onCancel(pending::cancel);
-    }
+    return loop.shares()
+        .exchange(
+            new ShareRequest(
+                session.worker(),
+                entries,
+                limits,
+                maxWaitMs,
+                loop.image().version(),
+                CoordinatorCalls.deadlineNanos(call, maxWaitMs)),
+            results ->
+                call.guarded(
+                    () -> {
+                      for (int i = 0; i < sent.size(); i++) {
+                        outcomes.add(
+                            outcome(
+                                sent.get(i),
+                                stillAllowed(entries.get(i).partition(), results.get(i))));
+                      }
+                      whenDone.accept(outcomes);
+                    }));
   }
 
   /**

@@ -70,6 +70,16 @@ final class ShareFetchHandler extends ShareApiHandler<ShareFetchRequestData> {
             request.shareSessionEpoch(),
             request.isRenewAck(),
             () -> validate(request));
+    synchronized (asked.session()) {
+      readPartitions(request, asked);
+    }
+    asked.send(
+        limits(request, call),
+        Math.max(0, request.maxWaitMs()),
+        outcomes -> call.answer(response(outcomes, asked.lockMs())));
+  }
+
+  private static void readPartitions(ShareFetchRequestData request, SessionRequest asked) {
     Set<AskedPartition> partitions = asked.session().partitions();
     for (FetchTopic topic : request.topics()) {
       for (FetchPartition partition : topic.partitions()) {
@@ -91,10 +101,6 @@ final class ShareFetchHandler extends ShareApiHandler<ShareFetchRequestData> {
                     .partitions()
                     .forEach(
                         number -> partitions.remove(AskedPartition.of(topic.topicId(), number))));
-    asked.send(
-        limits(request, call),
-        Math.max(0, request.maxWaitMs()),
-        outcomes -> call.answer(response(outcomes, asked.lockMs())));
   }
 
   private static void validate(ShareFetchRequestData request) {
