@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs ShellCheck on shell files, ESLint on JavaScript, and tsc --checkJs on the JavaScript that ships (src/main and docs). Files in
-# scripts/check/older-files.txt are passed over. Installs what it lacks: ShellCheck with apt, the others into target/lint. Where it
+# Runs ShellCheck on shell files, Flake8 on Python, ESLint on JavaScript, and tsc --checkJs on the JavaScript that ships (src/main and docs). Files in
+# scripts/check/older-files.txt are passed over. Installs what it lacks: ShellCheck and Flake8 with apt, the others into target/lint. Where it
 # cannot, it says "not run".
 #
 #   scripts/lint.sh
@@ -59,14 +59,18 @@ lint() {
 
 check_shell() { shellcheck --external-sources "$@"; }
 
+check_python() { flake8 --max-line-length 140 "$@"; }
+
 files=$(new_files)
 shell=()
 javascript=()
 shipped=()
+python=()
 while IFS= read -r file; do
   case $file in
     src/main/*.js | src/main/*.[cm]js | docs/*.js | docs/*.[cm]js) javascript+=("$file") shipped+=("$file") ;;
     *.js | *.[cm]js) javascript+=("$file") ;;
+    *.py) python+=("$file") ;;
     *) if is_shell "$file"; then shell+=("$file"); fi ;;
   esac
 done <<<"$files"
@@ -74,6 +78,9 @@ done <<<"$files"
 result=0
 if can_run ShellCheck shellcheck; then
   lint ShellCheck check_shell ${shell[@]+"${shell[@]}"}
+fi
+if can_run Flake8 flake8; then
+  lint Flake8 check_python ${python[@]+"${python[@]}"}
 fi
 if can_run 'ESLint and tsc' npm; then
   install_tools

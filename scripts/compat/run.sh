@@ -3,7 +3,7 @@
 #   scripts/compat/run.sh quick     kcat, KafkaJS, an old Java client for some seconds, and one group of four kinds of members: a minute and a half
 #   scripts/compat/run.sh light     the first three of these, which need little CPU
 #   scripts/compat/run.sh group     the last of them
-#   scripts/compat/run.sh all       and clients of the schema registry; Apache Kafka's own: its Java client of six releases, log-ins, its command-line tools, also on three nodes; transactions; the group for longer
+#   scripts/compat/run.sh all       and aiokafka, kafka-python, clients of the schema registry; Apache Kafka's own: its Java client of six releases, log-ins, its command-line tools, also on three nodes; transactions; the group for longer
 # Says what ran and what did not; exit code 1 if a check failed.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -13,7 +13,7 @@ case "${1:-}" in
   quick) clients=(kcat kafkajs kafka-clients mixed-group) ;;
   light) clients=(kcat kafkajs kafka-clients) ;;
   group) clients=(mixed-group) ;;
-  all) clients=(kcat kafkajs schemas mixed-group kafka-clients log-in kafka-tools kafka-cluster transactions) ;;
+  all) clients=(kcat kafkajs python schemas mixed-group kafka-clients log-in kafka-tools kafka-cluster transactions) ;;
   *)
     sed -n '2,7p' "${BASH_SOURCE[0]}" | cut -c3-
     exit 2
@@ -25,6 +25,7 @@ needs() {
   local commands
   case $1 in
     kcat) commands=(kcat) ;;
+    python) commands=(bash) ;; # It brings its own Python.
     kafkajs | schemas | mixed-group) commands=(npm) ;;
     log-in | transactions) commands=(mvn:maven kcat npm) ;;
     *) commands=(mvn:maven) ;;
