@@ -119,7 +119,7 @@ final class Broker implements AutoCloseable {
    * Kafka's controller answers before its broker knows of a change. The broker applies changes in order, and shows each before it acts
    * on it. So it has acted on everything once it shows the second of two later changes.
    */
-  private void awaitMetadata() {
+  void awaitMetadata() {
     for (int i = 0; i < 2; i++) {
       String name = "consumer.session.timeout.ms";
       String value = Integer.toString(45_001 + barriers++ % 10_000);

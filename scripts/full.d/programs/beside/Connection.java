@@ -1,6 +1,7 @@
 package beside;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -49,17 +50,18 @@ final class Connection implements AutoCloseable {
 
   /** Sends the requests in one write, so that a broker cannot close the connection between them. */
   void send(Request... requests) {
-    ByteBuffer frames = ByteBuffer.allocate(1 << 16);
+    ByteArrayOutputStream frames = new ByteArrayOutputStream();
     for (Request request : requests) {
       short version = (short) request.version();
       RequestHeader header = new RequestHeader(request.api(), version, request.clientId(), request.api().id);
-      int start = frames.position();
-      frames.putInt(0).put(MessageUtil.toByteBufferAccessor(header.data(), header.headerVersion()).buffer());
-      struct(request.api().messageType.requestSchemas()[version], request.fields()).writeTo(frames);
-      frames.putInt(start, frames.position() - start - Integer.BYTES);
+      Struct body = struct(request.api().messageType.requestSchemas()[version], request.fields());
+      ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + header.size() + body.sizeOf());
+      frame.putInt(frame.capacity() - Integer.BYTES).put(MessageUtil.toByteBufferAccessor(header.data(), header.headerVersion()).buffer());
+      body.writeTo(frame);
+      frames.writeBytes(frame.array());
     }
     try {
-      socket.getOutputStream().write(frames.array(), 0, frames.position());
+      frames.writeTo(socket.getOutputStream());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

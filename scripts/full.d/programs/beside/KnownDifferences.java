@@ -29,12 +29,12 @@ final class KnownDifferences {
   private static List<List<Known>> ofErrors() {
     return List.of(
         row("`ApiVersions`",
-            d -> d.is("ApiVersions api_keys", ".*api_key=(34|3[89]|4[01]|5[57]|64|8[013-7]|9[3-9]),.*", "absent"),
+            d -> d.is("ApiVersions api_keys", ".*api_key=(57|9[3-9]),.*", "absent"),
             d -> d.path().equals("api_keys[18].max_version"),
-            d -> d.is("ApiVersions .*_features", ".*name=(metadata|kraft|eligible.leader.replicas).version.*", "absent"),
-            d -> d.path().matches(".*_features\\[share.version].m(in|ax)_version(_level)?"),
+            d -> d.is("ApiVersions .*_features", ".*name=(kraft|eligible.leader.replicas).version.*", "absent"),
+            d -> d.path().matches(".*_features\\[(share|metadata).version].m(in|ax)_version(_level)?"),
             d -> d.isAt("ApiVersions finalized_features_epoch")),
-        row("Error messages", d -> d.isAt(".*error_message")),
+        row("Error messages", d -> d.isAt(".*error_message") && !d.is(ANY, "null", "")),
         row("Fields beside an error code", Difference::isBesideError),
         row("A request with two faults",
             d -> d.isError("CreateTopics", "TOPIC_ALREADY_EXISTS", "INVALID_.*") && d.hasMistake(),
@@ -130,7 +130,9 @@ final class KnownDifferences {
             d -> d.isError("Fetch", "INCONSISTENT_TOPIC_ID|UNKNOWN_TOPIC_OR_PARTITION", "UNKNOWN_TOPIC_ID")
                 && d.request().fields().number("session_epoch") > 0),
         row("An idempotent producer that a partition does not know",
-            d -> d.isError("Produce", "NONE|OUT_OF_ORDER_SEQUENCE_NUMBER", "UNKNOWN_PRODUCER_ID")),
+            d -> d.isError("Produce", "NONE|OUT_OF_ORDER_SEQUENCE_NUMBER", "UNKNOWN_PRODUCER_ID")
+                && d.request().toString().contains("transactional=true"),
+            d -> d.isError("Produce", "NONE", "NOT_ENOUGH_REPLICAS") && d.asked("after_refusal", true) && d.asked("transactional_id", null)),
         row("A batch that is sent again",
             d -> d.is("Produce .*log_append_time_ms", "\\d+", "-1"),
             d -> d.isError("Produce", "NONE", "OUT_OF_ORDER_SEQUENCE_NUMBER") && (d.after("sent again") || d.asked("same_sequences", true))
