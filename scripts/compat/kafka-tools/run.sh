@@ -199,6 +199,13 @@ versions_tool() {
   has 'ConsumerGroupHeartbeat\(68\): 0 to 1' "$scratch/versions"
 }
 
+quorum_tools() {
+  tool $T.MetadataQuorumCommand --bootstrap-server "$bootstrap" describe --status >"$scratch/quorum"
+  has 'CurrentVoters: +\[\{"id": [0-9]+' "$scratch/quorum"
+  tool $T.FeatureCommand --bootstrap-server "$bootstrap" describe >"$scratch/features"
+  has 'metadata.version.*FinalizedVersionLevel: 4\.' "$scratch/features"
+}
+
 log_dirs_tool() {
   local topic=dirs-$tag
   topics --create --topic "$topic" --partitions 1
@@ -239,6 +246,7 @@ check "quotas of users, client ids and addresses" quota_tool
 check "producer-perf and consumer-perf" perf_tools
 check "verifiable producer and consumer" verifiable_tools
 check "broker-api-versions" versions_tool
+check "metadata-quorum and features" quorum_tools
 check "log-dirs" log_dirs_tool
 if [ -z "${BOOTSTRAP:-}" ] || [ -n "${SEGMENT:-}" ]; then
   check "DumpLogSegments reads our segments and indexes" dump_tool

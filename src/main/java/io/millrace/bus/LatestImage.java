@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class LatestImage {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile ClusterImage image = ClusterImage.empty();
+  private volatile long controllerTerm;
 
   /** Adds a listener, which is called by whoever sets an image. */
   public void onChange(Runnable listener) {
@@ -20,6 +21,15 @@ public final class LatestImage {
 
   public ClusterImage get() {
     return image;
+  }
+
+  /** The term of the newest controller in the metadata log; it may be ahead of the image. */
+  public long controllerTerm() {
+    return controllerTerm;
+  }
+
+  public void setControllerTerm(long term) {
+    controllerTerm = term;
   }
 
   /** Replaces the image; an older one is an error of the caller. */

@@ -358,7 +358,11 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private Map<String, NodeReportVerticle.Source> reports(ShardsStep shards, RestoreStep restores) {
     NodeLoad load =
         new NodeLoad(
-            loops.vertx(), shards.topicMeters(), data.directory().path(), TimeSource.SYSTEM);
+            loops.vertx(),
+            shards.topicMeters(),
+            data.directory().path(),
+            metadata.latest(),
+            TimeSource.SYSTEM);
     StoreStatuses stores =
         new StoreStatuses(
             store.store(), shards.tierStatus(), backup::status, settings, TimeSource.SYSTEM);

@@ -12,9 +12,17 @@ import io.vertx.core.json.JsonObject;
  * @param cpu the share of all processors that it uses, 0 to 1
  * @param diskBytes the size of the disk with the data directory
  * @param usedBytes of that disk, by anyone
+ * @param metadataEndOffset one more than the last metadata entry that it has applied; -1 if unknown
+ * @param controllerTerm the term of the controller that it knows; -1 if unknown
  */
 public record LoadReport(
-    Traffic traffic, long startedMs, double cpu, long diskBytes, long usedBytes) {
+    Traffic traffic,
+    long startedMs,
+    double cpu,
+    long diskBytes,
+    long usedBytes,
+    long metadataEndOffset,
+    long controllerTerm) {
   public static final String NAME = "load";
 
   /** Asks all nodes. */
@@ -23,13 +31,17 @@ public record LoadReport(
   }
 
   public JsonObject toJson() {
-    return traffic
-        .toJson()
-        .put("recordsBytes", traffic.sizeBytes())
-        .put("startedMs", startedMs)
-        .put("cpu", cpu)
-        .put("diskBytes", diskBytes)
-        .put("usedBytes", usedBytes);
+    JsonObject json =
+        traffic
+            .toJson()
+            .put("recordsBytes", traffic.sizeBytes())
+            .put("startedMs", startedMs)
+            .put("cpu", cpu)
+            .put("diskBytes", diskBytes)
+            .put("usedBytes", usedBytes);
+    return metadataEndOffset < 0
+        ? json
+        : json.put("metadataEndOffset", metadataEndOffset).put("controllerTerm", controllerTerm);
   }
 
   static LoadReport of(JsonObject json) {
@@ -38,6 +50,8 @@ public record LoadReport(
         json.getLong("startedMs", 0L),
         json.getDouble("cpu", 0.0),
         json.getLong("diskBytes", 0L),
-        json.getLong("usedBytes", 0L));
+        json.getLong("usedBytes", 0L),
+        json.getLong("metadataEndOffset", -1L),
+        json.getLong("controllerTerm", -1L));
   }
 }

@@ -60,6 +60,7 @@ public final class MetadataVerticle extends VerticleBase {
             new Controller(
                 settings, environment.random(), environment.memory(), environment.ignoresCase()),
             state -> {
+              environment.latest().setControllerTerm(state.controllerTerm());
               meters.onCommitted(state.cluster(), true);
               publications.committed(state.cluster());
             },

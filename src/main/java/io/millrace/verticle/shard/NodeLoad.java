@@ -1,5 +1,6 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.bus.LatestImage;
 import io.millrace.bus.report.LoadReport;
 import io.millrace.bus.report.TopicReport;
 import io.millrace.bus.report.Traffic;
@@ -32,6 +33,7 @@ public final class NodeLoad {
   private final Vertx vertx;
   private final TopicMeters topics;
   private final Path data;
+  private final LatestImage metadata;
   private final TimeSource time;
   private final long startedMs;
   private Sample before;
@@ -48,10 +50,12 @@ public final class NodeLoad {
    *
    * @param data the data directory
    */
-  public NodeLoad(Vertx vertx, TopicMeters topics, Path data, TimeSource time) {
+  public NodeLoad(
+      Vertx vertx, TopicMeters topics, Path data, LatestImage metadata, TimeSource time) {
     this.vertx = vertx;
     this.topics = topics;
     this.data = data;
+    this.metadata = metadata;
     this.time = time;
     this.startedMs = time.wallClockMs();
     this.last = sample();
@@ -103,7 +107,9 @@ public final class NodeLoad {
         startedMs,
         busy.toNanos() / 1e9 / seconds(then, now) / processors(),
         disk.getTotalSpace(),
-        disk.getTotalSpace() - disk.getUsableSpace());
+        disk.getTotalSpace() - disk.getUsableSpace(),
+        metadata.get().version() + 1,
+        metadata.controllerTerm());
   }
 
   private static int processors() {

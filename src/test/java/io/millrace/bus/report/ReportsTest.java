@@ -135,7 +135,7 @@ class ReportsTest {
                 .topics())
         .isEqualTo(Map.of("idle", Traffic.NONE, "t", new Traffic(8, 0, 2.5, 0, 0)));
     assertThat(read("load ", load, LoadReport::ask, LoadReport::toJson))
-        .isEqualTo(new LoadReport(new Traffic(8, 1, 2, 3, 4), 5, 0.5, 7, 6));
+        .isEqualTo(new LoadReport(new Traffic(8, 1, 2, 3, 4), 5, 0.5, 7, 6, -1, -1));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.kafka;
 
+import static io.millrace.endpoint.kafka.UnknownProducerIT.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Http;
@@ -12,15 +13,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData.UserName;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -72,6 +78,62 @@ final class ClusterAnswersIT {
         assertThat(errorOf(user, cluster.port(node))).as("%s on %s", user, node).isZero();
       }
     }
+  }
+
+  @Test
+  @Order(1)
+  void shouldDescribeTheVotersOfTheMetadataLog() {
+    // when // then
+    KafkaCluster.until(
+        "three voters have all metadata",
+        () -> {
+          var quorum = KafkaBroker.await(cluster.admin().describeMetadataQuorum().quorumInfo());
+          return quorum.leaderId()
+                  == KafkaBroker.await(cluster.admin().describeCluster().controller()).id()
+              && quorum.leaderEpoch() > 0
+              && quorum.voters().stream()
+                      .filter(voter -> voter.logEndOffset() == quorum.highWatermark())
+                      .count()
+                  == NODES;
+        });
+  }
+
+  @Test
+  @Order(1)
+  void shouldKeepAProducersOrderWhenTheLeaderChangesBetweenItsFirstBatches() throws Exception {
+    // given: the first batch of producer 1 is misrouted, and that of 2 goes to the former leader
+    cluster.createOn("handed-over", 1, 2);
+    elect("handed-over", 1, 2);
+    try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", cluster.port(2))) {
+      assertThat(send(client, "handed-over", 1, 7)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+
+      // when
+      elect("handed-over", 2, 1);
+
+      // then
+      for (int producer = 1; producer <= 2; producer++) {
+        assertThat(send(client, "handed-over", producer, 8)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(send(client, "handed-over", producer, 7)).isEqualTo(Errors.NONE);
+        assertThat(send(client, "handed-over", producer, 8)).isEqualTo(Errors.NONE);
+      }
+    }
+    KafkaBroker.await(cluster.admin().deleteTopics(List.of("handed-over")).all());
+  }
+
+  private static void elect(String topic, int leader, int follower) {
+    TopicPartition partition = new TopicPartition(topic, 0);
+    List<Integer> replicas = List.of(leader, follower);
+    KafkaBroker.await(
+        cluster
+            .admin()
+            .alterPartitionReassignments(
+                Map.of(partition, Optional.of(new NewPartitionReassignment(replicas))))
+            .all());
+    cluster.partition(
+        topic, seen -> seen.replicaNodes().equals(replicas) && seen.isrNodes().size() == 2);
+    KafkaBroker.await(
+        cluster.admin().electLeaders(ElectionType.PREFERRED, Set.of(partition)).partitions());
+    cluster.partition(topic, seen -> seen.leaderId() == leader);
   }
 
   @Test

@@ -104,7 +104,11 @@ class KafkaAccessIT {
 
     // then
     assertThat(existing).isEqualTo(missing);
-    if (!NOT_REFUSED.contains(api)) {
+    if (api.name().matches(".*_DELEGATION_TOKEN")) {
+      assertThat(existing).contains("errorCode=" + Errors.DELEGATION_TOKEN_AUTH_DISABLED.code());
+    } else if (api.name().matches(".*_RAFT_VOTER|UNREGISTER_BROKER")) {
+      assertThat(existing).contains("errorCode=" + Errors.UNSUPPORTED_VERSION.code());
+    } else if (!NOT_REFUSED.contains(api)) {
       assertThat(existing).containsPattern(REFUSED);
     }
     assertThat(server.groups.asked).isEmpty();

@@ -3,6 +3,7 @@ package io.millrace.endpoint.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.Await;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
@@ -39,18 +41,24 @@ import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.LogDirNotFoundException;
 import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -449,6 +457,84 @@ class KafkaAdminIT {
       client.send(ApiMessageType.STREAMS_GROUP_HEARTBEAT, 0, 1, request);
       return (StreamsGroupHeartbeatResponseData)
           client.receive(ApiMessageType.STREAMS_GROUP_HEARTBEAT, 0, 1);
+    }
+  }
+
+  @Test
+  void shouldCreateATopicWithThrottledReplicasAndWithoutAnErrorMessage() throws Exception {
+    // given
+    var topic =
+        new CreateTopicsRequestData.CreatableTopic()
+            .setName("throttled")
+            .setNumPartitions(1)
+            .setReplicationFactor((short) 1);
+    topic
+        .configs()
+        .add(
+            new CreateTopicsRequestData.CreatableTopicConfig()
+                .setName("leader.replication.throttled.replicas")
+                .setValue("*"));
+    var request = new CreateTopicsRequestData();
+    request.topics().add(topic);
+    try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", broker.port())) {
+      // when
+      client.send(ApiMessageType.CREATE_TOPICS, 3, 1, request);
+
+      // then
+      var response = (CreateTopicsResponseData) client.receive(ApiMessageType.CREATE_TOPICS, 3, 1);
+      assertThat(response.topics().find("throttled").errorMessage()).isNull();
+      assertThat(response.topics().find("throttled").errorCode()).isZero();
+    }
+  }
+
+  @Test
+  void shouldMoveAReplicaOnlyToItsOwnDirectory() {
+    // given
+    await(admin.createTopics(List.of(new NewTopic("unmoved", 1, (short) 1))).all());
+    var replica = new TopicPartitionReplica("unmoved", 0, nodeId());
+    String own =
+        await(admin.describeReplicaLogDirs(List.of(replica)).all())
+            .get(replica)
+            .getCurrentReplicaLogDir();
+
+    // when // then
+    assertThat(admin.alterReplicaLogDirs(Map.of(replica, own)).all()).succeedsWithin(Await.LIMIT);
+    assertThat(admin.alterReplicaLogDirs(Map.of(replica, "/other")).all())
+        .failsWithin(Await.LIMIT)
+        .withThrowableThat()
+        .withCauseInstanceOf(LogDirNotFoundException.class);
+  }
+
+  @Test
+  void shouldDescribeASingleNodeAsItsOwnQuorum() {
+    // when
+    var quorum = await(admin.describeMetadataQuorum().quorumInfo());
+
+    // then
+    assertThat(quorum.leaderId()).isEqualTo(nodeId());
+    assertThat(quorum.voters()).extracting(voter -> voter.replicaId()).containsExactly(nodeId());
+    assertThat(quorum.highWatermark())
+        .isPositive()
+        .isEqualTo(quorum.voters().get(0).logEndOffset());
+  }
+
+  /** The condition under which franz-go and the consoles built on it show a version of 4. */
+  @Test
+  void shouldListTheApisOfKafka42() throws Exception {
+    // given
+    var optional =
+        List.of(
+            ApiKeys.UPDATE_FEATURES, ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, ApiKeys.PUSH_TELEMETRY);
+    try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", broker.port())) {
+      // when
+      client.send(ApiMessageType.API_VERSIONS, 0, 1, new ApiVersionsRequestData());
+
+      // then
+      var listed = (ApiVersionsResponseData) client.receive(ApiMessageType.API_VERSIONS, 0, 1);
+      assertThat(ApiKeys.brokerApis())
+          .filteredOn(
+              api -> api.id <= ApiKeys.DELETE_SHARE_GROUP_OFFSETS.id && !optional.contains(api))
+          .allMatch(api -> listed.apiKeys().find(api.id) != null);
     }
   }
 }

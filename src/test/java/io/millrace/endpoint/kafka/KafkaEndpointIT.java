@@ -58,9 +58,10 @@ class KafkaEndpointIT {
         assertThat(answer.apiKeys().find(ApiMessageType.METADATA.apiKey())).isNotNull();
         // Java clients 3.3 to 3.7, which ask in version 3, cannot read a range that begins at 0.
         assertThat(answer.supportedFeatures())
-            .hasSize(version < 4 ? 0 : 4)
-            .allMatch(feature -> feature.minVersion() == 0);
-        assertThat(answer.finalizedFeatures()).hasSize(version < 3 ? 0 : 4);
+            .hasSize(version < 3 ? 0 : version < 4 ? 1 : 5)
+            .allMatch(
+                feature -> (feature.minVersion() > 0) == feature.name().equals("metadata.version"));
+        assertThat(answer.finalizedFeatures()).hasSize(version < 3 ? 0 : 5);
       }
     }
   }

@@ -37,11 +37,12 @@ class KafkaFeaturesIT {
     ApiVersionsResponseData after = told();
 
     // then: running clients notice by the epoch
-    assertThat(features(before)).containsExactly("group.version");
+    assertThat(features(before)).containsExactly("metadata.version", "group.version");
     assertThat(before.apiKeys().find(ApiMessageType.END_TXN.apiKey())).isNull();
     assertThat(before.apiKeys().find(ApiMessageType.STREAMS_GROUP_HEARTBEAT.apiKey())).isNull();
     assertThat(features(after))
-        .containsExactly("group.version", "transaction.version", "streams.version");
+        .containsExactly(
+            "metadata.version", "group.version", "transaction.version", "streams.version");
     assertThat(after.finalizedFeatures().find("transaction.version").maxVersionLevel())
         .isEqualTo((short) 2);
     assertThat(after.apiKeys().find(ApiMessageType.END_TXN.apiKey())).isNotNull();

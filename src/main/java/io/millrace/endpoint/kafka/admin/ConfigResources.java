@@ -19,7 +19,6 @@ import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,13 +44,6 @@ final class ConfigResources {
                   .doc("How often clients push metrics."),
               Setting.list("match", List.of()).doc("Which clients push metrics.")),
           Map.of());
-
-  /**
-   * Kafka's tools name the replicas that a move throttles. Here that is every replica that is being
-   * added, so the lists are accepted and not kept.
-   */
-  private static final List<String> THROTTLED_REPLICAS =
-      List.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
 
   private static final String LEADER_RATE = "leader.replication.throttled.rate";
 
@@ -202,18 +194,10 @@ final class ConfigResources {
       Consumer<ConfigChanges> changing) {
     ConfigChanges collected = new ConfigChanges(topic.settings());
     changing.accept(collected);
-    THROTTLED_REPLICAS.forEach(
-        name -> collected.remove(name).ifPresent(list -> checkReplicas(name, list)));
+    ThrottledReplicas.discard(collected::remove);
     Map<String, String> changes = collected.checked();
     return changes.isEmpty() || validateOnly
         ? Future.succeededFuture()
         : access.controller().alterTopic(topic.name(), changes);
-  }
-
-  private static void checkReplicas(String name, String list) {
-    if (!Arrays.stream(list.split(",")).allMatch(each -> each.trim().matches("\\*|\\d+:\\d+|"))) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG, name + " is neither * nor a list of partition:broker");
-    }
   }
 }

@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
@@ -168,6 +169,7 @@ final class CreateTopicsHandler extends ApiHandler<CreateTopicsRequestData> {
                   config.name(),
                   ConfigChanges.spelledHere(DEFAULTS, config.name(), config.value()));
             });
+    ThrottledReplicas.discard(name -> Optional.ofNullable(settings.remove(name)));
     return settings;
   }
 
@@ -175,6 +177,7 @@ final class CreateTopicsHandler extends ApiHandler<CreateTopicsRequestData> {
     CreatableTopicResult result =
         new CreatableTopicResult()
             .setName(topic.name().value())
+            .setErrorMessage(null)
             .setTopicId(TopicIds.uuid(topic.id()));
     if (!access.allows(DESCRIBE_CONFIGS, TOPIC, topic.name().value())) {
       return result.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());

@@ -33,6 +33,12 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData> {
   /** Each transaction has an epoch of its own (KIP-890). */
   private static final String TRANSACTION_FEATURE = "transaction.version";
 
+  /** The Kafka release that consoles show. It is unrelated to Millrace's own metadata versions. */
+  private static final String METADATA_FEATURE = "metadata.version";
+
+  /** Kafka's 4.2-IV1, the first level with both share groups and Streams groups. */
+  private static final int KAFKA_METADATA_LEVEL = 29;
+
   private static final String NAME_PATTERN = "[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?";
 
   ApiVersionsHandler(KafkaLoop loop) {
@@ -50,6 +56,7 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData> {
     response
         .setApiKeys(loop.apis().versions())
         .setFinalizedFeaturesEpoch(loop.image().metadataVersion());
+    addFeature(response, call.version(), METADATA_FEATURE, KAFKA_METADATA_LEVEL);
     addFeature(response, call.version(), GROUP_FEATURE, 1);
     if (loop.image().supports(Feature.TRANSACTIONS)) {
       addFeature(response, call.version(), TRANSACTION_FEATURE, 2);
@@ -65,13 +72,14 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData> {
 
   private static void addFeature(
       ApiVersionsResponseData response, short version, String name, int level) {
-    if (version >= FEATURES_FROM_0_VERSION) {
+    int lowest = name.equals(METADATA_FEATURE) ? level : 0;
+    if (lowest > 0 || version >= FEATURES_FROM_0_VERSION) {
       response
           .supportedFeatures()
           .add(
               new SupportedFeatureKey()
                   .setName(name)
-                  .setMinVersion((short) 0)
+                  .setMinVersion((short) lowest)
                   .setMaxVersion((short) level));
     }
     response
