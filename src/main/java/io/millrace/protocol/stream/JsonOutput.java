@@ -122,7 +122,7 @@ final class JsonOutput {
       from = 0;
     }
     int to = from + value.remaining();
-    if (JsonText.isUtf8(bytes, from, to)) {
+    if (JsonText.isUtf8(bytes, from, to) && !JsonText.isTooLargeEscaped(bytes, from, to)) {
       target.writeByte('"').writeByte(':');
       JsonText.writeQuoted(target, bytes, from, to);
     } else {

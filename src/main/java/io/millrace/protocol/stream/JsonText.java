@@ -15,6 +15,7 @@ import java.util.Base64;
  */
 final class JsonText {
   private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
+  private static final int LARGE_TEXT_BYTES = 8 << 20;
   private static final int MAX_LONG_DIGITS = 20;
   private static final byte[] SMALLEST_LONG =
       Long.toString(Long.MIN_VALUE).getBytes(StandardCharsets.US_ASCII);
@@ -62,6 +63,21 @@ final class JsonText {
     }
     target.writeBytes(utf8, runStart, to - runStart);
     target.writeByte('"');
+  }
+
+  /**
+   * Whether a text is above 8 MiB and more than a sixteenth of it is control characters. Each takes
+   * six bytes in JSON, so a large record of zeros would exhaust the heap.
+   */
+  static boolean isTooLargeEscaped(byte[] utf8, int from, int to) {
+    if (to - from <= LARGE_TEXT_BYTES) {
+      return false;
+    }
+    int controls = 0;
+    for (int at = from; at < to; at++) {
+      controls += ESCAPES[utf8[at] & 0xFF] == 'u' ? 1 : 0;
+    }
+    return controls > (to - from) / 16;
   }
 
   private static void writeEscape(ByteBuf target, byte plain, byte escape) {

@@ -53,6 +53,19 @@ final class JsonRecordsTest {
   }
 
   @Test
+  void shouldWriteALargeValueOfControlCharactersInBase64() {
+    // given
+    RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 100);
+    builder.append(5, bytes(0), ByteBuffer.allocate(9 << 20), List.of());
+
+    // when
+    String body = body(at(0, builder), 0, 1);
+
+    // then
+    assertThat(body.substring(0, 200)).contains("\"key\":", "\"valueBase64\":\"AAAA");
+  }
+
+  @Test
   void shouldShowContentThatNamesItsSchema() {
     // given
     ContentDecoder decoder =
