@@ -12,6 +12,7 @@ import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.LiveSettings;
 import io.millrace.model.config.LoggerSettings;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.TopicDefaults;
@@ -110,7 +111,7 @@ final class BrokerSettingRules {
       checkAtMost(
           size,
           next.topicDefaults().get(TopicSettings.MAX_MESSAGE_BYTES),
-          next.get(request),
+          RequestSizes.topicLimitBytes(next.ofBroker()),
           request.name());
     }
     String tiered = TopicDefaults.brokerWide(TopicSettings.REMOTE_STORAGE_ENABLE);

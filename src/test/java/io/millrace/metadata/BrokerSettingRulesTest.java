@@ -134,7 +134,6 @@ class BrokerSettingRulesTest {
            9 | max.connections                  | 1         | there is no broker 9
           -1 | num.partitions                   | 10001     | at most 10000 (max.partitions.per.topic)
           -1 | default.replication.factor       | 4         | at most 3 (the number of brokers
-          -1 | message.max.bytes                | 9000000   | (socket.request.max.bytes)
            1 | max.connections.per.ip.overrides | 10.0.0.1  | expected address:number
            1 | max.connections.per.ip.overrides | ','       | lists nothing
           -1 | logger.root                      | loud      | expected one of trace
@@ -150,6 +149,18 @@ class BrokerSettingRulesTest {
     // then
     assertThat(refused.toString()).contains(reason);
     assertThat(rules.controller.pendingProposals()).isZero();
+  }
+
+  @Test
+  void shouldAcceptALargeDefaultMessageSize() {
+    // when
+    int changed =
+        rules.take(
+            rules.controller.alterBrokerSettings(
+                CLUSTER, Map.of("message.max.bytes", "104857600"), true));
+
+    // then
+    assertThat(changed).isOne();
   }
 
   @Test
