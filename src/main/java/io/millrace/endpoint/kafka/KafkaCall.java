@@ -166,6 +166,13 @@ public final class KafkaCall {
     }
   }
 
+  /** Reports a refusal whose response has no field for its reason, if a limit is the cause. */
+  public void onRefused(String reason) {
+    if (LimitErrors.namesLimit(reason)) {
+      connection.onLimit(reason);
+    }
+  }
+
   /** Sets the action to run if the connection closes before the response. */
   public void onCancel(Runnable action) {
     cancel = action;

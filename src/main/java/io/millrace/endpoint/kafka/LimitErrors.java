@@ -30,7 +30,7 @@ final class LimitErrors {
   private LimitErrors() {}
 
   static boolean namesLimit(String message) {
-    return SETTINGS.stream().anyMatch(message::contains);
+    return !message.isEmpty() && SETTINGS.stream().anyMatch(message::contains);
   }
 
   /** The limit behind the first error of a response, with its setting; empty for other errors. */

@@ -80,6 +80,9 @@ public final class OffsetCommits {
           for (int i = 0; i < errorCodes.size(); i++) {
             GroupError error =
                 done.error().isError() ? done.error() : done.partitions().get(i).error();
+            if (error.isError()) {
+              call.onRefused(error.reason());
+            }
             errorCodes.get(i).accept(errors.apply(error.code()).code());
           }
           call.answer(response);

@@ -20,6 +20,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -101,6 +102,25 @@ final class KafkaLimitsIT {
 
     // then
     awaitWhy("Client deploy exceeds a limit", "max.partitions.per.topic");
+  }
+
+  @Test
+  void shouldNameTheSettingOfARefusalWhoseResponseHasNoMessage(@TempDir Path folder)
+      throws Exception {
+    try (KafkaBroker full = new KafkaBroker(folder, "max.partitions", "1");
+        LogLines log = new LogLines(Refusals.class);
+        RawKafkaClient client = new RawKafkaClient("127.0.0.1", full.port())) {
+      // when
+      for (String topic : List.of("first", "second")) {
+        var asked = new MetadataRequestData.MetadataRequestTopic().setName(topic);
+        client.send(
+            ApiMessageType.METADATA, 4, 1, new MetadataRequestData().setTopics(List.of(asked)));
+        client.receive(ApiMessageType.METADATA, 4, 1);
+      }
+
+      // then
+      assertThat(log.all()).singleElement().asString().contains("client=raw", "(max.partitions)");
+    }
   }
 
   @Test

@@ -59,6 +59,7 @@ final class JoinGroupHandler extends ApiHandler<JoinGroupRequestData> {
   }
 
   private static void answer(KafkaCall call, GroupReply.Joined joined) {
+    call.onRefused(joined.error().reason());
     String protocolName = joined.protocolName();
     boolean nullable = call.version() >= NULLABLE_PROTOCOL_VERSION;
     call.answer(

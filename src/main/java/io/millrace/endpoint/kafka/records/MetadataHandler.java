@@ -120,6 +120,7 @@ final class MetadataHandler extends ApiHandler<MetadataRequestData> {
     }
     return creation
         .findOrCreate(name, access)
+        .onFailure(failure -> call.onRefused(String.valueOf(failure.getMessage())))
         .map(MetadataHandler::described)
         .otherwise(failure -> failed(text, creation.errorOf(name, failure)));
   }

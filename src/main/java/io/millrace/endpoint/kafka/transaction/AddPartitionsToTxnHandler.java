@@ -127,6 +127,7 @@ final class AddPartitionsToTxnHandler extends TransactionHandler<AddPartitionsTo
   private Future<Errors> ask(TransactionRequest<TransactionReply.Done> request, KafkaCall call) {
     return call.transactions()
         .ask(request, loop.deadlineNanos())
+        .onSuccess(reply -> call.onRefused(reply.reason()))
         .map(reply -> error(reply.error(), call.version(), FENCED_VERSION, ABORTABLE_VERSION))
         .otherwise(failure -> KafkaErrors.of(CoordinatorCalls.undecided(failure)));
   }
