@@ -583,11 +583,14 @@
 # How long a leader holds a follower's fetch when there are no new records. [int, ms, 1 to 60000]
 #replica.fetch.wait.max.ms: 500
 
-# A follower abandons a fetch whose reply takes this much longer than the wait time. [int, ms, 10 to 60000]
+# A follower abandons a fetch whose reply takes this much longer than the wait time, unless records are still arriving. [int, ms, 10 to 60000]
 #replica.fetch.timeout.ms: 2000
 
-# Maximum size of batches in one reply to a follower, but always one whole batch; reduced down to 16384 while round trips are slow. [int, bytes, 16384 to 16777216]
-#replica.fetch.response.max.bytes: 131072
+# Maximum size of batches in one reply to a follower, but always one whole batch; less on slow or short links. [int, bytes, 16384 to 16777216]
+#replica.fetch.response.max.bytes: 8388608
+
+# Memory for records in flight between replicas, half for each direction; small fetches and single batches always pass. [long, bytes, 1048576 to 1099511627776]
+#replica.fetch.memory.bytes: 33554432
 
 # Delay before a follower retries a failed fetch; it doubles with each further failure. [int, ms, 1 to 60000]
 #replica.fetch.backoff.ms: 50

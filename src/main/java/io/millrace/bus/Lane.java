@@ -8,6 +8,7 @@ import io.millrace.bus.request.HelloRequest;
 import io.millrace.bus.request.MetadataFetchReply;
 import io.millrace.bus.request.MetadataFetchRequest;
 import io.millrace.bus.request.RaftEnvelope;
+import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ReplyBatch;
 
 /**
@@ -16,6 +17,14 @@ import io.millrace.bus.request.ReplyBatch;
  */
 enum Lane {
   RECORDS(0),
+  /** The fetches of followers, which also acknowledge records. */
+  FETCHES(0),
+  /** Records for in-sync replicas, while {@link ReplyMemory} has no room. */
+  IN_SYNC(0),
+  /** Records for replicas that are catching up, while {@link ReplyMemory} has no room. */
+  CATCH_UP(0),
+  /** Batches that are too large for {@link ReplyMemory}; a follower gets one at a time. */
+  OVERSIZED(0),
 
   /** Requests to the controller and its replies, and fetches from the metadata log. */
   CONTROL(0),
@@ -38,6 +47,8 @@ enum Lane {
   static Lane of(BusMessage message) {
     if (message instanceof RaftEnvelope) {
       return METADATA_LOG;
+    } else if (message instanceof ReplicaFetchRequest) {
+      return FETCHES;
     } else if (message instanceof ReplyBatch mail) {
       for (BusMessage reply : mail.replies()) {
         if (!isControl(reply)) {

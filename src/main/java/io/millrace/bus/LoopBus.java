@@ -5,6 +5,7 @@ import io.millrace.bus.request.Addresses;
 import io.millrace.bus.request.BusReply;
 import io.millrace.bus.request.MetadataReply;
 import io.millrace.bus.request.ReplyBatch;
+import io.millrace.model.ReplyRoute;
 import io.millrace.model.TimeSource;
 import io.netty.util.collection.LongObjectHashMap;
 import io.vertx.core.Future;
@@ -12,7 +13,9 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -33,7 +36,9 @@ public final class LoopBus implements AutoCloseable {
   private final Address<ReplyBatch> address;
   private final TypedBus.Registration registration;
   private final Optional<Address<ReplyBatch>> nodeAddress;
-  private final Optional<TypedBus.Registration> nodeRegistration;
+  private final int number;
+  private final Map<ReplyRoute, Address<ReplyBatch>> routed = new HashMap<>();
+  private final List<TypedBus.Registration> nodeRegistrations = new ArrayList<>();
   private final LongObjectHashMap<Pending> pending = new LongObjectHashMap<>();
   private final List<Consumer<MetadataReply.ImageChanged>> imageListeners = new ArrayList<>();
   private final HeldReplies held = new HeldReplies();
@@ -46,11 +51,14 @@ public final class LoopBus implements AutoCloseable {
     this.bus = bus;
     this.time = time;
     this.limits = limits;
-    int number = bus.nextLoop();
+    this.number = bus.nextLoop();
     this.address = Addresses.loop(number);
     this.registration = bus.consume(address, this::onMail);
     this.nodeAddress = bus.selfKey().map(key -> Addresses.nodeLoop(key, number));
-    this.nodeRegistration = nodeAddress.map(mine -> bus.consume(mine, this::onMail));
+    if (nodeAddress.isPresent()) {
+      nodeRegistrations.add(bus.consume(nodeAddress.get(), this::onMail));
+      routed.put(ReplyRoute.CONTROL, listen(ReplyRoute.CONTROL));
+    }
     bus.openLoop(address, held);
     this.alarm = new Alarm(vertx, time, limits.tickMs(), this::expire);
   }
@@ -76,6 +84,18 @@ public final class LoopBus implements AutoCloseable {
   public Address<ReplyBatch> nodeAddress() {
     return nodeAddress.orElseThrow(
         () -> new IllegalStateException("a single-node bus has no address for other nodes"));
+  }
+
+  /** The address for replies of other nodes that are to take this route. */
+  public Address<ReplyBatch> nodeAddress(ReplyRoute route) {
+    return routed.computeIfAbsent(route, this::listen);
+  }
+
+  private Address<ReplyBatch> listen(ReplyRoute route) {
+    Address<ReplyBatch> mine =
+        Addresses.nodeLoop(Addresses.nodeKey(nodeAddress().value()), number, route);
+    nodeRegistrations.add(bus.consume(mine, this::onMail));
+    return mine;
   }
 
   public TypedBus bus() {
@@ -206,7 +226,7 @@ public final class LoopBus implements AutoCloseable {
     open.stream().filter(Pending::expires).forEach(Pending::onDeadline);
     bus.closeLoop(address);
     registration.close();
-    nodeRegistration.ifPresent(TypedBus.Registration::close);
+    nodeRegistrations.forEach(TypedBus.Registration::close);
   }
 
   /** A call that waits for replies. */

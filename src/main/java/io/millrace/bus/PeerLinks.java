@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class PeerLinks {
   private final Peers peers;
   private final long maxBytes;
+  private final ReplyMemory replyMemory;
   private final BusMeters meters;
   private final TimeSource time;
   private final Map<String, PeerOutage> outages = new ConcurrentHashMap<>();
@@ -25,12 +26,19 @@ final class PeerLinks {
 
   /**
    * @param maxBytes the limit for records
+   * @param replyBytes the size of the {@link ReplyMemory}
    */
-  PeerLinks(Peers peers, long maxBytes, BusMeters meters, TimeSource time) {
+  PeerLinks(Peers peers, long maxBytes, long replyBytes, BusMeters meters, TimeSource time) {
     this.peers = peers;
     this.maxBytes = maxBytes;
     this.meters = meters;
     this.time = time;
+    this.replyMemory = new ReplyMemory(replyBytes);
+    shown.add(meters.show(replyMemory.shared(), Lane.RECORDS));
+  }
+
+  ReplyMemory replyMemory() {
+    return replyMemory;
   }
 
   BusMeters meters() {

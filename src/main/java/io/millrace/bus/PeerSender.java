@@ -2,10 +2,13 @@ package io.millrace.bus;
 
 import io.millrace.bus.request.BusMessage;
 import io.millrace.bus.request.OutboundMessage;
+import io.millrace.model.ReplyRoute;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.MessageProducer;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A sender to one address of another node. It limits the bytes that are not written to the
@@ -23,14 +26,18 @@ final class PeerSender<M extends BusMessage> implements Sender<M> {
   private final MessageProducer<Object> producer;
   private final BusMeters meters;
   private final PeerOutage outage;
+  private final ReplyMemory replyMemory;
+  private final Optional<ReplyRoute> toReplica;
 
-  PeerSender(String key, PeerLinks links, MessageProducer<Object> producer) {
+  PeerSender(String key, String address, PeerLinks links, MessageProducer<Object> producer) {
     this.key = key;
     this.peers = links.peers();
     this.lanes = links.inFlight(key);
     this.producer = producer;
     this.meters = links.meters();
     this.outage = links.outage(key);
+    this.replyMemory = links.replyMemory();
+    this.toReplica = ReplyRoute.of(address).filter(route -> route.leader().isPresent());
   }
 
   @Override
@@ -40,8 +47,8 @@ final class PeerSender<M extends BusMessage> implements Sender<M> {
       meters.onNoRoute();
       return false;
     }
-    Admission inFlight = Objects.requireNonNull(lanes.get(Lane.of(message)));
-    if (!inFlight.tryTake(sizeBytes)) {
+    Admission inFlight = tryTake(message, sizeBytes);
+    if (inFlight == null) {
       meters.onNoRoom();
       return false;
     }
@@ -65,6 +72,14 @@ final class PeerSender<M extends BusMessage> implements Sender<M> {
           }
         });
     return true;
+  }
+
+  private @Nullable Admission tryTake(M message, long sizeBytes) {
+    if (toReplica.isPresent()) {
+      return replyMemory.tryTake(toReplica.get(), sizeBytes, lanes);
+    }
+    Admission lane = Objects.requireNonNull(lanes.get(Lane.of(message)));
+    return lane.tryTake(sizeBytes) ? lane : null;
   }
 
   private void lost(OutboundMessage outboundMessage, Lost whenLost) {

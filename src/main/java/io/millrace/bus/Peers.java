@@ -1,5 +1,7 @@
 package io.millrace.bus;
 
+import io.millrace.model.PeerTraffic;
+
 /**
  * The bus's view of the other nodes: which of them have a known address.
  *
@@ -11,4 +13,9 @@ public interface Peers {
 
   /** Whether the address of the node with this key is known. */
   boolean hasRoute(String key);
+
+  /** The measurements of the network to the node with this key; blank where nothing measures. */
+  default PeerTraffic traffic(String key) {
+    return new PeerTraffic();
+  }
 }

@@ -12,10 +12,12 @@ import java.util.List;
  * <p>Threading: any one thread.
  */
 public final class ReplicaGateway {
+  private final TypedBus bus;
   private final List<Sender<ReplicaFetchRequest>> shards = new ArrayList<>();
 
   /** A dispatcher to the given number of shards. */
   public ReplicaGateway(TypedBus bus, int shardCount) {
+    this.bus = bus;
     for (int shard = 0; shard < shardCount; shard++) {
       shards.add(bus.sender(Addresses.shardReplicas(shard)));
     }
@@ -29,9 +31,17 @@ public final class ReplicaGateway {
     request
         .entries()
         .forEach(entry -> parts.get(entry.partition().shard(shards.size())).add(entry));
+    int asked = 0;
+    for (List<ReplicaFetchRequest.Entry> part : parts) {
+      asked += part.isEmpty() ? 0 : 1;
+    }
+    // The shards share what the follower has room for, and what this node has room for.
+    long share = Math.min(request.maxBytes(), bus.freeReplyBytes()) / Math.max(1, asked);
+    int maxBytes =
+        (int) Math.min(request.maxBytes(), Math.max(ReplicaFetchRequest.BASE_BYTES, share));
     for (int shard = 0; shard < shards.size(); shard++) {
       if (!parts.get(shard).isEmpty()) {
-        shards.get(shard).send(request.of(parts.get(shard)));
+        shards.get(shard).send(request.of(parts.get(shard), maxBytes));
       }
     }
   }

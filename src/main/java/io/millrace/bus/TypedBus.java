@@ -7,6 +7,8 @@ import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.Scope;
 import io.millrace.bus.wire.BusCodec;
 import io.millrace.model.Metrics;
+import io.millrace.model.NodeId;
+import io.millrace.model.PeerTraffic;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.vertx.core.Vertx;
@@ -51,7 +53,16 @@ public final class TypedBus {
    * @param peerInFlightBytes the most bytes to one other node that are not written yet
    */
   public TypedBus(Vertx vertx, Peers peers, long peerInFlightBytes, Metrics metrics) {
-    this(vertx, new PeerLinks(peers, peerInFlightBytes, new BusMeters(metrics), TimeSource.SYSTEM));
+    this(vertx, peers, peerInFlightBytes, peerInFlightBytes, metrics);
+  }
+
+  /** The same with this much memory for the unwritten replies to all followers together. */
+  public TypedBus(
+      Vertx vertx, Peers peers, long peerInFlightBytes, long replyBytes, Metrics metrics) {
+    this(
+        vertx,
+        new PeerLinks(
+            peers, peerInFlightBytes, replyBytes, new BusMeters(metrics), TimeSource.SYSTEM));
   }
 
   private TypedBus(Vertx vertx, @Nullable PeerLinks links) {
@@ -65,6 +76,16 @@ public final class TypedBus {
   public BusMeters meters() {
     PeerLinks known = links;
     return known == null ? BusMeters.NONE : known.meters();
+  }
+
+  /** The measurements of the network to another node. */
+  public PeerTraffic traffic(NodeId node) {
+    return links == null ? new PeerTraffic() : links.peers().traffic(Addresses.keyOf(node));
+  }
+
+  /** The memory that is free for replies to followers. */
+  long freeReplyBytes() {
+    return links == null ? Long.MAX_VALUE : links.replyMemory().freeBytes();
   }
 
   /** This node's key; empty in a single-node cluster. */
@@ -131,7 +152,7 @@ public final class TypedBus {
     if (known == null || key.isEmpty()) {
       return (message, whenLost) -> false; // A single-node bus, or an address without a node.
     }
-    return new PeerSender<>(key, known, producer);
+    return new PeerSender<>(key, address.value(), known, producer);
   }
 
   /** The addresses that have a consumer now. */

@@ -43,7 +43,7 @@ final class BusFrameCheck {
 
   static final int WIRE_VERSION = 2;
   static final int USER_CODEC = -1;
-  private static final int PING_CODEC = 1;
+  static final int PING_CODEC = 1;
   static final int NO_HEADERS = 4;
   private static final int MAX_TEXT_BYTES = 512;
 
@@ -54,6 +54,7 @@ final class BusFrameCheck {
   private int remaining;
   private String address = "";
   private boolean isAdmitted = true;
+  private boolean wantsReceipts;
 
   BusFrameCheck(int maxFrameBytes, Senders senders) {
     this.senders = senders;
@@ -94,6 +95,21 @@ final class BusFrameCheck {
   /** Whether all frames so far had a sender that is admitted. */
   boolean isAdmitted() {
     return isAdmitted;
+  }
+
+  /** Whether the bytes so far end within the body of a frame. */
+  boolean isInBody() {
+    return part == Part.BODY;
+  }
+
+  /** The address of the latest frame. */
+  String address() {
+    return address;
+  }
+
+  /** Whether the other node has asked for receipts. */
+  boolean wantsReceipts() {
+    return wantsReceipts;
   }
 
   private void expect(Part next, int bytes) {
@@ -146,6 +162,7 @@ final class BusFrameCheck {
       case ADDRESS_LENGTH -> expectText(Part.ADDRESS, field.getInt(), 1);
       case ADDRESS -> {
         address = text();
+        wantsReceipts |= address.equals(BusPings.RECEIPTS_ADDRESS);
         require(address.startsWith("node.") || address.equals("__vertx_ping"), "a foreign address");
         expect(Part.REPLY_LENGTH);
       }

@@ -24,6 +24,7 @@ final class BusGuard extends ChannelInboundHandlerAdapter {
 
   private final @Nullable BusFrameCheck frames;
   private final Predicate<String> mayBe;
+  private final @Nullable BusArrivals arrivals;
   private boolean closed;
 
   /**
@@ -31,6 +32,13 @@ final class BusGuard extends ChannelInboundHandlerAdapter {
    * @param mayBe whether the other end may have the name in its certificate; called only with TLS
    */
   BusGuard(@Nullable BusFrameCheck frames, Predicate<String> mayBe) {
+    this(frames, mayBe, null);
+  }
+
+  /** A guard that also reports the reads that it accepts. */
+  BusGuard(
+      @Nullable BusFrameCheck frames, Predicate<String> mayBe, @Nullable BusArrivals arrivals) {
+    this.arrivals = arrivals;
     this.frames = frames;
     this.mayBe = mayBe;
   }
@@ -56,6 +64,9 @@ final class BusGuard extends ChannelInboundHandlerAdapter {
         ReferenceCountUtil.release(message);
         close(ctx);
         return;
+      }
+      if (arrivals != null) {
+        arrivals.onRead(ctx, frames, bytes.readableBytes());
       }
     }
     ctx.fireChannelRead(message);

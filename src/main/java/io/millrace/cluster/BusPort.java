@@ -2,18 +2,26 @@ package io.millrace.cluster;
 
 import io.millrace.model.StreamException;
 import io.millrace.tls.TlsEngine;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.EventBusOptions;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.internal.net.NetServerInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.SocketAddress;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The options and the TLS with which the event bus of a node in a cluster listens and connects. */
 final class BusPort {
-  private static final int PING_MS = 1_000;
+  static final int PING_MS = 1_000;
   private static final int PONG_MS = 2_000;
   private static final int CONNECT_MS = 2_000;
 
@@ -52,6 +60,30 @@ final class BusPort {
     } catch (ReflectiveOperationException | StreamException e) {
       return Future.failedFuture(e);
     }
+  }
+
+  /**
+   * Accepts the bus's connections on all event loops in turn; Vert.x alone would read them all on
+   * one. Servers of one address share the socket and the certificates of the first.
+   */
+  static Future<?> listenOnAllLoops(Vertx vertx, EventBusOptions options) {
+    NetServer first;
+    try {
+      first = (NetServer) partOf(vertx.eventBus(), "server");
+    } catch (ReflectiveOperationException e) {
+      return Future.failedFuture(e);
+    }
+    VertxInternal internal = (VertxInternal) vertx;
+    SocketAddress address = SocketAddress.inetSocketAddress(options.getPort(), options.getHost());
+    List<Future<?>> listening = new ArrayList<>();
+    for (EventExecutor loop : internal.nettyEventLoopGroup()) {
+      NetServerInternal server = internal.createNetServer(new NetServerOptions(options.toJson()));
+      server.connectHandler(first.connectHandler());
+      listening.add(
+          server.listen(
+              internal.contextBuilder().withEventLoop((EventLoop) loop).build(), address));
+    }
+    return Future.all(listening);
   }
 
   private static Object partOf(EventBus bus, String name) throws ReflectiveOperationException {

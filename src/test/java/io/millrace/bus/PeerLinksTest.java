@@ -8,6 +8,8 @@ import io.millrace.bus.request.RaftEnvelope;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.NodeId;
+import io.millrace.model.ReplyRoute;
 import io.millrace.model.TimeSource;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -32,7 +34,8 @@ class PeerLinksTest {
         }
       };
 
-  private final PeerLinks links = new PeerLinks(PEERS, MEBIBYTE, BusMeters.NONE, TimeSource.SYSTEM);
+  private final PeerLinks links =
+      new PeerLinks(PEERS, MEBIBYTE, 16 * MEBIBYTE, BusMeters.NONE, TimeSource.SYSTEM);
 
   @Test
   void shouldPassAMebibyteOfTheMetadataLogBehindRecordsAndASmallOne() {
@@ -48,6 +51,30 @@ class PeerLinksTest {
     assertThat(lanes.get(Lane.of(largest)).tryTake(largest.sizeBytes())).isTrue();
     assertThat(lanes.get(Lane.RECORDS).tryTake(1)).isFalse();
     assertThat(lanes.get(Lane.CONTROL).tryTake(1)).isTrue();
+  }
+
+  @Test
+  void shouldKeepRoomForInSyncReplicasAndForEachFollower() {
+    // given
+    ReplyRoute inSync = ReplyRoute.inSync(new NodeId(1), 0);
+
+    // when
+    int catchingUp = admitted(ReplyRoute.catchUp(new NodeId(1)), "2", MEBIBYTE);
+
+    // then
+    assertThat(catchingUp).isEqualTo(12 + 1);
+    assertThat(admitted(inSync, "2", MEBIBYTE)).isEqualTo(4 + 1);
+    assertThat(admitted(inSync, "3", MEBIBYTE)).isEqualTo(1);
+    assertThat(admitted(inSync, "2", 32 * MEBIBYTE)).as("oversized batches").isEqualTo(1);
+  }
+
+  private int admitted(ReplyRoute route, String follower, int sizeBytes) {
+    int count = 0;
+    while (count < 100
+        && links.replyMemory().tryTake(route, sizeBytes, links.inFlight(follower)) != null) {
+      count++;
+    }
+    return count;
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.millrace.bus.request.Addresses;
 import io.millrace.bus.request.HelloReply;
 import io.millrace.bus.request.HelloRequest;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.ReplyRoute;
 import io.millrace.model.control.NodeIdentity;
 import io.vertx.core.Future;
 
@@ -27,7 +28,8 @@ public final class BusHelloClient {
   public Future<NodeIdentity> ask(String key, long deadlineNanos) {
     PendingCall<HelloReply> call =
         new PendingCall<>(loop, HelloReply.class, deadlineNanos, "the node did not answer in time");
-    HelloRequest request = new HelloRequest(call.correlationId(), loop.nodeAddress());
+    HelloRequest request =
+        new HelloRequest(call.correlationId(), loop.nodeAddress(ReplyRoute.CONTROL));
     if (!loop.bus().sender(Addresses.hello(key)).send(request, mayHaveLeft -> fail(call))) {
       fail(call);
     }

@@ -7,6 +7,7 @@ import io.millrace.bus.request.MetadataFetchReply;
 import io.millrace.bus.request.MetadataFetchRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
+import io.millrace.model.ReplyRoute;
 import io.millrace.model.StreamException;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
@@ -39,7 +40,8 @@ public final class MetadataFetchClient {
         new PendingCall<>(
             loop, MetadataFetchReply.class, deadlineNanos, "the node did not answer in time");
     MetadataFetchRequest request =
-        new MetadataFetchRequest(call.correlationId(), loop.nodeAddress(), content);
+        new MetadataFetchRequest(
+            call.correlationId(), loop.nodeAddress(ReplyRoute.CONTROL), content);
     boolean sent =
         senders
             .computeIfAbsent(node, to -> loop.bus().sender(Addresses.metadataFetch(to)))

@@ -8,6 +8,7 @@ import io.millrace.bus.request.ControllerReply;
 import io.millrace.bus.request.ControllerRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
+import io.millrace.model.ReplyRoute;
 import io.millrace.model.control.ControllerCommand;
 import io.vertx.core.Future;
 import java.util.HashMap;
@@ -52,7 +53,8 @@ public final class RemoteControllerClient {
           }
         };
     ControllerRequest request =
-        new ControllerRequest(call.correlationId(), loop.nodeAddress(), command, deadlineNanos);
+        new ControllerRequest(
+            call.correlationId(), loop.nodeAddress(ReplyRoute.CONTROL), command, deadlineNanos);
     boolean sent =
         senders
             .computeIfAbsent(node, to -> loop.bus().sender(Addresses.controller(to)))

@@ -7,18 +7,22 @@ import io.millrace.bus.request.BusReply;
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.model.NodeId;
+import io.millrace.model.PeerTraffic;
+import io.millrace.model.ReplyRoute;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
  * A client that fetches from leaders on other nodes. A call gets one reply from each shard of the
- * leader, and ends when every entry is answered or its deadline passes.
+ * leader, and ends when every entry is answered. It is given up after its deadline, but not while
+ * its reply may be among the records that are still arriving.
  *
  * <p>Threading: belongs to the event loop of its {@link LoopBus}.
  */
 public final class ReplicaClient {
   private static final long NANOS_PER_MS = 1_000_000;
+  private static final long RECHECK_NANOS = 100 * NANOS_PER_MS;
 
   private final LoopBus loop;
   private final Map<NodeId, Sender<ReplicaFetchRequest>> senders = new HashMap<>();
@@ -29,6 +33,7 @@ public final class ReplicaClient {
 
   /** The content of a fetch, without the reply address. */
   public record Question(
+      ReplyRoute route,
       NodeId replica,
       long brokerEpoch,
       long imageVersion,
@@ -52,12 +57,12 @@ public final class ReplicaClient {
       listener.onEnd();
       return;
     }
-    Call call = new Call(question, listener, loop.nowNanos());
+    Call call = new Call(question, listener, loop.bus().traffic(leader), loop.nowNanos());
     call.correlationId = loop.await(call);
     ReplicaFetchRequest request =
         new ReplicaFetchRequest(
             call.correlationId,
-            loop.nodeAddress(),
+            loop.nodeAddress(question.route()),
             question.replica(),
             question.brokerEpoch(),
             question.imageVersion(),
@@ -74,14 +79,18 @@ public final class ReplicaClient {
   }
 
   private final class Call implements LoopBus.Pending {
-    private final long deadlineNanos;
+    private final Question question;
+    private final PeerTraffic traffic;
     private final long sentNanos;
     private final Listener listener;
+    private long deadlineNanos;
     private int missing;
     private long correlationId;
     private boolean ended;
 
-    Call(Question question, Listener listener, long sentNanos) {
+    Call(Question question, Listener listener, PeerTraffic traffic, long sentNanos) {
+      this.question = question;
+      this.traffic = traffic;
       this.deadlineNanos = question.deadlineNanos();
       this.missing = question.entries().size();
       this.listener = listener;
@@ -96,6 +105,7 @@ public final class ReplicaClient {
       }
       long heldNanos = part.heldMs() * NANOS_PER_MS;
       loop.bus().meters().onReplicaAnswer(Math.max(0, loop.nowNanos() - sentNanos - heldNanos));
+      traffic.onAnswered(question.route(), sentNanos);
       missing -= part.results().size();
       listener.onPart(part);
       if (missing <= 0) {
@@ -121,10 +131,19 @@ public final class ReplicaClient {
       return !ended;
     }
 
-    /** Ends the call; a later reply is discarded. */
+    /** Ends the call unless records are still arriving; a later reply is discarded. */
     @Override
     public void onDeadline() {
-      end();
+      long now = loop.nowNanos();
+      long timeoutNanos = question.deadlineNanos() - question.waitUntilNanos();
+      if (!loop.isClosed()
+          && traffic.mayStillArrive(
+              question.route(), question.deadlineNanos(), now - timeoutNanos)) {
+        deadlineNanos = now + RECHECK_NANOS;
+        loop.checkAt(deadlineNanos);
+      } else {
+        end();
+      }
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.bus.request;
 
 import io.millrace.model.NodeId;
+import io.millrace.model.ReplyRoute;
 
 /**
  * All addresses of the event bus. Each has exactly one consumer: {@link
@@ -57,6 +58,11 @@ public final class Addresses {
   /** Replies of other nodes to one event loop; consumed by its {@link io.millrace.bus.LoopBus}. */
   public static Address<ReplyBatch> nodeLoop(String key, int loop) {
     return node(key, "loop." + loop + ".mail", ReplyBatch.class);
+  }
+
+  /** The same for replies that take another connection than that for forwarded records. */
+  public static Address<ReplyBatch> nodeLoop(String key, int loop, ReplyRoute route) {
+    return node(key, "loop." + loop + route.addressSuffix(), ReplyBatch.class);
   }
 
   /**

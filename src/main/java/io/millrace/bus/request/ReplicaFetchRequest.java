@@ -29,6 +29,9 @@ public record ReplicaFetchRequest(
     long deadlineNanos,
     List<Entry> entries)
     implements BusMessage {
+  /** The size of a reply that flow control always allows. */
+  public static final int BASE_BYTES = 128 * 1024;
+
   /** The approximate size of an entry. */
   private static final int ENTRY_BYTES = 48;
 
@@ -59,14 +62,14 @@ public record ReplicaFetchRequest(
       long highWatermark) {}
 
   /** A copy of the request for some of its partitions. */
-  public ReplicaFetchRequest of(List<Entry> some) {
+  public ReplicaFetchRequest of(List<Entry> some, int theirMaxBytes) {
     return new ReplicaFetchRequest(
         correlationId,
         replyTo,
         replica,
         brokerEpoch,
         imageVersion,
-        maxBytes,
+        theirMaxBytes,
         waitUntilNanos,
         deadlineNanos,
         some);

@@ -18,12 +18,18 @@ public final class ReplicationSettings {
   public static final Setting<Integer> REPLICA_FETCH_TIMEOUT_MS =
       Setting.integer("replica.fetch.timeout.ms", 2_000, 10, 60_000)
           .doc(
-              "A follower abandons a fetch whose reply takes this much longer than the wait time.");
+              "A follower abandons a fetch whose reply takes this much longer than the wait time,"
+                  + " unless records are still arriving.");
   public static final Setting<Integer> REPLICA_FETCH_RESPONSE_MAX_BYTES =
-      Setting.integer("replica.fetch.response.max.bytes", 131_072, 16_384, 16_777_216)
+      Setting.integer("replica.fetch.response.max.bytes", 8_388_608, 16_384, 16_777_216)
           .doc(
               "Maximum size of batches in one reply to a follower, but always one whole batch;"
-                  + " reduced down to 16384 while round trips are slow.");
+                  + " less on slow or short links.");
+  public static final Setting<Long> REPLICA_FETCH_MEMORY_BYTES =
+      Setting.longInteger("replica.fetch.memory.bytes", 33_554_432, 1_048_576, 1L << 40)
+          .doc(
+              "Memory for records in flight between replicas, half for each direction; small"
+                  + " fetches and single batches always pass.");
   public static final Setting<Integer> REPLICA_FETCH_BACKOFF_MS =
       Setting.integer("replica.fetch.backoff.ms", 50, 1, 60_000)
           .doc(

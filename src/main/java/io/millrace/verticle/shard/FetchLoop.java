@@ -30,7 +30,7 @@ final class FetchLoop {
   private final int maxFetches;
   private final int maxPartitions;
   private final long waitNanos;
-  private final AdaptiveFetchSize size;
+
   private final Consumer<FollowedPartition> whenOffline;
   private final Set<FollowedPartition> ready = new LinkedHashSet<>();
   private final List<Fetch> inFlight = new ArrayList<>();
@@ -44,8 +44,7 @@ final class FetchLoop {
     this.maxPartitions = settings.get(ReplicationSettings.REPLICA_FETCH_PARTITIONS_MAX);
     this.waitNanos =
         TimeUnit.MILLISECONDS.toNanos(settings.get(ReplicationSettings.REPLICA_FETCH_WAIT_MAX_MS));
-    this.size =
-        new AdaptiveFetchSize(settings.get(ReplicationSettings.REPLICA_FETCH_RESPONSE_MAX_BYTES));
+
     this.whenOffline = whenOffline;
   }
 
@@ -54,10 +53,15 @@ final class FetchLoop {
    *
    * @param isQuiet whether none of its partitions got records within the last wait time
    */
-  record Fetch(List<FollowedPartition> partitions, long waitUntilNanos, boolean isQuiet) {}
-
-  AdaptiveFetchSize size() {
-    return size;
+  record Fetch(List<FollowedPartition> partitions, long waitUntilNanos, boolean isQuiet) {
+    boolean has(Predicate<FollowedPartition> wanted) {
+      for (FollowedPartition partition : partitions) {
+        if (wanted.test(partition)) {
+          return true;
+        }
+      }
+      return false;
+    }
   }
 
   /** Adds a partition that is ready; fetches have them in this order. */
@@ -92,13 +96,30 @@ final class FetchLoop {
       splitUntilNanos = untilNanos;
       wanted = wanted.and(busy);
     }
-    List<FollowedPartition> taken = take(wanted);
+    return begin(take(wanted), untilNanos, isQuiet);
+  }
+
+  private Optional<Fetch> begin(List<FollowedPartition> taken, long untilNanos, boolean isQuiet) {
     if (taken.isEmpty()) {
       return Optional.empty();
     }
     Fetch fetch = new Fetch(taken, untilNanos, isQuiet);
     inFlight.add(fetch);
     return Optional.of(fetch);
+  }
+
+  /** Whether {@link #nextAtOnce} has a partition to fetch. */
+  boolean hasNext(boolean addingToo) {
+    return inFlight.size() < maxFetches && isAnyReady(each -> addingToo || !each.isAdding());
+  }
+
+  boolean isEmpty() {
+    return ready.isEmpty();
+  }
+
+  /** A fetch that the leader answers without waiting for records, for replicas that catch up. */
+  Optional<Fetch> nextAtOnce(long nowNanos, boolean addingToo) {
+    return begin(take(each -> addingToo || !each.isAdding()), nowNanos, false);
   }
 
   private boolean isAnyReady(Predicate<FollowedPartition> wanted) {

@@ -23,6 +23,9 @@ final class FollowedPartition {
     BUSY
   }
 
+  /** The time for which a leader lets writes wait for a replica that is about to join. */
+  private static final long JOINING_NANOS = 2_000_000_000;
+
   private final HostedPartition hosted;
   private final NodeId leader;
   private final int leaderEpoch;
@@ -35,6 +38,12 @@ final class FollowedPartition {
   private boolean hasLeadersStart;
   private boolean gotRecords;
   private long gotRecordsNanos;
+  private boolean isInSync;
+  private boolean isBehind = true;
+  private long caughtUpNanos;
+  private boolean expectsMuch;
+  private boolean hasBacklog;
+  private long backlogSinceNanos;
 
   FollowedPartition(HostedPartition hosted, NodeId leader, int leaderEpoch, boolean adding) {
     this.hosted = hosted;
@@ -104,6 +113,52 @@ final class FollowedPartition {
 
   boolean gotRecordsAfter(long nanos) {
     return gotRecords && gotRecordsNanos - nanos > 0;
+  }
+
+  /** Whether the metadata has this replica among the in-sync replicas. */
+  boolean isInSync() {
+    return isInSync;
+  }
+
+  void setInSync(boolean inSync) {
+    isInSync = inSync;
+  }
+
+  /** Notes whether the log ends below the high watermark of the leader's last reply. */
+  void onPosition(boolean isBelow, long nowNanos) {
+    if (!isBelow) {
+      isBehind = false;
+      caughtUpNanos = nowNanos;
+    } else if (nowNanos - caughtUpNanos > JOINING_NANOS) {
+      isBehind = true;
+    }
+  }
+
+  /** Whether no write waits for this replica, so that it goes after the others. */
+  boolean isCatchingUp() {
+    return !isInSync && isBehind;
+  }
+
+  /**
+   * Notes the size of a reply that it was in.
+   *
+   * @param isBacklog whether the leader filled the reply without waiting for records
+   */
+  void onReply(boolean isLarge, boolean isBacklog, long nowNanos) {
+    expectsMuch = isLarge;
+    if (!hasBacklog || !isBacklog) {
+      backlogSinceNanos = nowNanos;
+    }
+    hasBacklog = isBacklog;
+  }
+
+  boolean expectsMuch() {
+    return expectsMuch;
+  }
+
+  /** The time for which each reply has shown a backlog. */
+  long backlogNanos(long nowNanos) {
+    return nowNanos - backlogSinceNanos;
   }
 
   void toBusy() {

@@ -36,7 +36,7 @@ final class FollowerReplyHandler {
   private final PartitionLogs logs;
   private final FlushScheduler flushes;
   private final ShardMaintenance upkeep;
-  private ByteBuffer scratch = ByteBuffer.allocateDirect(AdaptiveFetchSize.LEAST_BYTES);
+  private ByteBuffer scratch = ByteBuffer.allocateDirect(16 * 1024);
 
   FollowerReplyHandler(PartitionLogs logs, FlushScheduler flushes, ShardMaintenance upkeep) {
     this.logs = logs;

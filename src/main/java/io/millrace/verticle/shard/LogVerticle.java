@@ -137,6 +137,11 @@ public final class LogVerticle extends VerticleBase {
     LoopBus loop =
         LoopBus.open(vertx, environment.bus(), time, BusLimits.of(environment.settings()));
     replicaLoop = loop;
+    // The shard sends its fetches after each event.
+    environment
+        .limits()
+        .fetchWindows()
+        .wakeWith(environment.shard(), () -> context.runOnContext(v -> run(() -> {})));
     ReplicaClient client = new ReplicaClient(loop);
     ArrivedReplies replies = new ArrivedReplies(event -> context.runOnContext(v -> run(event)));
     return (leader, question, listener) ->

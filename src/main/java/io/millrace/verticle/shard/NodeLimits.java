@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class NodeLimits {
   private final ByteRateLimit moveThrottle;
+  private final FetchWindows fetchWindows;
   private final AppendFiles appendFiles;
   private final ScrubTurns scrubTurns;
   private final AtomicInteger jointFlushes = new AtomicInteger();
@@ -27,6 +28,7 @@ public final class NodeLimits {
     this.moveThrottle =
         new ByteRateLimit(
             broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC), nowNanos);
+    this.fetchWindows = new FetchWindows(broker, nowNanos);
     this.appendFiles = new AppendFiles(OpenFiles.ofProcess().forAppending(), shards);
     this.scrubTurns = new ScrubTurns(nowNanos);
   }
@@ -34,6 +36,10 @@ public final class NodeLimits {
   /** The rate at which partitions are copied that are being added to the node. */
   ByteRateLimit moveThrottle() {
     return moveThrottle;
+  }
+
+  FetchWindows fetchWindows() {
+    return fetchWindows;
   }
 
   AppendFiles appendFiles() {

@@ -8,6 +8,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecoveryEpochs;
+import io.millrace.model.ReplyRoute;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.replication.ReplicaFetch;
@@ -183,6 +184,7 @@ final class RemovedReplicas {
 
     ReplicaClient.Question question(long nowNanos) {
       return new ReplicaClient.Question(
+          ReplyRoute.CONTROL,
           environment.self(),
           environment.replication().brokerEpoch().getAsLong(),
           image.version(),

@@ -9,10 +9,13 @@ import io.millrace.model.TimeSource;
 import io.millrace.partition.FetchWatch;
 import io.millrace.partition.ReplicaRead;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.BufferSlice;
 import io.millrace.record.RecordSlice;
 import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
 import io.millrace.verticle.Outbox;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -235,13 +238,21 @@ final class ReplicaFetchHandler {
       }
       Optional<RecordSlice> slice = Optional.empty();
       if (batches instanceof ReadOutcome.Batches found) {
-        boolean fits =
-            sizeBytes == 0 || sizeBytes + found.slice().sizeBytes() <= request.maxBytes();
-        if (fits) {
-          slice = Optional.of(found.slice());
-          sizeBytes += found.slice().sizeBytes();
+        RecordSlice read = found.slice();
+        try {
+          read = answer.isComparison() ? headerOnly(read) : read;
+        } catch (IOException e) {
+          fail(
+              entry,
+              ErrorCode.STORAGE_ERROR,
+              "cannot read the batch to compare: " + e.getMessage());
+          return;
+        }
+        if (sizeBytes == 0 || sizeBytes + read.sizeBytes() <= request.maxBytes()) {
+          slice = Optional.of(read);
+          sizeBytes += read.sizeBytes();
         } else {
-          found.slice().release();
+          read.release();
         }
         hasNews = true;
       }
@@ -255,6 +266,20 @@ final class ReplicaFetchHandler {
           result.error() != ErrorCode.NONE
               || result.divergingEndOffset() != ReplicaFetchReply.NOT_DIVERGING;
       results.add(result);
+    }
+  }
+
+  /** The header in place of a batch, which is released: a restarted follower compares no more. */
+  private static RecordSlice headerOnly(RecordSlice batch) throws IOException {
+    try {
+      ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE_BYTES);
+      batch.readFully(header, 0);
+      // The length, after the base offset, makes it a whole batch for the follower's codec.
+      header.putInt(Long.BYTES, BatchHeader.SIZE_BYTES - BatchHeader.LENGTH_PREFIX_BYTES);
+      return BufferSlice.covering(
+          header.flip(), batch.baseOffset(), batch.nextOffset(), batch.offsetCount());
+    } finally {
+      batch.release();
     }
   }
 

@@ -6,6 +6,8 @@ import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.model.ByteRateLimit;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.PeerTraffic;
+import io.millrace.model.ReplyRoute;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.SettingValues;
@@ -24,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The fetcher of all partitions that this shard follows. It has one {@link FetchLoop} per leader
- * with a few concurrent fetches, and each partition is in at most one of them. {@link
- * FollowerReplyHandler} applies the replies.
+ * The fetcher of all partitions that this shard follows. It has two {@link FetchLoop}s per leader,
+ * one of them for replicas that catch up. Each partition is in at most one fetch, whose size {@link
+ * FetchWindows} decides. {@link FollowerReplyHandler} applies the replies.
  *
  * <p>Threading: the shard's thread.
  */
@@ -36,6 +38,12 @@ final class ReplicaFetcher implements ShardListener {
 
   /** Up to so many partitions cost another fetch less than a round trip of their own. */
   private static final int FEW_PARTITIONS = 16;
+
+  /** A shorter backlog of an in-sync replica is a burst, for which no other replica pauses. */
+  private static final long LASTING_BACKLOG_NANOS = 500 * NANOS_PER_MS;
+
+  private final ShardEnvironment environment;
+  private final FetchWindows windows;
 
   private final NodeId self;
   private final TimeSource time;
@@ -49,15 +57,19 @@ final class ReplicaFetcher implements ShardListener {
   private final long backoffMaxNanos;
   private final ByteRateLimit addingBudget;
   private final Map<PartitionId, FollowedPartition> followed = new HashMap<>();
-  private final Map<NodeId, FetchLoop> loops = new HashMap<>();
+  private final Map<NodeId, Leader> leaders = new HashMap<>();
   private final Set<FollowedPartition> waiting = new LinkedHashSet<>();
   private long lastCall;
+  private long throttleBytesPerSecond;
 
   ReplicaFetcher(
       ShardEnvironment environment,
       ReplicaPeers peers,
       FollowerReplyHandler steps,
       LongSupplier imageVersion) {
+    this.environment = environment;
+    this.windows = environment.limits().fetchWindows();
+
     this.self = environment.self();
     this.time = environment.time();
     this.peers = peers;
@@ -70,18 +82,29 @@ final class ReplicaFetcher implements ShardListener {
     this.backoffMaxNanos =
         settings.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MAX_MS) * NANOS_PER_MS;
     this.addingBudget = environment.limits().moveThrottle();
+    this.throttleBytesPerSecond =
+        settings.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC);
   }
 
   @Override
   public void onSettings(SettingValues broker) {
-    addingBudget.setRate(
-        broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC), time.monotonicNanos());
+    throttleBytesPerSecond = broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC);
+    addingBudget.setRate(throttleBytesPerSecond, time.monotonicNanos());
   }
 
   @Override
   public void onFollowed(HostedPartition hosted, PartitionImage image) {
     PartitionId id = hosted.partition().id();
     FollowedPartition known = followed.get(id);
+    boolean isInSync = image.inSyncReplicas().contains(self);
+    if (known != null) {
+      boolean isQueued = known.isCatchingUp() && known.state() == FollowedPartition.State.READY;
+      known.setInSync(isInSync);
+      if (isQueued && isInSync) {
+        forget(known); // Writes wait for it now, so it does not wait for its turn.
+        known = null;
+      }
+    }
     if (known != null && known.state() == FollowedPartition.State.BUSY) {
       return; // It applies the image after the truncation, and calls this again.
     }
@@ -92,11 +115,12 @@ final class ReplicaFetcher implements ShardListener {
       known = null;
     }
     if (known == null && leader != null) {
-      follow(new FollowedPartition(hosted, leader, image.leaderEpoch(), adding));
+      follow(new FollowedPartition(hosted, leader, image.leaderEpoch(), adding), isInSync);
     }
   }
 
-  private void follow(FollowedPartition partition) {
+  private void follow(FollowedPartition partition, boolean isInSync) {
+    partition.setInSync(isInSync);
     followed.put(partition.hosted().partition().id(), partition);
     makeReady(partition);
   }
@@ -108,18 +132,18 @@ final class ReplicaFetcher implements ShardListener {
       return;
     }
     partition.toReady();
-    loops
-        .computeIfAbsent(partition.leader(), node -> new FetchLoop(settings, this::forget))
-        .add(partition);
+    Leader leader = leaders.computeIfAbsent(partition.leader(), Leader::new);
+    (partition.isCatchingUp() ? leader.catchingUp : leader.inSync).add(partition);
   }
 
   /** Stops fetching a partition; a reply still in flight is ignored. */
   private void forget(FollowedPartition partition) {
     followed.remove(partition.hosted().partition().id(), partition);
     waiting.remove(partition);
-    FetchLoop loop = loops.get(partition.leader());
-    if (loop != null) {
-      loop.remove(partition);
+    Leader leader = leaders.get(partition.leader());
+    if (leader != null) {
+      leader.inSync.remove(partition);
+      leader.catchingUp.remove(partition);
     }
   }
 
@@ -140,7 +164,7 @@ final class ReplicaFetcher implements ShardListener {
       wakeUp();
     }
     if (brokerEpoch.getAsLong() >= 0) {
-      loops.forEach(this::sendReady);
+      leaders.values().forEach(Leader::sendReady);
     }
   }
 
@@ -162,44 +186,79 @@ final class ReplicaFetcher implements ShardListener {
     return followed.size();
   }
 
-  private void sendReady(NodeId leader, FetchLoop loop) {
-    long now = time.monotonicNanos();
-    for (Optional<FetchLoop.Fetch> next = loop.next(now, addingBudget);
-        next.isPresent();
-        next = loop.next(now, addingBudget)) {
-      Call call = new Call(leader, loop, next.get(), now);
-      long waitUntilNanos = next.get().waitUntilNanos();
-      peers.fetch(
-          leader,
-          new ReplicaClient.Question(
-              self,
-              brokerEpoch.getAsLong(),
-              imageVersion.getAsLong(),
-              call.maxBytes,
-              waitUntilNanos,
-              waitUntilNanos + timeoutNanos,
-              call.entries),
-          call);
+  /** The fetches of this shard from one leader. */
+  private final class Leader {
+    private final NodeId id;
+    private final FetchLoop inSync = new FetchLoop(settings, ReplicaFetcher.this::forget);
+    private final FetchLoop catchingUp = new FetchLoop(settings, ReplicaFetcher.this::forget);
+    private final ReplyRoute inSyncRoute;
+    private final FetchWindows.Window window;
+    private final PeerTraffic traffic;
+
+    Leader(NodeId id) {
+      this.id = id;
+      this.inSyncRoute = ReplyRoute.inSync(id, environment.shard());
+      this.window = windows.of(id, time.monotonicNanos());
+      this.traffic = environment.bus().traffic(id);
+    }
+
+    void sendReady() {
+      long now = time.monotonicNanos();
+      for (Optional<FetchLoop.Fetch> next = inSync.next(now, addingBudget);
+          next.isPresent();
+          next = inSync.next(now, addingBudget)) {
+        FetchWindows.Grant grant =
+            next.get().has(FollowedPartition::expectsMuch)
+                ? window.forInSync(traffic.roundTripNanos(), now)
+                : window.forTail(now);
+        new Call(this, inSync, next.get(), grant).send(inSyncRoute);
+      }
+      if (!catchingUp.isEmpty()) {
+        catchUp(now);
+      }
+    }
+
+    private void catchUp(long now) {
+      boolean addingToo = addingBudget.hasSome(now);
+      if (!catchingUp.hasNext(addingToo)) {
+        return;
+      }
+      FetchWindows.Grant grant =
+          window.forCatchUp(environment.shard(), traffic.roundTripNanos(), now).orElse(null);
+      if (grant != null) {
+        catchingUp
+            .nextAtOnce(now, addingToo)
+            .ifPresentOrElse(
+                fetch -> new Call(this, catchingUp, fetch, grant).send(ReplyRoute.catchUp(id)),
+                () -> window.release(grant, 0, now));
+      }
     }
   }
 
   /** The receiver of the replies to a fetch. */
   private final class Call implements ReplicaClient.Listener {
-    private final NodeId leader;
+    private final Leader leader;
     private final FetchLoop loop;
     private final FetchLoop.Fetch fetch;
+    private final FetchWindows.Grant grant;
     private final List<ReplicaFetchRequest.Entry> entries = new ArrayList<>();
     private final long number = ++lastCall;
     private final int maxBytes;
-    private final long sentNanos;
-    private boolean isFilled;
+    private long receivedBytes;
+    private int answered;
+    private boolean isLarge;
 
-    Call(NodeId leader, FetchLoop loop, FetchLoop.Fetch fetch, long sentNanos) {
+    Call(Leader leader, FetchLoop loop, FetchLoop.Fetch fetch, FetchWindows.Grant grant) {
       this.leader = leader;
       this.loop = loop;
       this.fetch = fetch;
-      this.maxBytes = loop.size().bytes();
-      this.sentNanos = sentNanos;
+      this.grant = grant;
+      // The throttle is charged afterwards, so a large reply would overdraw it by far.
+      long throttledBytes = Math.max(ReplicaFetchRequest.BASE_BYTES, throttleBytesPerSecond / 8);
+      boolean isThrottled =
+          grant.maxBytes() > throttledBytes
+              && fetch.has(each -> each.isAdding() && !each.isInSync());
+      this.maxBytes = isThrottled ? (int) throttledBytes : grant.maxBytes();
       for (FollowedPartition partition : fetch.partitions()) {
         ReplicaFetchRequest.Entry entry = FollowerReplyHandler.entry(partition);
         partition.toInFlight(number, entry.lastFetchedEpoch());
@@ -207,15 +266,34 @@ final class ReplicaFetcher implements ShardListener {
       }
     }
 
+    void send(ReplyRoute route) {
+      peers.fetch(
+          leader.id,
+          new ReplicaClient.Question(
+              route,
+              self,
+              brokerEpoch.getAsLong(),
+              imageVersion.getAsLong(),
+              maxBytes,
+              fetch.waitUntilNanos(),
+              fetch.waitUntilNanos() + timeoutNanos,
+              entries),
+          this);
+    }
+
     @Override
     public void onPart(ReplicaFetchReply part) {
       long now = time.monotonicNanos();
       long recordBytes = part.recordBytes();
-      isFilled = 2 * recordBytes >= maxBytes;
-      keepApartIfLarge();
-      if (recordBytes > 0) {
-        loop.size().onRoundTrip(now - sentNanos - part.heldMs() * NANOS_PER_MS);
+      receivedBytes += recordBytes;
+      answered += part.results().size();
+      isLarge = windows.isLarge(recordBytes);
+      boolean isBacklog = part.heldMs() == 0 && 2 * receivedBytes >= maxBytes;
+      if (isLarge) {
+        leader.window.onLargeReply(
+            recordBytes, grant.sinceNanos() + part.heldMs() * NANOS_PER_MS, now);
       }
+      keepApartIfLarge();
       // Those that got least come first in the next fetch, or the others would keep all its room.
       List<ReplicaFetchReply.Result> inTurn = new ArrayList<>(part.results());
       inTurn.sort(Comparator.comparingInt(ReplicaFetchReply.Result::recordBytes));
@@ -223,18 +301,24 @@ final class ReplicaFetcher implements ShardListener {
         FollowedPartition partition = followed.get(result.partition());
         try {
           if (partition != null && partition.isIn(number)) {
-            take(partition, result, isFilled, now);
+            partition.onReply(isLarge, isBacklog, now);
+            if (partition.isInSync() && partition.backlogNanos(now) >= LASTING_BACKLOG_NANOS) {
+              windows.onInSyncBacklog(now);
+            }
+            take(partition, result, recordBytes > 0, now);
           }
         } finally {
           result.discard();
         }
       }
-      keepApartIfLarge();
+      if (answered < entries.size()) {
+        keepApartIfLarge(); // Otherwise at the end, which frees the grant first.
+      }
     }
 
     /** Small fetches that return in one event go out again as one, at its end. */
     private void keepApartIfLarge() {
-      if (isFilled || entries.size() > FEW_PARTITIONS) {
+      if (isLarge || entries.size() > FEW_PARTITIONS) {
         run();
       }
     }
@@ -242,7 +326,7 @@ final class ReplicaFetcher implements ShardListener {
     private void take(
         FollowedPartition partition,
         ReplicaFetchReply.Result result,
-        boolean isReplyFilled,
+        boolean hasReplyRecords,
         long now) {
       if (result.slice().isPresent()) {
         partition.onRecords(now);
@@ -250,10 +334,16 @@ final class ReplicaFetcher implements ShardListener {
       if (partition.isAdding()) {
         addingBudget.take(result.recordBytes());
       }
-      boolean isFull = result.slice().isPresent() && isReplyFilled;
+
+      boolean isFull = result.slice().isPresent() && 2 * receivedBytes >= maxBytes;
       FollowerReplyHandler.Next next = steps.take(partition, result, () -> onBusyEnded(partition));
       if (next == FollowerReplyHandler.Next.FETCH) {
         partition.succeeded();
+        if (result.highWatermark() >= 0) {
+          long endOffset = partition.hosted().partition().log().endOffset();
+          // After an empty reply, asking again at once would spin.
+          partition.onPosition(hasReplyRecords && endOffset < result.highWatermark(), now);
+        }
         if (!isFull && FollowerReplyHandler.mustFlushFirst(partition.hosted().partition())) {
           partition.toFlushing();
           waiting.add(partition);
@@ -279,6 +369,7 @@ final class ReplicaFetcher implements ShardListener {
     public void onEnd() {
       loop.onEnd(fetch);
       long now = time.monotonicNanos();
+      leader.window.release(grant, receivedBytes, now);
       int unanswered = 0;
       for (FollowedPartition partition : fetch.partitions()) {
         PartitionId id = partition.hosted().partition().id();
@@ -288,11 +379,12 @@ final class ReplicaFetcher implements ShardListener {
         }
       }
       if (unanswered > 0) {
+        leader.window.onUnanswered(grant);
         LOGGER.debug(
             "a leader left a replica fetch unanswered, trying again: leader={} partitions={} afterMs={}",
-            leader,
+            leader.id,
             unanswered,
-            (now - sentNanos) / NANOS_PER_MS);
+            (now - grant.sinceNanos()) / NANOS_PER_MS);
       }
       keepApartIfLarge();
     }
@@ -317,7 +409,8 @@ final class ReplicaFetcher implements ShardListener {
                         partition.hosted(),
                         leader,
                         replication.nextFetch().leaderEpoch(),
-                        partition.isAdding())));
+                        partition.isAdding()),
+                    partition.isInSync()));
     run();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.model.config.KafkaSettings;
+import io.millrace.record.BatchHeader;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,56 @@ class ReplicaFetcherTest {
 
       // then
       assertThat(shards.followerEndOffset(1)).isEqualTo(10_000);
+    }
+  }
+
+  @Test
+  void shouldNotAskForLessAfterSlowRoundTrips() {
+    try (ShardPair shards = new ShardPair(1, Map.of())) {
+      // when
+      for (int roundTrip = 0; roundTrip < 5; roundTrip++) {
+        shards.produce(0, 5_000);
+        shards.deliverNext();
+        shards.tick(30);
+        shards.deliverNext();
+      }
+
+      // then
+      assertThat(shards.fetches).allMatch(fetch -> fetch.maxBytes() >= 128 * 1024);
+    }
+  }
+
+  @Test
+  void shouldCatchUpWithOneFetchAtATimeAndThenWaitAtTheLeader() {
+    try (ShardPair shards = new ShardPair(6, Map.of(), false)) {
+      // given
+      for (int batch = 0; batch < 18; batch++) {
+        shards.produce(batch % 6, 10_000);
+      }
+      assertThat(shards.inFlight()).hasSize(1);
+
+      // when
+      shards.pass(4 * WAIT_MS);
+
+      // then
+      assertThat(shards.followerEndOffset(5)).isEqualTo(30_000);
+      assertThat(shards.inFlight()).containsExactly(List.of(0, 1, 2, 3, 4, 5));
+    }
+  }
+
+  @Test
+  void shouldSendOnlyTheHeaderOfABatchToCompare() {
+    try (ShardPair shards = new ShardPair(1, Map.of())) {
+      // given
+      shards.loseAll();
+      shards.produce(0, 10_000);
+
+      // when
+      shards.compareLastBatch(10_000);
+      shards.deliverNext();
+
+      // then
+      assertThat(shards.replies.get(0).recordBytes()).isEqualTo(BatchHeader.SIZE_BYTES);
     }
   }
 

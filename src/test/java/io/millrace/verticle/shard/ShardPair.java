@@ -31,6 +31,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.model.image.UnservedPartitions;
 import io.millrace.partition.TestBatches;
 import io.millrace.replication.IsrProposal;
+import io.millrace.replication.ReplicaFetch;
 import io.millrace.testing.TestImage;
 import io.millrace.verticle.Outbox;
 import io.netty.buffer.Unpooled;
@@ -202,6 +203,15 @@ final class ShardPair implements AutoCloseable {
             arrived.passingTo(listener).onEnd();
           });
     }
+  }
+
+  /** Sends the leader the first fetch of a restarted follower, whose log ends at this offset. */
+  void compareLastBatch(long endOffset) {
+    ReplicaFetchRequest first = fetches.get(0);
+    ReplicaFetchRequest.Entry entry =
+        new ReplicaFetchRequest.Entry(
+            new PartitionId(TOPIC, 0), 1, endOffset, endOffset, 1, ReplicaFetch.COMPARISON);
+    leader.run(() -> leader.onReplicaFetch(first.of(List.of(entry), first.maxBytes())));
   }
 
   /** Appends a batch of so many records on the leader. */
