@@ -21,6 +21,7 @@ import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.Readers;
 import io.millrace.diagnosis.RebalanceLog;
 import io.millrace.diagnosis.RetentionProblems;
+import io.millrace.diagnosis.SlowNetwork;
 import io.millrace.diagnosis.StateNearBudget;
 import io.millrace.diagnosis.StoreProblems;
 import io.millrace.diagnosis.StrayRecords;
@@ -425,6 +426,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(new MissingReplicas());
     sources.add(new UnleasedLeader(metadataLog.self(), replication().lease()));
     sources.add(new ControllerProblems(metadataLog.self(), metadata::decisionFailures));
+    sources.add(new SlowNetwork(metadataLog.self(), loops::replicationFrom));
     sources.add(new RetentionProblems());
     sources.add(new ListenerProblems(metadataLog.self()));
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));
