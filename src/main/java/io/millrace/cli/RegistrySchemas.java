@@ -3,20 +3,16 @@ package io.millrace.cli;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.model.schema.SubjectName;
 import io.millrace.schema.format.InvalidSchemaException;
 import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
-import io.millrace.schema.format.SchemaFormat;
+import io.millrace.schema.format.RegisteredSchemas;
 import io.millrace.schema.format.SchemaPrefix;
-import io.millrace.schema.format.SchemaSource;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -68,10 +64,7 @@ final class RegistrySchemas {
     if (prefix == null) {
       return content;
     }
-    String path =
-        prefix.guid() == null
-            ? path(prefix.id(), record.topic() + (isKey ? "-key" : "-value"))
-            : "/schemas/guids/" + prefix.guid();
+    String path = RegisteredSchemas.path(prefix, record.topic() + (isKey ? "-key" : "-value"));
     try {
       return known(path).toJson(prefix.indexes(), prefix.content(), MAX_BYTES).json();
     } catch (IOException e) {
@@ -164,41 +157,11 @@ final class RegistrySchemas {
    * @param schema as in requests and answers of the registry
    */
   ParsedSchema parsed(String name, JsonObject schema) throws InterruptedException {
-    Map<String, SchemaSource.Reference> references = new LinkedHashMap<>();
-    collect(schema, SubjectName.DEFAULT_CONTEXT, references);
-    SchemaSource source =
-        new SchemaSource(schema.getString("schema"), List.copyOf(references.values()), true);
     try {
-      return SchemaFormat.of(schema.getString("schemaType"))
-          .orElseThrow(() -> new InvalidSchemaException("its format is unknown"))
-          .parse(source);
+      return RegisteredSchemas.parse(schema.encode(), path -> registry.send("GET", path, null));
     } catch (InvalidSchemaException e) {
       throw new StreamException(
           ErrorCode.INVALID_RECORD, "the schema " + name + " is not read: " + e.getMessage(), e);
-    }
-  }
-
-  /**
-   * A reference without a context is in that of its schema; it may be deleted, but not for good.
-   */
-  private void collect(
-      JsonObject schema, String otherwise, Map<String, SchemaSource.Reference> into)
-      throws InterruptedException {
-    String context = SubjectName.in(otherwise, schema.getString("subject", "")).context();
-    for (Object each : schema.getJsonArray("references", new JsonArray())) {
-      JsonObject reference = (JsonObject) each;
-      String name = reference.getString("name");
-      if (!into.containsKey(name)) {
-        SubjectName subject = SubjectName.in(context, reference.getString("subject"));
-        JsonObject target =
-            get(
-                "/subjects/%s/versions/%s?deleted=true"
-                    .formatted(
-                        RegistryOptions.segment(subject.toString()),
-                        reference.getInteger("version")));
-        collect(target, subject.context(), into);
-        into.put(name, new SchemaSource.Reference(name, target.getString("schema")));
-      }
     }
   }
 

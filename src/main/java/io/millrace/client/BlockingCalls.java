@@ -3,6 +3,7 @@ package io.millrace.client;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import java.util.Arrays;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -80,5 +81,12 @@ final class BlockingCalls {
         Thread.currentThread().interrupt();
       }
     }
+  }
+
+  /** True if the thread is in {@link System#exit}, where it waits for the shutdown hooks. */
+  static boolean isEndingTheProcess(@Nullable Thread thread) {
+    return thread != null
+        && Arrays.stream(thread.getStackTrace())
+            .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
   }
 }

@@ -1,18 +1,24 @@
 package io.millrace.client;
 
+import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link Consumer} for code that may block: {@link #poll} returns the records that have arrived,
@@ -23,10 +29,28 @@ import org.jspecify.annotations.Nullable;
  * on the consumer's own event loop.
  */
 public final class BlockingConsumer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BlockingConsumer.class);
+
+  /** The errors that a restart causes, and that the broker retries by itself. */
+  private static final Set<ErrorCode> OF_RESTARTS =
+      Set.of(
+          ErrorCode.COORDINATOR_NOT_AVAILABLE,
+          ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+          ErrorCode.NOT_COORDINATOR,
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          ErrorCode.LEADER_NOT_AVAILABLE,
+          ErrorCode.FENCED_LEADER_EPOCH,
+          ErrorCode.UNKNOWN_LEADER_EPOCH,
+          ErrorCode.OFFSET_NOT_AVAILABLE,
+          ErrorCode.UNSTABLE_OFFSET_COMMIT,
+          ErrorCode.REQUEST_TIMED_OUT,
+          ErrorCode.SHUTTING_DOWN);
+
   private final Consumer consumer;
   private final @Nullable Vertx owned;
   private final int maxPollRecords;
-  private final PollQueue<ConsumerRecord> queue = new PollQueue<>();
+  private final PollQueue<ConsumerRecord> queue;
+  private volatile java.util.function.@Nullable Consumer<ConsumerGap> gapListener;
 
   // The polling thread's.
   private final Map<TopicPartition, Long> positions = new HashMap<>();
@@ -34,20 +58,55 @@ public final class BlockingConsumer implements AutoCloseable {
   private final PolledProgress progress = new PolledProgress();
   private @Nullable GroupPositions member; // When it got the last of its partitions.
   private final Map<TopicPartition, Long> forTransactions = new HashMap<>();
+  private final Set<TopicPartition> paused = new HashSet<>();
+  private @Nullable PolledRecords unconfirmed;
+  private int generation; // Of the positions; see WaitingCommits.
+  private boolean isTable;
+
+  /** True if a commit has passed the offsets from which a new connection delivers. */
+  private volatile boolean isBehindCommit;
 
   private BlockingConsumer(Consumer consumer, @Nullable Vertx owned) {
     this.consumer = consumer;
     this.owned = owned;
     this.maxPollRecords = consumer.settings().get(ConsumerSettings.MAX_POLL_RECORDS);
+    this.queue =
+        new PollQueue<>(
+            ConsumerRecord::sizeBytes, consumer.settings().get(ConsumerSettings.MAX_POLL_BYTES));
     consumer.pause();
-    consumer.handler(queue::add);
-    consumer.exceptionHandler(queue::fail);
+    consumer.run(() -> consumer.stream().delivery().handlers().buffer(this::onGap));
+    consumer.handler(this::onRecord);
+    consumer.exceptionHandler(this::onFailure);
     consumer.endHandler(nothing -> queue.end());
+    consumer.processed(progress);
     if (consumer.isInGroup()) {
-      consumer.processed(progress);
       consumer.rebalanceListener(new Rebalancing());
     }
     consumer.fetch(2L * maxPollRecords);
+  }
+
+  private void onRecord(ConsumerRecord record) {
+    if (!queue.add(record)) {
+      consumer.fetch(1); // Paused partitions must not use up the demand of the others.
+    }
+  }
+
+  private void onGap(ConsumerGap gap) {
+    java.util.function.Consumer<ConsumerGap> told = gapListener;
+    if (told != null) {
+      queue.call(() -> told.accept(gap));
+    }
+  }
+
+  /** A member that waits for brokers without a limit also waits for leaders and coordinators. */
+  private void onFailure(Throwable failure) {
+    if (consumer.isInGroup()
+        && consumer.settings().get(ConsumerSettings.RECONNECT_TIMEOUT_MS) == 0
+        && OF_RESTARTS.contains(ClientExceptions.of(failure).code())) {
+      LOG.warn("The consumer waits for the cluster: {}", failure.getMessage());
+    } else {
+      queue.fail(failure);
+    }
   }
 
   /**
@@ -80,6 +139,10 @@ public final class BlockingConsumer implements AutoCloseable {
     queue.clearCallbacks();
     queue.reopen();
     drop(partition -> true);
+    resume(paused());
+    unconfirmed = null;
+    isBehindCommit = false;
+    isTable = subscription.isTable();
     // Asked for where nothing has been delivered yet: on the loop, as soon as it is open.
     positions.putAll(
         BlockingCalls.await(
@@ -109,6 +172,10 @@ public final class BlockingConsumer implements AutoCloseable {
   /** As {@link #poll(Duration)}, but with at most {@code maxRecords} records, 1 or more. */
   public List<ConsumerRecord> poll(Duration patience, int maxRecords) throws InterruptedException {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
+    unconfirmed = null;
+    if (isBehindCommit) {
+      continueFromCommit();
+    }
     progress.onPoll(positions);
     List<ConsumerRecord> polled;
     try {
@@ -125,7 +192,83 @@ public final class BlockingConsumer implements AutoCloseable {
     for (ConsumerRecord record : polled) {
       positions.put(TopicPartition.of(record.topic(), record.partition()), record.offset() + 1);
     }
+    consumer.stream().connection().metrics().handled.addAndGet(polled.size());
+    if (consumer.isInGroup() && consumer.settings().get(ConsumerSettings.ENABLE_AUTO_COMMIT)) {
+      unconfirmed = new PolledRecords(polled);
+      return unconfirmed;
+    }
     return polled;
+  }
+
+  /**
+   * Connects again, which drops the records that came a second time. Unlike a seek, that makes the
+   * broker check whether the log was truncated.
+   */
+  private void continueFromCommit() throws InterruptedException {
+    isBehindCommit = false;
+    BlockingCalls.await(
+        consumer.inGroup(
+            group -> {
+              consumer.stream().connection().reset("the consumer continues from its commit");
+              return Future.succeededFuture(true);
+            }));
+  }
+
+  /**
+   * Returns no records of these partitions until they are resumed, or until the next {@link
+   * #subscribe}. A pause outlasts lost connections and rebalances. A member must keep polling to
+   * stay in its group.
+   *
+   * @throws StreamException INVALID_REQUEST for a table, or for a partition that a consumer without
+   *     a group does not read
+   */
+  public void pause(Collection<TopicPartition> partitions) {
+    if (isTable || !(consumer.isInGroup() || positions.keySet().containsAll(partitions))) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          isTable ? "a table cannot be paused" : "the consumer does not read all of " + partitions);
+    }
+    if (paused.addAll(partitions)) {
+      onPausesChanged();
+    }
+  }
+
+  /** Continues with the first record that was not polled in each of these partitions. */
+  public void resume(Collection<TopicPartition> partitions) {
+    if (paused.removeAll(partitions)) {
+      onPausesChanged();
+    }
+  }
+
+  /** The partitions that are paused. */
+  public Set<TopicPartition> paused() {
+    return Set.copyOf(paused);
+  }
+
+  private void onPausesChanged() {
+    Set<TopicPartition> now = paused();
+    int moreHeld =
+        queue.hold(
+            each ->
+                !now.isEmpty() && now.contains(TopicPartition.of(each.topic(), each.partition())));
+    consumer.run(
+        () -> {
+          consumer.stream().pauses().set(now);
+          consumer.stream().delivery().fetch(moreHeld);
+        });
+  }
+
+  /**
+   * Sets the listener for offsets that the application does not get. It is called during {@link
+   * #poll} and {@link #close}.
+   */
+  public void gapListener(java.util.function.Consumer<ConsumerGap> told) {
+    gapListener = told;
+  }
+
+  /** As {@link Consumer#metrics()}. Any thread. */
+  public ClientMetrics metrics() {
+    return consumer.metrics();
   }
 
   /**
@@ -147,9 +290,11 @@ public final class BlockingConsumer implements AutoCloseable {
     public void onAssigned(Map<TopicPartition, Long> assigned) {
       progress.begin(assigned);
       GroupPositions now = consumer.member();
+      int ofAssignment = Objects.requireNonNull(consumer.stream().group()).commits().generation();
       queue.call(
           () -> {
             member = now;
+            generation = ofAssignment;
             positions.putAll(assigned);
             forTransactions.forEach(
                 (partition, offset) ->
@@ -243,7 +388,38 @@ public final class BlockingConsumer implements AutoCloseable {
   public Map<TopicPartition, CommittedOffset> commit() throws InterruptedException {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
     progress.reached(positions);
-    return BlockingCalls.await(consumer.commit());
+    unconfirmed = null;
+    Map<TopicPartition, CommittedOffset> polled = new HashMap<>();
+    positions.forEach((partition, offset) -> polled.put(partition, CommittedOffset.at(offset)));
+    return commit(polled, false);
+  }
+
+  /**
+   * Commits these offsets. Each is the next one to read, so that of the last handled record plus 1.
+   *
+   * @return the offsets that are committed now
+   * @throws StreamException as {@link Consumer#commit(Map)} fails
+   */
+  public Map<TopicPartition, CommittedOffset> commit(Map<TopicPartition, CommittedOffset> offsets)
+      throws InterruptedException {
+    BlockingCalls.requireMayBlock(consumer.isOnLoop());
+    return commit(Map.copyOf(offsets), true);
+  }
+
+  private Map<TopicPartition, CommittedOffset> commit(
+      Map<TopicPartition, CommittedOffset> offsets, boolean isExplicit)
+      throws InterruptedException {
+    int ofOffsets = generation;
+    return BlockingCalls.await(
+        consumer.inGroup(
+            group -> {
+              WaitingCommits commits = group.commits();
+              Future<Map<TopicPartition, CommittedOffset>> done =
+                  commits.isCurrent(ofOffsets) && !isExplicit
+                      ? group.commit()
+                      : commits.commit(offsets, ofOffsets, isExplicit);
+              return done.andThen(answered -> isBehindCommit = commits.isDeliveryBehind());
+            }));
   }
 
   /**
@@ -292,6 +468,7 @@ public final class BlockingConsumer implements AutoCloseable {
       target = StartPosition.offsets(all);
       moved = all::containsKey;
     }
+    unconfirmed = null;
     Predicate<TopicPartition> dropped = moved;
     forTransactions.clear();
     // On the loop, before the first record from there is delivered.
@@ -315,11 +492,29 @@ public final class BlockingConsumer implements AutoCloseable {
     return Map.copyOf(positions);
   }
 
-  /** As {@link Consumer#close()}; what was polled counts as processed. */
+  /**
+   * As {@link Consumer#close()}; what was polled counts as processed, as in Kafka. If that commits
+   * records that the application has not taken from the last poll's list, they are logged and given
+   * to the {@link #gapListener}.
+   */
   @Override
   public void close() {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
     progress.reached(positions);
     BlockingCalls.awaitAndClose(consumer.close(), owned);
+    Collection<ConsumerGap> unread = unconfirmed == null ? List.of() : unconfirmed.unread();
+    unconfirmed = null;
+    for (ConsumerGap gap : unread) {
+      LOG.warn(
+          "close() counts offsets {} to {} of {} as processed, but the application has not read them. To get such records again, use a GroupWorker or set enable.auto.commit=false.",
+          gap.fromOffset(),
+          gap.toOffset() - 1,
+          gap.topicPartition());
+      gap.count(metrics());
+    }
+    java.util.function.Consumer<ConsumerGap> told = gapListener;
+    if (told != null) {
+      unread.forEach(told);
+    }
   }
 }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * A {@link Producer} for code that may block: {@link #send} waits while {@code buffer.memory} is
  * used up, for {@code max.block.ms} at most; {@code send(...).get()} waits for the acknowledgement.
  *
- * <p>Threading: any thread but an event loop. Futures are completed on the producer's event loop.
+ * <p>Threading: any thread but an event loop. Futures are completed on the producer's event loop,
+ * where {@link #send} works unless it would have to wait.
  */
 public final class BlockingProducer implements AutoCloseable {
   private final Producer producer;
@@ -40,6 +41,17 @@ public final class BlockingProducer implements AutoCloseable {
   /** Wraps a reactive producer; closing the wrapper closes it too. */
   public static BlockingProducer of(Producer producer) {
     return new BlockingProducer(producer, null);
+  }
+
+  /** Sets the interceptor of all further sends. */
+  public BlockingProducer interceptor(ClientInterceptor interceptor) {
+    producer.interceptor(interceptor);
+    return this;
+  }
+
+  /** The live figures of this producer. */
+  public ClientMetrics metrics() {
+    return producer.metrics();
   }
 
   /** The reactive producer behind this one. */
@@ -67,8 +79,23 @@ public final class BlockingProducer implements AutoCloseable {
    */
   public void send(ProducerRecord record, Completable<RecordMetadata> callback)
       throws InterruptedException {
-    BlockingCalls.requireMayBlock(producer.isOnLoop());
+    Interception.Send send = null;
+    try {
+      send = producer.interception().begin(record);
+      offer(send == null ? record : send.record(), send == null ? callback : send.before(callback));
+    } catch (RuntimeException | InterruptedException e) {
+      metrics().errors.incrementAndGet();
+      if (send != null) {
+        send.outcome().completeExceptionally(e);
+      }
+      throw e;
+    }
+  }
+
+  private void offer(ProducerRecord record, Completable<RecordMetadata> callback)
+      throws InterruptedException {
     if (!producer.offer(record, callback)) {
+      BlockingCalls.requireMayBlock(producer.isOnLoop());
       offerWhenThereIsRoom(record, callback);
     }
   }

@@ -90,6 +90,7 @@ public final class BlockingQueueWorker implements AutoCloseable {
         records.removeIf(record -> !record.lock().give(nowNanos));
         if (!records.isEmpty()) {
           lastPolled = List.copyOf(records);
+          metrics().handled.addAndGet(records.size());
           return records;
         }
       }
@@ -97,6 +98,11 @@ public final class BlockingQueueWorker implements AutoCloseable {
       polledNanos = loop.nanoTime();
       isPolling = false;
     }
+  }
+
+  /** The live figures of this worker. */
+  public ClientMetrics metrics() {
+    return worker.metrics();
   }
 
   /** As {@link QueueWorker#limit}. */

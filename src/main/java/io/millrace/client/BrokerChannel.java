@@ -39,6 +39,11 @@ final class BrokerChannel {
 
   private static final Logger LOG = LoggerFactory.getLogger(BrokerChannel.class);
 
+  /** A broker's restart is often over by then, and needs no warning. */
+  private static final long FIRST_WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   private final SettingValues settings;
   private final EventLoop loop;
   private final Wire.Opener opener;
@@ -53,6 +58,7 @@ final class BrokerChannel {
   private long lastHeardNanos;
   private boolean pinged;
   private long earliestReopenNanos;
+  private long nextWarningNanos;
   private boolean wasAccepted;
 
   /** That of the last wire; null if the client does not log in. */
@@ -84,6 +90,7 @@ final class BrokerChannel {
   void start() {
     MessageFrames.prepare(hello());
     earliestReopenNanos = loop.nanoTime();
+    nextWarningNanos = loop.nanoTime() + FIRST_WARNING_NANOS;
     toOpening();
   }
 
@@ -279,6 +286,14 @@ final class BrokerChannel {
     failures++;
     if (wasUp) {
       LOG.info("Connection lost: {}", reason);
+      nextWarningNanos = loop.nanoTime() + FIRST_WARNING_NANOS;
+    } else if (loop.nanoTime() - nextWarningNanos >= 0) {
+      nextWarningNanos = loop.nanoTime() + WARNING_INTERVAL_NANOS;
+      LOG.warn(
+          "Cannot connect to {}, and keeps trying: {}. bootstrap.servers must name a broker's {} port.",
+          addresses,
+          reason,
+          settings.get(ClientSettings.VIA) == ClientSettings.Via.TCP ? "TCP" : "HTTP");
     } else {
       LOG.debug("No connection: {}", reason);
     }

@@ -2,6 +2,9 @@ package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the client's exceptions, and turns those of the layers below into {@link StreamException}s.
@@ -45,5 +48,22 @@ final class ClientExceptions {
 
   static StreamException closed(String what) {
     return new StreamException(ErrorCode.CLOSED, "the " + what + " is closed");
+  }
+
+  /** The failure of a {@link Serde}, which is the record's fault unless it has a code. */
+  static StreamException ofSerde(String what, Exception failure) {
+    return new StreamException(
+        failure instanceof StreamException own ? own.code() : ErrorCode.INVALID_RECORD,
+        what + ": " + reason(failure),
+        failure);
+  }
+
+  /** The text of an exception and of its first causes. */
+  static String withCauses(@Nullable Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(5)
+        .map(String::valueOf)
+        .reduce((text, cause) -> text.contains(cause) ? text : text + "; caused by " + cause)
+        .orElse("");
   }
 }

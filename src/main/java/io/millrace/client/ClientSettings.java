@@ -19,7 +19,8 @@ public final class ClientSettings {
               "Brokers as host:port, tried in turn; empty for 127.0.0.1 at the transport's usual"
                   + " port.");
   public static final Setting<String> CLIENT_ID =
-      Setting.text("client.id", "").doc("Name of this client in the broker's logs and metrics.");
+      Setting.text("client.id", "")
+          .doc("Name of this client in quotas, in the broker's logs and among a group's members.");
   public static final Setting<Via> VIA =
       Setting.choice("via", Via.TCP)
           .doc("The transport: TCP (port 7070) or WebSocket (port 8080).");

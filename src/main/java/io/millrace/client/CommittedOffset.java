@@ -13,7 +13,8 @@ import io.millrace.protocol.stream.message.CommitPosition;
 public record CommittedOffset(long offset, int leaderEpoch, String metadata) {
   static final CommittedOffset NONE = at(-1);
 
-  static CommittedOffset at(long offset) {
+  /** The next offset to read, without a leader epoch or metadata. */
+  public static CommittedOffset at(long offset) {
     return new CommittedOffset(offset, -1, "");
   }
 

@@ -37,6 +37,7 @@ final class Connection {
   private final int maxQueued;
   private final PendingRequests pending = new PendingRequests();
 
+  private final ClientMetrics metrics = new ClientMetrics();
   private long nextRequestId = 1;
   private boolean leaving; // The broker has asked to leave: answers may come, nothing is sent.
   private long leaveByNanos;
@@ -82,6 +83,11 @@ final class Connection {
   void start() {
     tick = loop.repeat(TICK_MS, this::onTick);
     channel.start();
+  }
+
+  /** The figures of the client that owns this connection; for any thread. */
+  ClientMetrics metrics() {
+    return metrics;
   }
 
   BrokerChannel channel() {
@@ -194,6 +200,7 @@ final class Connection {
   void close() {
     if (!channel.isClosed()) {
       channel.close();
+      metrics.isConnected = false;
       tick.cancel();
       pending.fail(true, new StreamException(ErrorCode.CLOSED));
       pending.fail(false, new StreamException(ErrorCode.CLOSED));
@@ -259,6 +266,7 @@ final class Connection {
 
   /** The handshake of a new channel is complete. */
   void onUp(Welcome welcome) {
+    metrics.isConnected = true;
     sendPending();
     listener.onReady(welcome);
   }
@@ -301,6 +309,7 @@ final class Connection {
    * @param wasUp whether {@link #onUp} was called for it
    */
   void onDown(StreamException cause, boolean wasUp) {
+    metrics.isConnected = false;
     leaving = false;
     pending.fail(true, cause);
     if (wasUp && !channel.isClosed()) {

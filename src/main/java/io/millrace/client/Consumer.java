@@ -184,19 +184,25 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   /**
    * Commits, for each assigned partition, the offset after the last record that was handled.
    *
+   * <p>It waits for a broker. Partitions that the consumer has lost are left out, and their records
+   * are delivered again.
+   *
    * @return the offsets that are committed now; fails with INVALID_REQUEST without {@code
-   *     group.id}, with CONNECTION_LOST if the consumer is not connected, or the connection breaks
-   *     and the outcome is unknown, or with the reason why the first offset was refused
+   *     group.id}, with CONNECTION_LOST if the subscription has ended or there was no broker for
+   *     {@code max.poll.interval.ms}, or with the reason why the first offset was refused
    */
   public Future<Map<TopicPartition, CommittedOffset>> commit() {
     return inGroup(GroupMembership::commit);
   }
 
-  /** Commits these offsets; completes and fails as {@link #commit()} does. */
+  /**
+   * Commits these offsets; as {@link #commit()}, but fails with ILLEGAL_GENERATION for a partition
+   * that is not assigned.
+   */
   public Future<Map<TopicPartition, CommittedOffset>> commit(
       Map<TopicPartition, CommittedOffset> positions) {
     Map<TopicPartition, CommittedOffset> copy = Map.copyOf(positions);
-    return inGroup(group -> group.offsets().commit(copy));
+    return inGroup(group -> group.commits().commit(copy, group.commits().generation(), true));
   }
 
   /** The positions after the last record that was handled, as those of this member. */
@@ -204,7 +210,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     return inGroup(GroupMembership::positionsForTransaction);
   }
 
-  private <T> Future<T> inGroup(Function<GroupMembership, Future<T>> task) {
+  <T> Future<T> inGroup(Function<GroupMembership, Future<T>> task) {
     GroupMembership group = stream.group();
     return group == null
         ? Future.failedFuture(noGroup())
@@ -221,6 +227,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    * later.
    */
   void processed(OffsetCommitter.Processed processed) {
+    run(() -> stream.lag().processed(processed));
     GroupMembership group = stream.group();
     if (group != null) {
       run(() -> group.offsets().processed(processed));
@@ -309,6 +316,22 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     return this;
   }
 
+  /** Sets the interceptor that surrounds each call of {@link #handler}. */
+  public Consumer interceptor(ClientInterceptor interceptor) {
+    delivery.handlers().interception().set(interceptor);
+    return this;
+  }
+
+  /** The live figures of this consumer. Its lag is measured from the first call on. */
+  public ClientMetrics metrics() {
+    return stream.lag().metrics();
+  }
+
+  /** The inner parts, to be used on the loop. */
+  ConsumerStream stream() {
+    return stream;
+  }
+
   boolean isOnLoop() {
     return loop.isCurrent();
   }
@@ -317,7 +340,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     return settings;
   }
 
-  private void run(Runnable task) {
+  void run(Runnable task) {
     if (loop.isCurrent()) {
       task.run();
     } else {

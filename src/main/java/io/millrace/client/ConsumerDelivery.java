@@ -32,6 +32,7 @@ final class ConsumerDelivery {
   private final ConsumerPositions delivered = new ConsumerPositions();
   private RecordChunk.@Nullable Records records; // Of the chunk at the head of the queue.
   private long demand = Long.MAX_VALUE;
+  private boolean isThrottled;
   private boolean delivering;
   private boolean turnScheduled;
 
@@ -43,11 +44,12 @@ final class ConsumerDelivery {
   ConsumerDelivery(
       SettingValues settings,
       EventLoop loop,
+      ClientMetrics metrics,
       Runnable topUp,
       Handler<StreamException> whenUnreadable) {
     this.whenUnreadable = whenUnreadable;
     this.loop = loop;
-    this.handlers = new ConsumerHandlers(loop);
+    this.handlers = new ConsumerHandlers(loop, metrics);
     this.topUp = topUp;
     this.credit =
         new CreditWindow(
@@ -68,6 +70,17 @@ final class ConsumerDelivery {
   /** The handlers for everything but records. */
   ConsumerHandlers handlers() {
     return handlers;
+  }
+
+  /**
+   * Stops or continues the credit, for a handler that buffers. What arrives is still delivered at
+   * once.
+   */
+  void throttle(boolean isOn) {
+    if (isOn != isThrottled) {
+      isThrottled = isOn;
+      proceed();
+    }
   }
 
   void pause() {
@@ -288,6 +301,7 @@ final class ConsumerDelivery {
 
   /** The credit that the broker gets now for the records that the application wants. */
   CreditWindow.Grant moreCredit() {
-    return credit.next(handlers.takesRecords() || handlers.takesChunks() ? Math.max(0, demand) : 0);
+    boolean isWanted = !isThrottled && (handlers.takesRecords() || handlers.takesChunks());
+    return credit.next(isWanted ? Math.max(0, demand) : 0);
   }
 }

@@ -1,6 +1,8 @@
 package io.millrace.client;
 
 import io.millrace.model.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A range of offsets of one partition that will not be delivered.
@@ -11,7 +13,37 @@ import io.millrace.model.TopicPartition;
  */
 public record ConsumerGap(String topic, int partition, long fromOffset, long toOffset, String cause)
     implements ConsumerEvent {
+  private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
+
   TopicPartition topicPartition() {
     return TopicPartition.of(topic, partition);
+  }
+
+  void count(ClientMetrics metrics) {
+    metrics.skipped.addAndGet(Math.max(0, toOffset - fromOffset));
+  }
+
+  /** Warns, unless the topic or the subscription has asked for such gaps. */
+  void log() {
+    if (cause.equals("compaction") || cause.equals("skipped")) {
+      LOG.debug("{}", this);
+    } else if (toOffset < 0) {
+      LOG.warn("{} was deleted while the consumer was at offset {}", topicPartition(), fromOffset);
+    } else if (toOffset <= fromOffset) {
+      LOG.warn(
+          "The consumer moves back from offset {} to {} of {} ({})",
+          fromOffset,
+          toOffset,
+          topicPartition(),
+          cause);
+    } else {
+      LOG.warn(
+          "The consumer skips offsets {} to {} of {} ({}){}",
+          fromOffset,
+          toOffset - 1,
+          topicPartition(),
+          cause,
+          cause.equals("damaged") ? "" : "; auto.offset.reset decides where it continues");
+    }
   }
 }

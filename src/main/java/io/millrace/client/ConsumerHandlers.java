@@ -16,6 +16,9 @@ final class ConsumerHandlers {
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerHandlers.class);
 
   private final EventLoop loop;
+  private final ClientMetrics metrics;
+  private final Interception interception = new Interception();
+  private @Nullable Handler<ConsumerGap> onBufferedGap; // Null unless the handlers only buffer.
   private @Nullable Handler<ConsumerRecord> onRecord;
   private @Nullable Handler<RecordChunk> onChunk;
   private @Nullable Handler<ConsumerGap> onGap;
@@ -25,8 +28,21 @@ final class ConsumerHandlers {
   private @Nullable TableListener table;
   private boolean isTableLoading;
 
-  ConsumerHandlers(EventLoop loop) {
+  ConsumerHandlers(EventLoop loop, ClientMetrics metrics) {
     this.loop = loop;
+    this.metrics = metrics;
+  }
+
+  Interception interception() {
+    return interception;
+  }
+
+  /**
+   * Declares that the handlers only fill a buffer, whose owner counts the records and is told of
+   * gaps.
+   */
+  void buffer(Handler<ConsumerGap> gaps) {
+    onBufferedGap = gaps;
   }
 
   void onRecord(@Nullable Handler<ConsumerRecord> handler) {
@@ -86,23 +102,35 @@ final class ConsumerHandlers {
   }
 
   void deliver(ConsumerRecord record) {
-    call(onRecord, record);
+    Handler<ConsumerRecord> handler = onRecord;
+    if (handler == null || onBufferedGap != null) {
+      call(handler, record);
+      return;
+    }
+    try {
+      interception.handle(record, handler, record);
+      metrics.handled.incrementAndGet();
+    } catch (Exception e) {
+      metrics.errors.incrementAndGet();
+      loop.report(e);
+    }
   }
 
   void deliver(RecordChunk chunk) {
     call(onChunk, chunk);
+    if (onBufferedGap == null) {
+      metrics.handled.addAndGet(chunk.recordCountBound());
+    }
   }
 
   /** Tells the application of an event that is not a record. */
   void tell(ConsumerEvent event) {
     if (event instanceof ConsumerGap gap) {
-      LOG.debug(
-          "Offsets {} to before {} of {}-{} are left out: {}",
-          gap.fromOffset(),
-          gap.toOffset(),
-          gap.topic(),
-          gap.partition(),
-          gap.cause());
+      gap.count(metrics);
+      if (onGap == null) {
+        gap.log();
+      }
+      call(onBufferedGap, gap);
       call(onGap, gap);
     } else if (event instanceof ConsumerCaughtUp caughtUp) {
       TableListener listener = isTableLoading ? table : null;
@@ -118,6 +146,7 @@ final class ConsumerHandlers {
 
   /** Tells the application of an error; it is logged if there is no handler. */
   void tell(StreamException failure) {
+    metrics.errors.incrementAndGet();
     if (onException == null) {
       LOG.warn("A subscription met an error: {}", failure.getMessage());
     } else {

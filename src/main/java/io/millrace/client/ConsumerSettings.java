@@ -24,7 +24,11 @@ public final class ConsumerSettings {
           .doc("Credit in records: so many may be under way or wait in this client.");
   public static final Setting<Integer> MAX_POLL_RECORDS =
       Setting.integer("max.poll.records", 500, 1, Integer.MAX_VALUE)
-          .doc("Most records that one poll of the blocking consumer returns.");
+          .doc("Most records in one poll, or in one batch of a GroupWorker.");
+  public static final Setting<Integer> MAX_POLL_BYTES =
+      Setting.integer("max.poll.bytes", 4_194_304, 1, Integer.MAX_VALUE)
+          .doc(
+              "Most bytes of keys, values and headers in one poll or batch; a larger record comes alone.");
   public static final Setting<Integer> DECOMPRESSION_MAX_BYTES =
       Setting.integer("decompression.max.bytes", 67_108_864, 1_024, Integer.MAX_VALUE)
           .doc("Largest batch after decompression.");
@@ -52,7 +56,15 @@ public final class ConsumerSettings {
           .doc("How often positions are committed with enable.auto.commit.");
   public static final Setting<Integer> MAX_POLL_INTERVAL_MS =
       Setting.integer("max.poll.interval.ms", 300_000, 1, Integer.MAX_VALUE)
-          .doc("A blocking consumer that does not poll for so long is put out of its group.");
+          .doc(
+              "A member that does not poll for so long, or whose handler runs for so long, loses its partitions.");
+  public static final Setting<Integer> HANDLER_BACKOFF_MS =
+      Setting.integer("handler.backoff.ms", 200, 1, Integer.MAX_VALUE)
+          .doc(
+              "Wait before a GroupWorker calls a handler again that has thrown; doubles with every attempt.");
+  public static final Setting<Integer> HANDLER_BACKOFF_MAX_MS =
+      Setting.integer("handler.backoff.max.ms", 30_000, 1, Integer.MAX_VALUE)
+          .doc("Longest wait between two attempts of a handler.");
   public static final Setting<Integer> RETRY_BACKOFF_MS = ProducerSettings.RETRY_BACKOFF_MS;
   public static final Setting<Integer> RETRY_BACKOFF_MAX_MS = ProducerSettings.RETRY_BACKOFF_MAX_MS;
 
@@ -75,6 +87,7 @@ public final class ConsumerSettings {
   public static SettingValues of(Map<String, String> given) {
     SettingValues values = ClientSettings.checked(SettingValues.of(ALL, given));
     ClientSettings.requireOrdered(values, RETRY_BACKOFF_MS, RETRY_BACKOFF_MAX_MS);
+    ClientSettings.requireOrdered(values, HANDLER_BACKOFF_MS, HANDLER_BACKOFF_MAX_MS);
     if (values.get(GROUP_ID).isEmpty() && !values.get(GROUP_INSTANCE_ID).isEmpty()) {
       throw ClientSettings.contradiction("group.instance.id needs a group.id");
     }

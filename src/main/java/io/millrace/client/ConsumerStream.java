@@ -47,6 +47,8 @@ final class ConsumerStream implements Connection.Listener {
   private final @Nullable GroupMembership group; // Null without a group.id.
   private final ConsumerSeeks seeks;
   private final StreamReceiver receiver;
+  private final PausedPartitions pauses = new PausedPartitions(this);
+  private final LagProbe lag;
 
   private Phase phase = Phase.NONE;
   private int streamId;
@@ -61,8 +63,10 @@ final class ConsumerStream implements Connection.Listener {
     this.loop = loop;
     this.reset = settings.get(ConsumerSettings.AUTO_OFFSET_RESET);
     this.backoff = JitteredBackoff.ofRetries(settings, random);
-    this.delivery = new ConsumerDelivery(settings, loop, this::topUp, this::onUnreadable);
     this.connection = new Connection(settings, loop, opener, random, this);
+    this.delivery =
+        new ConsumerDelivery(settings, loop, connection.metrics(), this::topUp, this::onUnreadable);
+    this.lag = new LagProbe(loop, this);
     this.reconnectTimeout =
         new ReconnectTimeout(
             loop, settings.get(ConsumerSettings.RECONNECT_TIMEOUT_MS), connection, this::giveUp);
@@ -89,6 +93,19 @@ final class ConsumerStream implements Connection.Listener {
 
   @Nullable GroupMembership group() {
     return group;
+  }
+
+  PausedPartitions pauses() {
+    return pauses;
+  }
+
+  LagProbe lag() {
+    return lag;
+  }
+
+  /** True while there is a subscription, with or without a connection. */
+  boolean isWanted() {
+    return wanted != null;
   }
 
   int streamId() {
@@ -314,6 +331,7 @@ final class ConsumerStream implements Connection.Listener {
       if (!established || receiver.positions().place(partition) == null) {
         receiver.begin(position);
       }
+      pauses.onBegun(partition);
     }
     established = true;
     Completable<Void> whoWaits = opening;
@@ -326,6 +344,9 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   private void onError(StreamException failure) {
+    if (PausedPartitions.isRefusal(failure)) {
+      return;
+    }
     if (phase != Phase.OPENING) {
       delivery.onFailure(failure);
     } else if (failure.retriable()
@@ -385,6 +406,7 @@ final class ConsumerStream implements Connection.Listener {
 
   void close() {
     leave(ClientExceptions.closed("subscription"));
+    lag.close();
     connection.close();
   }
 }

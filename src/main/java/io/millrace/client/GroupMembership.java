@@ -41,6 +41,7 @@ final class GroupMembership {
   private final RandomGenerator random;
   private final ConsumerStream stream;
   private final OffsetCommitter offsets;
+  private final WaitingCommits commits;
   private final Set<TopicPartition> assigned = new LinkedHashSet<>();
   private RebalanceListener listener = NOBODY;
   private String memberId = "";
@@ -55,6 +56,11 @@ final class GroupMembership {
     this.random = random;
     this.stream = stream;
     this.offsets = new OffsetCommitter(settings, loop, stream);
+    this.commits = new WaitingCommits(settings, loop, stream, offsets, assigned);
+  }
+
+  WaitingCommits commits() {
+    return commits;
   }
 
   OffsetCommitter offsets() {
@@ -94,6 +100,7 @@ final class GroupMembership {
     message.put("memberEpoch", memberEpoch);
     message.put("autoCommitIntervalMs", 0);
     message.put("maxPollIntervalMs", settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS));
+    message.put("rebalanceTimeoutMs", settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS));
     return message;
   }
 
@@ -120,9 +127,12 @@ final class GroupMembership {
       assigned.add(partition);
       positions.put(partition, position.getNextOffset());
       stream.receiver().begin(position);
+      commits.onAssigned(position);
+      stream.pauses().onBegun(partition);
     }
     if (!positions.isEmpty()) {
       loop.runReporting(() -> listener.onAssigned(positions));
+      commits.proceed();
     }
   }
 
@@ -181,6 +191,7 @@ final class GroupMembership {
    * that were revoked before need no release either.
    */
   private void lose(Set<TopicPartition> gone) {
+    commits.onLost();
     life++;
     drop(gone);
     if (!gone.isEmpty()) {
@@ -222,7 +233,7 @@ final class GroupMembership {
 
   /** Commits everything that is delivered and processed. */
   Future<Map<TopicPartition, CommittedOffset>> commit() {
-    return offsets.commit(offsets.positions(assigned));
+    return commits.commit(offsets.positions(assigned), commits.generation(), false);
   }
 
   /** Commits what has changed, if {@code enable.auto.commit} is on; the membership ends next. */
@@ -236,5 +247,6 @@ final class GroupMembership {
     drop(new LinkedHashSet<>(assigned));
     offsets.end();
     signs.cancel();
+    commits.end();
   }
 }

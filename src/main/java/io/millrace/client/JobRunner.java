@@ -7,7 +7,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +72,10 @@ final class JobRunner implements WorkerStream.Taker {
     return stream.subscribe(topics, this).onFailure(this::end);
   }
 
+  ClientMetrics metrics() {
+    return stream.connection().metrics();
+  }
+
   void stop() {
     isStopped = true;
     stream.stop();
@@ -107,6 +110,7 @@ final class JobRunner implements WorkerStream.Taker {
     QueueRecord record = job.record;
     running.remove(record);
     withoutLock -= job.isWithoutLock ? 1 : 0;
+    (failure == null ? metrics().handled : metrics().errors).incrementAndGet();
     if (failure != null) {
       LOG.warn("Job {} has failed in attempt {}", record, record.deliveryCount(), failure);
     }
@@ -124,7 +128,8 @@ final class JobRunner implements WorkerStream.Taker {
       return;
     }
     long delayMs = backoff.delayMs(job.record.deliveryCount());
-    String text = job.cancellation == null ? String.valueOf(failure) : job.cancellation;
+    String text =
+        job.cancellation == null ? ClientExceptions.withCauses(failure) : job.cancellation;
     job.record.release(delayMs == 0 ? null : Duration.ofMillis(delayMs), text);
   }
 
@@ -268,9 +273,7 @@ final class JobRunner implements WorkerStream.Taker {
     }
 
     synchronized boolean isEndingTheProcess() {
-      return thread != null
-          && Arrays.stream(thread.getStackTrace())
-              .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
+      return BlockingCalls.isEndingTheProcess(thread);
     }
 
     synchronized void cancel(String reason) {

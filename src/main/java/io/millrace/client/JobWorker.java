@@ -75,6 +75,28 @@ public final class JobWorker implements AutoCloseable {
     return worker;
   }
 
+  /** As {@link #start(Map, List, int, JobHandler)}, with an interceptor around each job. */
+  public static JobWorker start(
+      Map<String, String> settings,
+      List<String> topics,
+      int concurrency,
+      ClientInterceptor interceptor,
+      JobHandler handler)
+      throws InterruptedException {
+    Objects.requireNonNull(interceptor, "interceptor");
+    Objects.requireNonNull(handler, "handler");
+    return start(
+        settings,
+        topics,
+        concurrency,
+        job -> interceptor.onHandle(List.of(job.record()), () -> handler.handle(job)));
+  }
+
+  /** The live figures of this worker. */
+  public ClientMetrics metrics() {
+    return runner.metrics();
+  }
+
   /** A daemon, so that a handler that hangs does not keep the JVM alive after the worker's end. */
   private Thread newThread(String name, ClassLoader loader, Runnable task) {
     Thread thread = new Thread(task, name + "-" + handlerThreads.size());

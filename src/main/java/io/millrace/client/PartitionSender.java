@@ -38,6 +38,7 @@ final class PartitionSender {
   private final BatchSequences sequences;
   private final ArrayDeque<ProduceBatch> inFlight = new ArrayDeque<>();
   private @Nullable StreamException lastRefusal; // Since the last batch that was written.
+  private boolean isGone;
   private long notBeforeNanos;
   private long pumpRequestedNanos;
 
@@ -120,6 +121,9 @@ final class PartitionSender {
                   + ": lower batch.size"));
       return;
     }
+    if (batch.attempts() > 0) {
+      sender.connection().metrics().retries.incrementAndGet();
+    }
     batch.onSent(sender.send(this, batch));
     if (settings.acks() == Acks.NONE) {
       onWritten(batch, RecordMetadata.UNKNOWN_OFFSET, -1);
@@ -131,6 +135,7 @@ final class PartitionSender {
     if (inFlight.remove(batch)) {
       releaseMemory(batch);
       lastRefusal = null;
+      sender.connection().metrics().sent.addAndGet(batch.recordCount());
       batch.succeed(baseOffset, logAppendTimeMs, loop);
       sender.pumpAt(this, loop.nanoTime());
     }
@@ -176,6 +181,9 @@ final class PartitionSender {
   }
 
   private boolean mayRetry(ProduceBatch batch, ErrorCode code) {
+    if (isGone && code == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+      return false;
+    }
     // A batch of this client was whole when it left: what was damaged on its way is sent again.
     boolean mayPass =
         code.retriable() || code == ErrorCode.UNKNOWN_OUTCOME || code == ErrorCode.CORRUPT_MESSAGE;
@@ -222,6 +230,12 @@ final class PartitionSender {
   /** The topic was created again: its log knows nothing of the numbers before. */
   void onTopicRecreated() {
     sequences.renumber();
+    isGone = true;
+  }
+
+  /** The topic has this partition. Otherwise no retry would help after it was created again. */
+  void onPartitionFound() {
+    isGone = false;
   }
 
   private void abandon(ProduceBatch batch, StreamException cause) {
@@ -263,6 +277,7 @@ final class PartitionSender {
 
   private void fail(ProduceBatch batch, StreamException failure) {
     releaseMemory(batch);
+    sender.connection().metrics().errors.addAndGet(batch.recordCount());
     batch.fail(failure, loop);
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,15 +22,29 @@ import org.jspecify.annotations.Nullable;
 final class PollQueue<T> {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
+  private final ToLongFunction<T> sizeBytes;
+  private final long maxPollBytes;
 
   // Guarded by lock.
   private final ArrayDeque<T> records = new ArrayDeque<>();
   private final ArrayDeque<Runnable> callbacks = new ArrayDeque<>();
+  private final ArrayDeque<T> held = new ArrayDeque<>();
+  private Predicate<T> isHeld = record -> false;
   private @Nullable Runnable deferred;
   private int recordsBeforeDeferred;
   private @Nullable Throwable failure;
   private boolean ended;
   private boolean woken;
+
+  PollQueue() {
+    this(record -> 0, Long.MAX_VALUE);
+  }
+
+  /** A queue whose polls have at most this size, or else one record. */
+  PollQueue(ToLongFunction<T> sizeBytes, long maxPollBytes) {
+    this.sizeBytes = sizeBytes;
+    this.maxPollBytes = maxPollBytes;
+  }
 
   private void change(Runnable change) {
     lock.lock();
@@ -45,8 +60,38 @@ final class PollQueue<T> {
     change(() -> records.addAll(some));
   }
 
-  void add(T record) {
-    change(() -> records.add(record));
+  /** Adds a record; returns false if it is held back. */
+  boolean add(T record) {
+    lock.lock();
+    try {
+      boolean isFree = !isHeld.test(record);
+      (isFree ? records : held).add(record);
+      changed.signalAll();
+      return isFree;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Keeps exactly the records that pass a test from the polls, also those that come later.
+   *
+   * @return the change in the number of held records
+   */
+  int hold(Predicate<T> test) {
+    lock.lock();
+    try {
+      int before = held.size();
+      List<T> all = new ArrayList<>(held);
+      all.addAll(records);
+      held.clear();
+      records.clear();
+      isHeld = test;
+      all.forEach(this::add);
+      return held.size() - before;
+    } finally {
+      lock.unlock();
+    }
   }
 
   void fail(Throwable cause) {
@@ -92,13 +137,14 @@ final class PollQueue<T> {
         });
   }
 
-  /** Drops the records that pass a test, and returns them. */
+  /** Drops the records that pass a test, and returns those that were not held. */
   List<T> drop(Predicate<T> test) {
     lock.lock();
     try {
       deferred = null;
       List<T> dropped = new ArrayList<>(0);
       records.removeIf(record -> test.test(record) && dropped.add(record));
+      held.removeIf(test);
       return dropped;
     } finally {
       lock.unlock();
@@ -159,10 +205,15 @@ final class PollQueue<T> {
     }
     int count = Math.min(deferred == null ? records.size() : recordsBeforeDeferred, maxRecords);
     List<T> taken = new ArrayList<>(count);
+    long bytes = 0;
     while (taken.size() < count) {
+      bytes += sizeBytes.applyAsLong(records.element());
+      if (bytes > maxPollBytes && !taken.isEmpty()) {
+        break;
+      }
       taken.add(records.remove());
     }
-    recordsBeforeDeferred -= deferred == null ? 0 : count;
+    recordsBeforeDeferred -= deferred == null ? 0 : taken.size();
     return taken;
   }
 }

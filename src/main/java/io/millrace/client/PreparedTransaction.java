@@ -71,16 +71,20 @@ final class PreparedTransaction {
    * @param what the message, for the error
    */
   @Nullable StreamException tooLarge(String what, long sizeBytes, Welcome broker) {
+    String advice =
+        transaction.positions() == null
+            ? ""
+            : "; lower the consumer's max.poll.records or max.poll.bytes";
     if (sizeBytes > broker.getMaxFrameBytes()) {
       return new StreamException(
           ErrorCode.MESSAGE_TOO_LARGE,
-          "the %s has up to %d bytes, the broker accepts %d in one"
-              .formatted(what, sizeBytes, broker.getMaxFrameBytes()));
+          "the %s has up to %d bytes, the broker accepts %d in one%s"
+              .formatted(what, sizeBytes, broker.getMaxFrameBytes(), advice));
     } else if (listEntries() > DecodeLimits.DEFAULT.maxItems()) {
       return new StreamException(
           ErrorCode.LIMIT_EXCEEDED,
-          "the %s has %d records, headers and positions, a broker accepts %d in one"
-              .formatted(what, listEntries(), DecodeLimits.DEFAULT.maxItems()));
+          "the %s has %d records, headers and positions, a broker accepts %d in one%s"
+              .formatted(what, listEntries(), DecodeLimits.DEFAULT.maxItems(), advice));
     }
     return null;
   }

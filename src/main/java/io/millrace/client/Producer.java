@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +55,7 @@ public final class Producer {
   private final KeyRequests keys;
   private final boolean hasOwnPartitioner;
   private final PendingFlushes flushes;
+  private final Interception interception = new Interception();
   private final AtomicBoolean closing = new AtomicBoolean();
   private final Promise<Void> closed = Promise.promise();
   private boolean ended; // The loop's.
@@ -140,14 +142,21 @@ public final class Producer {
    * callback may be called before this returns, if the record is refused at once.
    */
   public void send(ProducerRecord record, Completable<RecordMetadata> callback) {
+    Completable<RecordMetadata> told = callback;
     StreamException refusal;
     try {
-      refusal = topics.offer(record, callback) ? null : ClientExceptions.exhausted(memory);
+      Interception.Send send = interception.begin(record);
+      told = send == null ? callback : send.before(callback);
+      refusal =
+          topics.offer(send == null ? record : send.record(), told)
+              ? null
+              : ClientExceptions.exhausted(memory);
     } catch (RuntimeException e) {
       refusal = ClientExceptions.of(e);
     }
     if (refusal != null) {
-      callback.complete(null, refusal);
+      metrics().errors.incrementAndGet();
+      told.complete(null, refusal);
     }
   }
 
@@ -176,6 +185,31 @@ public final class Producer {
    *     has taken over the {@code transactional.id}
    */
   public Future<List<RecordMetadata>> sendTransaction(Transaction transaction) {
+    return observe(
+        transaction.records(),
+        records -> write(new Transaction(records, transaction.positions(), transaction.commitId())),
+        written -> written);
+  }
+
+  /** Intercepts and counts records that are sent together. */
+  private <T> Future<T> observe(
+      List<ProducerRecord> records,
+      Function<List<ProducerRecord>, Future<T>> send,
+      Function<T, List<RecordMetadata>> written) {
+    int count = records.size();
+    return interception
+        .sendAll(records, send, written)
+        .andThen(
+            done -> {
+              if (done.succeeded()) {
+                metrics().sent.addAndGet(written.apply(done.result()).size());
+              } else {
+                metrics().errors.addAndGet(count);
+              }
+            });
+  }
+
+  private Future<List<RecordMetadata>> write(Transaction transaction) {
     GroupPositions positions = transaction.positions();
     boolean hasPositions = positions != null && !positions.offsets().isEmpty();
     if (closing.get()) {
@@ -201,6 +235,13 @@ public final class Producer {
    *     whether they are there. After any other error they are not.
    */
   public Future<SendOutcome> sendIf(SendCondition condition, List<ProducerRecord> records) {
+    return observe(
+        records,
+        intercepted -> writeIf(condition, intercepted),
+        outcome -> outcome instanceof SendOutcome.Written written ? written.records() : List.of());
+  }
+
+  private Future<SendOutcome> writeIf(SendCondition condition, List<ProducerRecord> records) {
     if (closing.get()) {
       return Future.failedFuture(ClientExceptions.closed("producer"));
     } else if (records.stream().map(ProducerRecord::topic).distinct().count() != 1) {
@@ -361,6 +402,21 @@ public final class Producer {
     } else {
       closed.tryFail(cause);
     }
+  }
+
+  /** Sets the interceptor of all further sends. */
+  public Producer interceptor(ClientInterceptor interceptor) {
+    interception.set(interceptor);
+    return this;
+  }
+
+  Interception interception() {
+    return interception;
+  }
+
+  /** The live figures of this producer. */
+  public ClientMetrics metrics() {
+    return sender.connection().metrics();
   }
 
   /** Bytes of buffer.memory that are in use. */

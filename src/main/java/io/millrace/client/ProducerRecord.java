@@ -4,7 +4,9 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordText;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,31 @@ public record ProducerRecord(
     return new ProducerRecord(topic, utf8("the key", key), utf8("the value", value));
   }
 
+  /**
+   * A record with a text as its key, and an encoded value.
+   *
+   * @param value null for a tombstone
+   * @throws StreamException INVALID_RECORD if it cannot be encoded, or the error of the schema
+   *     registry
+   */
+  public static <V> ProducerRecord of(
+      String topic, @Nullable String key, @Nullable V value, Serde<V> values) {
+    return of(topic, key, Serde.text(), value, values);
+  }
+
+  /** As {@link #of(String, String, Object, Serde)}, with an encoded key. */
+  public static <K, V> ProducerRecord of(
+      String topic, @Nullable K key, Serde<K> keys, @Nullable V value, Serde<V> values) {
+    try {
+      return new ProducerRecord(
+          topic,
+          key == null ? null : keys.serialize(topic, key),
+          value == null ? null : values.serialize(topic, value));
+    } catch (IOException | RuntimeException e) {
+      throw ClientExceptions.ofSerde("a record for " + topic + " cannot be encoded", e);
+    }
+  }
+
   public ProducerRecord withPartition(int chosen) {
     return new ProducerRecord(topic, chosen, timestampMs, key, value, headers);
   }
@@ -63,6 +90,19 @@ public record ProducerRecord(
     return new ProducerRecord(topic, partition, time, key, value, headers);
   }
 
+  /** The same record with one more header, whose value is UTF-8. */
+  public ProducerRecord withHeader(String name, String text) {
+    return withHeader(name, RecordText.bytes("a header's value", text));
+  }
+
+  /** The same record with one more header. */
+  public ProducerRecord withHeader(String name, byte[] bytes) {
+    List<RecordHeader> all = new ArrayList<>(headers);
+    all.add(new RecordHeader(name, wrap(bytes)));
+    return withHeaders(all);
+  }
+
+  /** The same record with these headers in place of its own. */
   public ProducerRecord withHeaders(List<RecordHeader> more) {
     return new ProducerRecord(topic, partition, timestampMs, key, value, more);
   }

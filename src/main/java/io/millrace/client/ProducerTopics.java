@@ -100,7 +100,8 @@ final class ProducerTopics {
 
   private TopicQueues queuesOf(String topic) {
     String valid = new TopicName(topic).value();
-    TopicQueues mine = new TopicQueues(valid, partitioner, memory, loop);
+    TopicQueues mine =
+        new TopicQueues(valid, partitioner, memory, loop, sender.connection().metrics());
     TopicQueues before = topics.putIfAbsent(valid, mine);
     if (before != null) {
       return before;
@@ -133,6 +134,7 @@ final class ProducerTopics {
     for (int partition = senders.size(); partition < partitions; partition++) {
       senders.add(newSender(topic, partition));
     }
+    senders.subList(0, partitions).forEach(PartitionSender::onPartitionFound);
     Known now = new Known(topicId, senders);
     known.put(topic, now);
     if (hasKeyIndex

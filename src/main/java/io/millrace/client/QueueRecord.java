@@ -5,6 +5,8 @@ import io.millrace.model.StreamException;
 import io.vertx.core.Future;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A record of a queue that is locked for this worker. Call {@link #accept}, {@link #release},
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: safe from any thread.
  */
 public final class QueueRecord {
+  private static final Logger LOG = LoggerFactory.getLogger(QueueRecord.class);
+
   /** The broker refuses the whole request for a longer one. */
   private static final Duration MAX_DELAY = Duration.ofDays(3_650);
 
@@ -51,6 +55,11 @@ public final class QueueRecord {
   /** The value as UTF-8. */
   public @Nullable String valueText() {
     return record.valueText();
+  }
+
+  /** As {@link ConsumerRecord#value(Serde)}. */
+  public <T> @Nullable T value(Serde<T> serde) {
+    return record.value(serde);
   }
 
   /** 1 for the first delivery. */
@@ -116,6 +125,10 @@ public final class QueueRecord {
 
   /** Makes it a dead letter that carries the first 1,000 characters of this text. */
   public Future<Void> reject(String reason) {
+    if (!reason.isEmpty()) {
+      // Without a dead-letter topic, this line is all that outlasts the partition's leader.
+      LOG.info("Job {} is rejected: {}", this, reason.replaceAll("\\p{Cc}", " "));
+    }
     return settle("reject", null, reason);
   }
 

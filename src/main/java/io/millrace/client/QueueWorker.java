@@ -9,6 +9,7 @@ import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ public final class QueueWorker {
   private final SettingValues settings;
   private final EventLoop loop;
   private final WorkerStream stream;
+  private final Interception interception = new Interception();
   private volatile Handler<Throwable> onException =
       failure -> LOG.warn("A worker met an error: {}", failure.getMessage());
   private volatile Handler<@Nullable Void> onCaughtUp = nothing -> {};
@@ -121,6 +123,17 @@ public final class QueueWorker {
     return this;
   }
 
+  /** Sets the interceptor that surrounds each call of the handler. */
+  public QueueWorker interceptor(ClientInterceptor interceptor) {
+    interception.set(interceptor);
+    return this;
+  }
+
+  /** The live figures of this worker. */
+  public ClientMetrics metrics() {
+    return stream.connection().metrics();
+  }
+
   SettingValues settings() {
     return settings;
   }
@@ -150,6 +163,9 @@ public final class QueueWorker {
   /** Passes events on to the application's handlers. */
   private final class Handlers implements WorkerStream.Taker {
     private final Handler<QueueRecord> onRecord;
+    private long seenAnswers;
+    private long givenSinceAnswer;
+    private long givenNanos;
 
     Handlers(Handler<QueueRecord> onRecord) {
       this.onRecord = onRecord;
@@ -164,12 +180,38 @@ public final class QueueWorker {
       }
     }
 
+    private void noteAnswers() {
+      long answers = acknowledgements().programCalls();
+      if (answers != seenAnswers) {
+        seenAnswers = answers;
+        givenSinceAnswer = 0;
+      }
+    }
+
+    /**
+     * A program that was given all it may hold and has answered nothing since may hang. The broker
+     * cannot tell, because the event loop still answers its pings.
+     */
+    @Override
+    public long absentMs() {
+      noteAnswers();
+      return givenSinceAnswer < Math.max(1, stream.maxRecords())
+          ? 0
+          : TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - givenNanos);
+    }
+
     private void handle(QueueRecord record) {
+      noteAnswers();
+      if (givenSinceAnswer++ == 0) {
+        givenNanos = loop.nanoTime();
+      }
       try {
-        onRecord.handle(record);
-      } catch (RuntimeException e) {
+        interception.handle(record.record(), onRecord, record);
+        metrics().handled.incrementAndGet();
+      } catch (Exception e) {
+        metrics().errors.incrementAndGet();
         loop.report(e);
-        record.release(null, e.toString());
+        record.release(null, ClientExceptions.withCauses(e));
       }
     }
 

@@ -25,11 +25,18 @@ public interface RebalanceListener {
    *
    * @return completes when the application has stopped working on their records: then the consumer
    *     commits, if {@code enable.auto.commit} is on, and releases the partitions, which must
-   *     happen within a minute, else the consumer is removed from the group
+   *     happen within {@code max.poll.interval.ms}, else the consumer is removed from the group
    */
   default Future<Void> onRevoked(Set<TopicPartition> partitions) {
+    onPartitionsRevoked(partitions);
     return Future.succeededFuture();
   }
+
+  /**
+   * As {@link #onRevoked}, for a listener that is done when it returns. Override only one of the
+   * two.
+   */
+  default void onPartitionsRevoked(Set<TopicPartition> partitions) {}
 
   /**
    * These partitions are lost without notice, for instance with the connection; records of them

@@ -158,6 +158,7 @@ public final class RecordChunk implements Iterable<ConsumerRecord>, ConsumerEven
   final class Records implements Iterator<ConsumerRecord> {
     private int nextBatchAt;
     private long batchNextOffset;
+    private long batchCrc;
     private @Nullable RecordReader reader;
     private @Nullable ConsumerRecord next;
 
@@ -186,6 +187,16 @@ public final class RecordChunk implements Iterable<ConsumerRecord>, ConsumerEven
       return true;
     }
 
+    /** The offset after the batch of the present record. */
+    long batchNextOffset() {
+      return batchNextOffset;
+    }
+
+    /** The checksum of that batch. */
+    long batchCrc() {
+      return batchCrc;
+    }
+
     private boolean openBatch() {
       while (nextBatchAt < batches.limit()) {
         int at = nextBatchAt;
@@ -193,6 +204,7 @@ public final class RecordChunk implements Iterable<ConsumerRecord>, ConsumerEven
         if (!BatchHeader.isControl(batches, at)
             && BatchHeader.nextOffset(batches, at) > firstOffset) {
           batchNextOffset = BatchHeader.nextOffset(batches, at);
+          batchCrc = BatchHeader.crc(batches, at);
           reader = RecordReader.of(batches, at, decompressionMaxBytes);
           return true;
         }

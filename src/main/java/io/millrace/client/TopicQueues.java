@@ -28,6 +28,7 @@ final class TopicQueues {
   private final Partitioner partitioner;
   private final BufferMemory memory;
   private final EventLoop loop;
+  private final ClientMetrics metrics;
 
   private volatile @Nullable List<PartitionQueue> queues; // Null until the topic is known.
   private volatile int filling = -1; // Where batches without a chosen partition go now.
@@ -48,7 +49,13 @@ final class TopicQueues {
       long sinceNanos,
       @Nullable Completable<RecordMetadata> whoWaits) {}
 
-  TopicQueues(String topic, Partitioner partitioner, BufferMemory memory, EventLoop loop) {
+  TopicQueues(
+      String topic,
+      Partitioner partitioner,
+      BufferMemory memory,
+      EventLoop loop,
+      ClientMetrics metrics) {
+    this.metrics = metrics;
     this.topic = topic;
     this.partitioner = partitioner;
     this.memory = memory;
@@ -288,6 +295,7 @@ final class TopicQueues {
   }
 
   private void tell(Parked waiting, StreamException failure) {
+    metrics.errors.incrementAndGet();
     Completable<RecordMetadata> who = waiting.whoWaits();
     if (who == null) {
       return;

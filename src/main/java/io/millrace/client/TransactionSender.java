@@ -210,6 +210,7 @@ final class TransactionSender {
       fail(sending, failure);
       return;
     }
+    connection.metrics().retries.incrementAndGet();
     // A lost connection comes back with a back-off of its own.
     long delayMs = code == ErrorCode.CONNECTION_LOST ? 0 : backoff.delayMs(++sending.failures);
     loop.schedule(

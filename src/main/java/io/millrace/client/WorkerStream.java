@@ -208,6 +208,10 @@ final class WorkerStream implements Connection.Listener {
     acknowledgements.onNewStream();
   }
 
+  int maxRecords() {
+    return maxRecords;
+  }
+
   /** See {@link QueueWorker#limit}. */
   void limit(int records) {
     maxRecords = records;
@@ -337,6 +341,11 @@ final class WorkerStream implements Connection.Listener {
       return;
     }
     if (!records.isEmpty()) {
+      for (QueueRecord record : records) {
+        if (record.deliveryCount() > 1) {
+          connection.metrics().retries.incrementAndGet();
+        }
+      }
       locks.addAll(records);
       told.onRecords(records);
     }
@@ -349,6 +358,7 @@ final class WorkerStream implements Connection.Listener {
   }
 
   private void onError(StreamException failure, Taker told) {
+    connection.metrics().errors.incrementAndGet();
     if (isOpen) {
       told.onFailure(failure);
     } else if (failure.retriable()

@@ -21,7 +21,14 @@ class ClientJarTest {
 
   /** What {@code packaging/maven/pom.xml} depends on. */
   private static final List<Library> LIBRARIES =
-      List.of(Library.VERTX_CORE, Library.JSON, Library.AVRO, Library.KAFKA_COMMON);
+      List.of(
+          Library.VERTX_CORE,
+          Library.JSON_BINDING,
+          Library.JSON_SCHEMA,
+          Library.PROTOBUF,
+          Library.RE2J,
+          Library.AVRO,
+          Library.KAFKA_COMMON);
 
   private final List<PathMatcher> patterns = patterns();
 

@@ -282,7 +282,7 @@ final class PackagePlan {
                   "model.*")
               .using(VERTX_CORE),
           row("schema.format", "schemas in Avro, JSON Schema and Protobuf, and records as JSON")
-              .importing("avro", "record")
+              .importing("avro", "record", "model.schema")
               .using(AVRO, JSON_BINDING, JSON_SCHEMA, PROTOBUF, RE2J),
           generated("protocol.stream.message", "messages of the stream protocol"),
           row("protocol.stream", "the stream protocol: bytes to messages and back")
@@ -453,8 +453,8 @@ final class PackagePlan {
               .importing("model")
               .using(MICROMETER),
           row("client", "the Java client")
-              .importing("protocol.stream.*", "record", "model.*")
-              .using(AVRO, VERTX_CORE, KAFKA_COMMON),
+              .importing("protocol.stream.*", "record", "schema.format", "model.*")
+              .using(AVRO, JSON_BINDING, VERTX_CORE, KAFKA_COMMON),
           row("checker", "holds what clients saw against what brokers promise")
               .importing("model")
               .using(JSON_BINDING),

@@ -23,18 +23,22 @@ import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
+import io.millrace.testing.LogLines;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A consumer as a member of a group, against a broker that says what the test wants. */
 class GroupConsumerTest {
@@ -163,6 +167,7 @@ class GroupConsumerTest {
     assertThat(sent.getInstanceId()).isEqualTo("desk-3");
     assertThat(sent.getAssignor()).isEqualTo("range");
     assertThat(sent.getMaxPollIntervalMs()).isEqualTo(9_000);
+    assertThat(sent.getRebalanceTimeoutMs()).isEqualTo(9_000);
     assertThat(sent.getAutoCommitIntervalMs()).isZero();
     assertThat(sent.getMemberId()).isNotEmpty();
     assertThat(sent.getMemberEpoch()).isZero();
@@ -277,7 +282,7 @@ class GroupConsumerTest {
     assertThat(again.getMemberId()).isEqualTo("m-1");
     assertThat(again.getMemberEpoch()).isEqualTo(7);
     assertThat(again.getStart()).isEqualTo("latest");
-    assertThat(((StreamException) meanwhile.cause()).code()).isEqualTo(ErrorCode.CONNECTION_LOST);
+    assertThat(meanwhile.result()).as("nothing is left to commit").isEqualTo(Map.of());
     assertThat(events)
         .containsExactly(
             "assigned {flights-0=20}", "a", "lost [flights-0]", "assigned {flights-0=20}", "a");
@@ -345,5 +350,52 @@ class GroupConsumerTest {
 
     // then
     assertThat(((StreamException) committed.cause()).code()).isEqualTo(ErrorCode.INVALID_REQUEST);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, true, 1", "40, true, 0", "0, false, 0"})
+  void shouldCommitOverTheNextConnectionUnlessTheGroupHasMoved(
+      long groupOffset, boolean succeeds, int sent) {
+    // given
+    Consumer consumer = member("enable.auto.commit", "false");
+    assign(1, 7, 0, 20);
+    broker.cut();
+
+    // when
+    Future<?> commit = consumer.commit(Map.of(FIRST, CommittedOffset.at(30)));
+    loop.runFor(5_000);
+    assertThat(commit.isComplete()).isFalse();
+    assign(2, 7, 0, groupOffset);
+
+    // then
+    assertThat(commit.isComplete()).isTrue();
+    assertThat(commit.succeeded()).isEqualTo(succeeds);
+    assertThat(commits()).isEqualTo(Collections.nCopies(sent, List.of(position(0, 30))));
+  }
+
+  @Test
+  void shouldWarnNowAndThenWhileNoBrokerAnswers() {
+    // given
+    Wire.Opener closedPort =
+        new Wire.Opener() {
+          @Override
+          public void open(BrokerAddress address, Wire.Events wire) {
+            loop.execute(() -> wire.onClosed("refused"));
+          }
+
+          @Override
+          public void close() {}
+        };
+    try (LogLines log = new LogLines(BrokerChannel.class)) {
+      Consumer consumer =
+          new Consumer(ConsumerSettings.of(Map.of()), loop, closedPort, new Random(9));
+
+      // when
+      loop.runFor(60_000);
+
+      // then
+      assertThat(log.all()).hasSize(2).allMatch(line -> line.contains("127.0.0.1:7070: refused"));
+      assertThat(consumer.metrics().isConnected()).isFalse();
+    }
   }
 }

@@ -321,4 +321,22 @@ class QueueWorkerTest {
     assertThat(heardIn(100)).containsExactly("credit -2", "return 1", "accept 0", "LeaveQueue");
     assertThat(runner.ended().cause()).hasMessageContaining("zstd");
   }
+
+  @Test
+  void shouldTakeNoMoreWhileAFullReactiveWorkerAnswersNothing() {
+    // given
+    List<QueueRecord> given = new ArrayList<>();
+    reactive("max.locked.records", "3").subscribe(List.of("t"), given::add);
+    assertThat(heardIn(1)).containsExactly("subscribe 3");
+    deliver(0, 1);
+    assertThat(heardIn(LOCK_MS * 2 / 3)).as("long jobs beside a free place").isEmpty();
+
+    // when
+    deliver(2, 2);
+
+    // then
+    assertThat(heardIn(10 * LOCK_MS)).containsExactly("credit -3");
+    given.get(0).accept();
+    assertThat(heardIn(100)).containsExactly("accept 0", "credit 3");
+  }
 }

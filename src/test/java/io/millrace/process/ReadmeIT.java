@@ -54,7 +54,9 @@ class ReadmeIT {
     // given
     String classPath = BrokerProcess.JAR + File.pathSeparator + folder;
     List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath));
-    for (List<String> block : Readme.blocks(JAVA, "java")) {
+    List<List<String>> blocks = new ArrayList<>(Readme.blocks(JAVA, "java"));
+    blocks.addAll(Readme.blocks(Path.of("docs/java-services.md"), "java"));
+    for (List<String> block : blocks) {
       String source = String.join("\n", block).replace("io.millrace.shaded.", "");
       String name = source.replaceFirst("(?s).*public class (\\w+).*", "$1.java");
       arguments.add(Files.writeString(folder.resolve(name), source).toString());

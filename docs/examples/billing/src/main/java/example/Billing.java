@@ -58,7 +58,7 @@ public final class Billing implements Callable<Void> {
   private static ProducerRecord bill(ConsumerRecord order) {
     String item = order.valueText();
     if (item == null || !PRICES.containsKey(item)) {
-      return new ProducerRecord("refused", order.key(), order.value());
+      return new ProducerRecord("refused", order.keyBytes(), order.valueBytes());
     }
     return ProducerRecord.ofText("bills", order.keyText(), PRICES.get(item) + " EUR for " + item);
   }

@@ -92,6 +92,15 @@ public interface ParsedSchema {
   JsonValue toJson(ByteBuffer indexes, ByteBuffer value, int maxBytes) throws IOException;
 
   /**
+   * The same with the empty texts, empty lists and zeros that Protobuf does not store, which an
+   * object would get as null.
+   */
+  default JsonValue toJsonWithDefaults(ByteBuffer indexes, ByteBuffer value, int maxBytes)
+      throws IOException {
+    return toJson(indexes, value, maxBytes);
+  }
+
+  /**
    * The bytes of a value that is given as JSON, to be written after the schema's id.
    *
    * @throws IOException if the schema does not allow it

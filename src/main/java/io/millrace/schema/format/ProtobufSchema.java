@@ -176,17 +176,28 @@ final class ProtobufSchema implements ParsedSchema {
 
   @Override
   public JsonValue toJson(ByteBuffer indexes, ByteBuffer value, int maxBytes) throws IOException {
+    return convert(indexes, value, maxBytes, false);
+  }
+
+  @Override
+  public JsonValue toJsonWithDefaults(ByteBuffer indexes, ByteBuffer value, int maxBytes)
+      throws IOException {
+    return convert(indexes, value, maxBytes, true);
+  }
+
+  private JsonValue convert(
+      ByteBuffer indexes, ByteBuffer value, int maxBytes, boolean withDefaults) throws IOException {
     int indexesAt = indexes.position();
     int valueAt = value.position();
     try {
-      return toJson(MessageIndexes.read(indexes, file), value, maxBytes);
+      return convert(MessageIndexes.read(indexes, file), value, maxBytes, withDefaults);
     } catch (ValueTooLargeException e) {
       throw e;
     } catch (IOException e) {
       indexes.position(indexesAt);
       value.position(valueAt);
       try {
-        return toJson(MessageIndexes.readUnsigned(indexes, file), value, maxBytes);
+        return convert(MessageIndexes.readUnsigned(indexes, file), value, maxBytes, withDefaults);
       } catch (ValueTooLargeException again) {
         throw again;
       } catch (IOException again) {
@@ -196,9 +207,10 @@ final class ProtobufSchema implements ParsedSchema {
     }
   }
 
-  private JsonValue toJson(Descriptor message, ByteBuffer value, int maxBytes) throws IOException {
+  private JsonValue convert(
+      Descriptor message, ByteBuffer value, int maxBytes, boolean withDefaults) throws IOException {
     boolean first = message == file.getMessageTypes().get(0);
-    return new ProtobufToJson(types)
+    return new ProtobufToJson(types, withDefaults)
         .convert(message, value, first ? "" : message.getFullName(), maxBytes);
   }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,7 @@ final class ProtobufToJson {
   private static final char REPLACEMENT = '\uFFFD';
 
   private final MessageTypes types;
+  private final boolean writesDefaults;
   private final Map<String, String> unknownFields = new HashMap<>();
   private boolean mayLackBytes;
   private int maxBytes;
@@ -39,7 +41,8 @@ final class ProtobufToJson {
   /** Whether this is within a {@code Struct} or the like that is shown by its fields. */
   private boolean byFields;
 
-  ProtobufToJson(MessageTypes types) {
+  ProtobufToJson(MessageTypes types, boolean writesDefaults) {
+    this.writesDefaults = writesDefaults;
     this.types = types;
   }
 
@@ -149,7 +152,16 @@ final class ProtobufToJson {
       unknownFields.put(
           pointer, Base64.getEncoder().encodeToString(message.getUnknownFields().toByteArray()));
     }
-    for (Map.Entry<FieldDescriptor, Object> entry : message.getAllFields().entrySet()) {
+    Map<FieldDescriptor, Object> fields = message.getAllFields();
+    if (writesDefaults) {
+      fields = new LinkedHashMap<>(fields);
+      for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+        if (!field.hasPresence()) {
+          fields.putIfAbsent(field, message.getField(field));
+        }
+      }
+    }
+    for (Map.Entry<FieldDescriptor, Object> entry : fields.entrySet()) {
       FieldDescriptor field = entry.getKey();
       out.writeFieldName(field.getJsonName());
       String inner = pointer + "/" + field.getJsonName();

@@ -10,6 +10,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupReply.CommittedOffset;
 import io.millrace.model.group.GroupReply.OffsetsFetched;
@@ -23,6 +24,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The lookup of the positions at which a member starts to read its partitions: the group's
@@ -57,10 +60,13 @@ final class GroupStartResolver {
    * Start positions.
    *
    * @param committed positions that the group has; a partition that is missing has none
+   * @param skippedFrom the first offsets of partitions that begin at their end, although the group
+   *     has read their topic before
    */
   record Found(
       Map<PartitionId, StartResolver.StartPosition> positions,
-      Map<PartitionId, ResumeToken.Position> committed) {
+      Map<PartitionId, ResumeToken.Position> committed,
+      Map<PartitionId, StartResolver.StartPosition> skippedFrom) {
     StartResolver.StartPosition place(PartitionId partition) {
       return Objects.requireNonNull(
           positions.get(partition), "a start position that was requested");
@@ -108,6 +114,40 @@ final class GroupStartResolver {
         .onSuccess(positions::putAll)
         .compose(done -> resolver.resolve(start, asked))
         .onSuccess(positions::putAll)
-        .map(done -> new Found(positions, committed));
+        .compose(done -> inKnownTopics(start instanceof StartSpec.Latest ? asked : List.of()))
+        .compose(added -> resolver.resolve(new StartSpec.Earliest(), added))
+        .map(skippedFrom -> new Found(positions, committed, skippedFrom));
+  }
+
+  /**
+   * The cursors in whose topic the group has an offset for partition 0, as when partitions were
+   * added while it was stopped.
+   */
+  private Future<List<StreamCursor>> inKnownTopics(List<StreamCursor> cursors) {
+    if (cursors.isEmpty()) {
+      return Future.succeededFuture(cursors);
+    }
+    List<TopicPartition> firsts =
+        cursors.stream()
+            .map(cursor -> new TopicPartition(cursor.name().topic(), 0))
+            .distinct()
+            .toList();
+    return groups
+        .ask(
+            new FetchOffsets(group, null, GroupRequest.NO_GENERATION, firsts, false),
+            loop.requestDeadline())
+        .answer()
+        .map(
+            fetched -> {
+              fetched.error().requireNone();
+              Set<TopicName> known =
+                  fetched.offsets().stream()
+                      .filter(each -> each.offset() >= 0)
+                      .map(each -> each.partition().topic())
+                      .collect(Collectors.toSet());
+              return cursors.stream()
+                  .filter(cursor -> known.contains(cursor.name().topic()))
+                  .toList();
+            });
   }
 }

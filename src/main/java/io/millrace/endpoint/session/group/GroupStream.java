@@ -16,6 +16,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.TopicPartitions;
 import io.millrace.protocol.stream.message.Assigned;
+import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Revoked;
 import io.millrace.protocol.stream.message.StreamPartition;
 import io.vertx.core.Future;
@@ -149,6 +150,19 @@ public final class GroupStream implements StreamMember {
       return;
     }
     tellAssigned(cursors);
+    for (StreamCursor cursor : cursors) {
+      StartResolver.StartPosition first = found.skippedFrom().get(cursor.partition);
+      if (first != null && first.offset() < cursor.position) {
+        session.send(
+            new Gap(
+                stream.id(),
+                cursor.name().topic().value(),
+                cursor.partition.partition(),
+                first.offset(),
+                cursor.position,
+                "reset"));
+      }
+    }
     pollTimeout.expectActivity(isActivityExpected());
     cursors.forEach(stream::toBehind);
     stream.pump();

@@ -1,0 +1,260 @@
+package io.millrace.client;
+
+import io.millrace.model.config.SettingValues;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A member of a consumer group that calls a handler for each record or batch, in the order of each
+ * partition. It commits only what was handled, and continues through restarts of brokers and
+ * rebalances. A handler that throws is called again with backoff, while other partitions continue.
+ * Delivery is at least once.
+ *
+ * <p>Threading: safe from any thread. The worker keeps the JVM alive until it has ended, and closes
+ * itself when the JVM shuts down.
+ */
+public final class GroupWorker implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupWorker.class);
+
+  private final Set<Thread> handlerThreads = ConcurrentHashMap.newKeySet();
+  private final Thread shutdownHook = new Thread(this::close, "millrace-group-shutdown");
+  private final EventLoop loop;
+  private final GroupRunner runner;
+  private boolean hasEnded; // Guarded by this.
+
+  /** The work for one record. It may block, and throws to be called again. */
+  @FunctionalInterface
+  public interface RecordHandler {
+    void handle(ConsumerRecord record) throws Exception;
+  }
+
+  /** The work for records of one partition. It may block, and throws to get all of them again. */
+  @FunctionalInterface
+  public interface BatchHandler {
+    void handle(List<ConsumerRecord> records) throws Exception;
+  }
+
+  /** The decision about a record whose handler has thrown. It runs on the handler's thread. */
+  @FunctionalInterface
+  public interface SkipPolicy {
+    /**
+     * Returns true to continue without the record, for instance after it was copied to a
+     * dead-letter topic. If this throws, the record is retried.
+     *
+     * @param attempts the failed calls for this record since its partition was assigned; 1 or more
+     */
+    boolean shouldSkip(ConsumerRecord record, Throwable failure, int attempts) throws Exception;
+  }
+
+  private GroupWorker(
+      Vertx vertx, SettingValues settings, Subscription subscription, GroupHandling handling) {
+    String name = "millrace-group-" + settings.get(ConsumerSettings.GROUP_ID) + "-";
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    ExecutorService threads =
+        Executors.newFixedThreadPool(
+            handling.concurrency(),
+            task -> {
+              Thread thread = new Thread(task, name + handlerThreads.size());
+              handlerThreads.add(thread);
+              thread.setContextClassLoader(loader);
+              thread.setDaemon(true);
+              return thread;
+            });
+    this.loop = VertxEventLoop.of(vertx);
+    this.runner =
+        new GroupRunner(
+            settings,
+            loop,
+            Wire.Opener.of(vertx, settings),
+            new Random(),
+            subscription,
+            threads,
+            handling);
+    runner.ended().onComplete(ended -> onEnded(vertx, threads));
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
+  }
+
+  /** Starts a worker with one handler thread, as {@link Builder#start} does. */
+  public static GroupWorker start(
+      Map<String, String> settings, List<String> topics, RecordHandler handler)
+      throws InterruptedException {
+    return builder(settings, Subscription.topics(topics)).start(handler);
+  }
+
+  /**
+   * Begins to describe a worker.
+   *
+   * @param settings see {@link ConsumerSettings}; {@code enable.auto.commit} has no effect, and
+   *     {@code auto.commit.interval.ms} is 1,000 by default
+   * @throws StreamException INVALID_CONFIG, for instance without {@code group.id}
+   */
+  public static Builder builder(Map<String, String> settings, Subscription subscription) {
+    Map<String, String> own = new HashMap<>(settings);
+    own.put(ConsumerSettings.ENABLE_AUTO_COMMIT.name(), "false");
+    own.putIfAbsent(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS.name(), "1000");
+    SettingValues values = ConsumerSettings.of(own);
+    if (values.get(ConsumerSettings.GROUP_ID).isBlank()) {
+      throw ClientSettings.contradiction("a worker needs group.id, the name of its group");
+    }
+    return new Builder(values, subscription);
+  }
+
+  /** The live figures of this worker. Its lag is measured from the first call on. */
+  public ClientMetrics metrics() {
+    return runner.metrics();
+  }
+
+  /** False once the worker was closed, or an error has ended it. */
+  public boolean isRunning() {
+    return !runner.ended().isComplete();
+  }
+
+  /**
+   * Waits until the worker has ended.
+   *
+   * @throws StreamException if an error has ended it, such as a lost permission
+   */
+  public void await() throws InterruptedException {
+    BlockingCalls.await(runner.ended());
+  }
+
+  /**
+   * Waits for the handler calls that are running, commits, and leaves the group. It gives a call
+   * {@code max.poll.interval.ms}, and the commit {@code request.timeout.ms}. In a handler, this
+   * method does not wait.
+   */
+  @Override
+  public void close() {
+    stop();
+    if (!handlerThreads.contains(Thread.currentThread())) {
+      // An error that has ended the worker is logged, and thrown by await.
+      BlockingCalls.awaitAndClose(runner.ended().otherwiseEmpty(), null);
+    }
+  }
+
+  private synchronized void stop() {
+    if (!hasEnded) {
+      runner.stop();
+    }
+  }
+
+  private synchronized void onEnded(Vertx vertx, ExecutorService threads) {
+    hasEnded = true;
+    threads.shutdownNow();
+    vertx.close();
+    try {
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
+    } catch (IllegalStateException e) {
+      LOG.debug("The worker has ended during the JVM's shutdown", e);
+    }
+  }
+
+  /** The options of a worker. */
+  public static final class Builder {
+    private final SettingValues settings;
+    private final Subscription subscription;
+    private int concurrency = 1;
+    private @Nullable ClientInterceptor interceptor;
+    private @Nullable SkipPolicy skipPolicy;
+    private java.util.function.Consumer<ConsumerGap> gapListener = gap -> {};
+
+    private Builder(SettingValues settings, Subscription subscription) {
+      this.settings = settings;
+      this.subscription = subscription;
+    }
+
+    /** Sets the number of partitions that are handled at once, each on a thread; 1 by default. */
+    public Builder concurrency(int threads) {
+      if (threads < 1) {
+        throw new IllegalArgumentException("a concurrency of " + threads + ", expected 1 or more");
+      }
+      concurrency = threads;
+      return this;
+    }
+
+    /** Sets the interceptor that surrounds each call of the handler. */
+    public Builder interceptor(ClientInterceptor chosen) {
+      interceptor = chosen;
+      return this;
+    }
+
+    /**
+     * Allows records to be skipped; by default they are retried without a limit. With a policy, the
+     * records of a failed batch are retried one by one.
+     */
+    public Builder skipIf(SkipPolicy policy) {
+      skipPolicy = policy;
+      return this;
+    }
+
+    /**
+     * Sets the listener for offsets that cannot be delivered, for instance after retention. It runs
+     * in the order of the partition, and is retried like a handler.
+     */
+    public Builder gapListener(java.util.function.Consumer<ConsumerGap> listener) {
+      gapListener = listener;
+      return this;
+    }
+
+    /**
+     * Starts the worker, and waits until it has joined its group. While no broker can be reached it
+     * waits, as {@code reconnect.timeout.ms} says.
+     *
+     * @throws StreamException for instance GROUP_AUTHORIZATION_FAILED
+     */
+    public GroupWorker start(RecordHandler handler) throws InterruptedException {
+      Objects.requireNonNull(handler, "handler");
+      return start(1, records -> handler.handle(records.get(0)));
+    }
+
+    private GroupWorker start(int maxRecords, BatchHandler handler) throws InterruptedException {
+      ClientInterceptor around = interceptor;
+      BatchHandler call =
+          around == null
+              ? handler
+              : records -> around.onHandle(records, () -> handler.handle(records));
+      GroupHandling handling =
+          new GroupHandling(
+              call,
+              concurrency,
+              maxRecords,
+              settings.get(ConsumerSettings.MAX_POLL_BYTES),
+              skipPolicy,
+              gapListener);
+      GroupWorker worker =
+          BlockingCalls.withOwnLoop(
+              vertx -> new GroupWorker(vertx, settings, subscription, handling));
+      Promise<Void> joined = Promise.promise();
+      worker.loop.execute(() -> worker.runner.start().onComplete(joined));
+      try {
+        BlockingCalls.await(joined.future());
+      } catch (InterruptedException e) {
+        worker.stop();
+        throw e;
+      }
+      return worker;
+    }
+
+    /**
+     * As {@link #start}, with the records that have arrived for a partition, up to {@code
+     * max.poll.records} and {@code max.poll.bytes}. The list cannot be changed.
+     */
+    public GroupWorker startBatches(BatchHandler handler) throws InterruptedException {
+      return start(
+          settings.get(ConsumerSettings.MAX_POLL_RECORDS),
+          Objects.requireNonNull(handler, "handler"));
+    }
+  }
+}

@@ -1,0 +1,269 @@
+package io.millrace.client;
+
+import io.millrace.model.StreamException;
+import io.millrace.record.BatchFault;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The records and gaps of one assignment of a partition that wait for the handler of a {@link
+ * GroupWorker}. It decodes them and calls the handler.
+ *
+ * <p>Threading: a handler's thread during {@link #run}, and the loop between the runs.
+ */
+final class PartitionBacklog {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupWorker.class);
+
+  /** Uncommitted batches beyond this number are handled again after a lost connection. */
+  private static final int MAX_CHECKSUMS = 10_000;
+
+  private final GroupHandling handling;
+  private final ClientMetrics metrics;
+  private final Map<Long, Long> checksums;
+  private final ArrayDeque<ConsumerEvent> events = new ArrayDeque<>();
+  private RecordChunk.@Nullable Records reading; // Of the first event.
+  private @Nullable ConsumerGap damage; // In the first event.
+  private @Nullable ConsumerRecord ahead; // Decoded, but too large for the last batch.
+  private List<ConsumerRecord> batch = List.of();
+  private boolean isSplit;
+  private int failures;
+  private long sizeBytes;
+  private CommittedOffset repeatedUntil;
+  private long notedBatchEnd;
+  private long decodedOffset;
+  private int decodedEpoch;
+  private long handledOffset;
+  private int handledEpoch;
+
+  /**
+   * @param handled the position up to which an earlier assignment has handled the partition
+   * @param checksums those of the uncommitted batches of all assignments, by their end offsets;
+   *     safe from any thread
+   */
+  PartitionBacklog(
+      GroupHandling handling,
+      ClientMetrics metrics,
+      CommittedOffset handled,
+      Map<Long, Long> checksums) {
+    this.checksums = checksums;
+    this.handling = handling;
+    this.metrics = metrics;
+    this.repeatedUntil = handled;
+    moveTo(handled);
+  }
+
+  void add(ConsumerEvent event) {
+    events.add(event);
+    sizeBytes += event instanceof RecordChunk chunk ? chunk.sizeBytes() : 0;
+  }
+
+  boolean isEmpty() {
+    return events.isEmpty() && batch.isEmpty() && ahead == null;
+  }
+
+  long decodedOffset() {
+    return decodedOffset;
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** The number of calls in a row that have failed. */
+  int failures() {
+    return failures;
+  }
+
+  CommittedOffset handled() {
+    return new CommittedOffset(handledOffset, handledEpoch, "");
+  }
+
+  void moveTo(CommittedOffset position) {
+    handledOffset = position.offset();
+    handledEpoch = position.leaderEpoch();
+  }
+
+  /**
+   * Calls the handler until nothing is left, a call fails, or it is told to stop.
+   *
+   * @throws StreamException if this client cannot read a batch
+   */
+  void run(BooleanSupplier mayContinue) {
+    boolean hasSucceeded = true;
+    while (hasSucceeded && mayContinue.getAsBoolean()) {
+      if (batch.isEmpty()) {
+        batch = nextBatch();
+        isSplit = false;
+      }
+      ConsumerEvent next = damage == null ? events.peek() : damage;
+      if (!batch.isEmpty()) {
+        hasSucceeded = handle(isSplit ? batch.subList(0, 1) : batch);
+      } else if (next instanceof ConsumerGap gap) {
+        hasSucceeded = tell(gap);
+      } else {
+        return;
+      }
+    }
+  }
+
+  private boolean handle(List<ConsumerRecord> records) {
+    if (failures > 0) {
+      metrics.retries.incrementAndGet();
+      records.forEach(ConsumerRecord::rewind);
+    }
+    try {
+      handling.handler().handle(records);
+      metrics.handled.addAndGet(records.size());
+    } catch (Throwable e) {
+      if (!isSkipped(records, e)) {
+        return false;
+      }
+    }
+    failures = 0;
+    handledOffset = records.get(records.size() - 1).offset() + 1;
+    handledEpoch = decodedEpoch;
+    batch = records.size() == batch.size() ? List.of() : batch.subList(1, batch.size());
+    return true;
+  }
+
+  private boolean isSkipped(List<ConsumerRecord> records, Throwable failure) {
+    metrics.errors.incrementAndGet();
+    failures++;
+    records.forEach(ConsumerRecord::rewind);
+    ConsumerRecord first = records.get(0);
+    LOG.warn("The handler has failed at {} in attempt {}", first.location(), failures, failure);
+    GroupWorker.SkipPolicy policy = handling.skipPolicy();
+    if (policy == null) {
+      return false;
+    }
+    if (records.size() > 1) {
+      isSplit = true;
+      failures = 0;
+      return false;
+    }
+    try {
+      if (policy.shouldSkip(first, failure, failures)) {
+        LOG.warn("{} is skipped, as the application has decided", first.location());
+        metrics.skipped.incrementAndGet();
+        return true;
+      }
+    } catch (Throwable e) {
+      LOG.warn("The skip policy has failed, so {} is retried", first.location(), e);
+    }
+    return false;
+  }
+
+  private boolean tell(ConsumerGap gap) {
+    try {
+      handling.gapListener().accept(gap);
+    } catch (Throwable e) {
+      metrics.errors.incrementAndGet();
+      failures++;
+      LOG.warn("The gap listener has failed for {} in attempt {}", gap, failures, e);
+      return false;
+    }
+    failures = 0;
+    if (damage == null) {
+      events.remove();
+    }
+    damage = null;
+    if (gap.toOffset() < gap.fromOffset() || gap.toOffset() > handledOffset) {
+      moveTo(CommittedOffset.at(gap.toOffset()));
+      repeatedUntil = CommittedOffset.NONE;
+    }
+    return true;
+  }
+
+  private List<ConsumerRecord> nextBatch() {
+    ConsumerRecord first = ahead == null ? nextRecord() : ahead;
+    ahead = null;
+    if (first == null || handling.maxRecords() == 1) {
+      return first == null ? List.of() : List.of(first);
+    }
+    List<ConsumerRecord> records = new ArrayList<>(List.of(first));
+    long bytes = first.sizeBytes();
+    while (records.size() < handling.maxRecords()) {
+      ConsumerRecord next = nextRecord();
+      bytes += next == null ? 0 : next.sizeBytes();
+      if (next == null || bytes > handling.maxBytes()) {
+        ahead = next;
+        break;
+      }
+      records.add(next);
+    }
+    return List.copyOf(records);
+  }
+
+  /** The next record that was not handled before; null at a gap, or at the end. */
+  private @Nullable ConsumerRecord nextRecord() {
+    while (damage == null && events.peek() instanceof RecordChunk chunk) {
+      RecordChunk.Records records = reading;
+      if (records == null) {
+        records = chunk.records();
+        reading = records;
+        decodedOffset = chunk.firstOffset();
+        decodedEpoch = chunk.leaderEpoch();
+      }
+      if (hasNext(chunk, records)) {
+        ConsumerRecord record = records.next();
+        decodedOffset = record.offset() + 1;
+        if (!isRepeated(record, records)) {
+          return record;
+        }
+      } else if (damage == null) {
+        events.remove();
+        reading = null;
+        sizeBytes -= chunk.sizeBytes();
+      }
+    }
+    return null;
+  }
+
+  /**
+   * True if an earlier assignment has handled this record. Its offset does not prove that: after a
+   * power cut, the log may have other records there.
+   */
+  private boolean isRepeated(ConsumerRecord record, RecordChunk.Records records) {
+    if (record.offset() < repeatedUntil.offset()) {
+      Long seen = checksums.get(records.batchNextOffset());
+      return seen != null && seen == records.batchCrc();
+    }
+    if (records.batchNextOffset() != notedBatchEnd && checksums.size() < MAX_CHECKSUMS) {
+      notedBatchEnd = records.batchNextOffset();
+      checksums.put(notedBatchEnd, records.batchCrc());
+    }
+    return false;
+  }
+
+  /** A corrupt batch becomes a gap, as for every consumer. */
+  private boolean hasNext(RecordChunk chunk, RecordChunk.Records records) {
+    try {
+      return records.hasNext();
+    } catch (StreamException e) {
+      if (BatchFault.of(e) != BatchFault.DAMAGED) {
+        throw e;
+      }
+      ConsumerGap gap =
+          new ConsumerGap(
+              chunk.topic(), chunk.partition(), decodedOffset, records.skipBatch(), "damaged");
+      gap.count(metrics);
+      gap.log();
+      decodedOffset = gap.toOffset();
+      damage = gap;
+      return false;
+    }
+  }
+
+  /** Frees the native memory of a batch that is decoded in part. */
+  void close() {
+    if (reading != null) {
+      reading.skipBatch();
+    }
+  }
+}

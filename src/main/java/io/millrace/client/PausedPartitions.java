@@ -1,0 +1,59 @@
+package io.millrace.client;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicPartition;
+import io.millrace.protocol.stream.message.Pause;
+import io.millrace.protocol.stream.message.Resume;
+import io.millrace.protocol.stream.message.StreamPartition;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The partitions of which a consumer wants no more records for now. The broker forgets a pause with
+ * the stream or the assignment, so it is told again.
+ *
+ * <p>Threading: the loop.
+ */
+final class PausedPartitions {
+  private final ConsumerStream stream;
+  private Set<TopicPartition> paused = Set.of();
+
+  PausedPartitions(ConsumerStream stream) {
+    this.stream = stream;
+  }
+
+  /** Pauses exactly these. Records that are under way still arrive. */
+  void set(Set<TopicPartition> next) {
+    Set<TopicPartition> before = paused;
+    paused = Set.copyOf(next);
+    before.stream().filter(each -> !next.contains(each)).forEach(this::tell);
+    next.stream().filter(each -> !before.contains(each)).forEach(this::tell);
+  }
+
+  /** The stream begins to read a partition. */
+  void onBegun(TopicPartition partition) {
+    if (paused.contains(partition)) {
+      tell(partition);
+    }
+  }
+
+  /** Each has its own message, since the broker refuses all of it for one that was just revoked. */
+  private void tell(TopicPartition partition) {
+    if (stream.isOpen() && stream.receiver().positions().place(partition) != null) {
+      List<StreamPartition> named = AdminGroupRequests.named(List.of(partition));
+      stream
+          .connection()
+          .send(
+              paused.contains(partition)
+                  ? new Pause(stream.streamId(), named)
+                  : new Resume(stream.streamId(), named));
+    }
+  }
+
+  /** True for that refusal, which is harmless and has no request id to tell it by. */
+  static boolean isRefusal(StreamException failure) {
+    return failure.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+        && ClientExceptions.reason(failure).contains("does not read partition");
+  }
+}

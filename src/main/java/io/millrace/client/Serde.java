@@ -1,0 +1,59 @@
+package io.millrace.client;
+
+import io.millrace.record.RecordHeader;
+import io.millrace.record.RecordText;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * A serializer and deserializer of keys or values, for {@link ProducerRecord#of} and {@link
+ * ConsumerRecord#value(Serde)}. It never gets null. {@link SchemaRegistry} makes those for schemas.
+ *
+ * <p>Threading: must be safe from any thread.
+ *
+ * @param <T> the application's type
+ */
+public interface Serde<T> {
+  byte[] serialize(String topic, T value) throws IOException;
+
+  T deserialize(String topic, List<RecordHeader> headers, byte[] bytes) throws IOException;
+
+  /** Text in UTF-8. Bytes that are not UTF-8 are refused. */
+  static Serde<String> text() {
+    return of(
+        text -> RecordText.bytes("the text", text),
+        bytes -> StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+  }
+
+  /**
+   * JSON, for records, beans, maps and lists. Unknown fields are ignored, and times are ISO 8601.
+   * For other rules, give the methods of your own mapper to {@link #of}.
+   */
+  static <T> Serde<T> json(Class<T> type) {
+    return JsonMapping.of(type);
+  }
+
+  /** A serde made of two functions. */
+  static <T> Serde<T> of(Conversion<T, byte[]> serializer, Conversion<byte[], T> deserializer) {
+    return new Serde<>() {
+      @Override
+      public byte[] serialize(String topic, T value) throws IOException {
+        return serializer.apply(value);
+      }
+
+      @Override
+      public T deserialize(String topic, List<RecordHeader> headers, byte[] bytes)
+          throws IOException {
+        return deserializer.apply(bytes);
+      }
+    };
+  }
+
+  /** One direction of a serde. */
+  @FunctionalInterface
+  interface Conversion<A, B> {
+    B apply(A from) throws IOException;
+  }
+}

@@ -1,0 +1,204 @@
+package io.millrace.client;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One partition of a {@link GroupWorker}. It outlasts a lost connection, so that the records that
+ * were handled but not committed are not handled again.
+ *
+ * <pre>
+ * Lost --assigned--> Reading --revoked--> Revoked --idle and committed--> Lost
+ * any --connection or membership lost--> Lost
+ * </pre>
+ *
+ * <p>Invariant: at most one {@link Turn} runs, also across assignments.
+ *
+ * <p>Threading: the loop.
+ */
+final class WorkerPartition {
+  private sealed interface State {}
+
+  private record Reading() implements State {}
+
+  private record Revoked(Promise<Void> released) implements State {}
+
+  private record Lost() implements State {}
+
+  private final List<ConsumerEvent> arrived = new ArrayList<>();
+  private final NavigableMap<Long, Long> checksums = new ConcurrentSkipListMap<>();
+  private State state = new Lost();
+  private String topicId = "";
+  private CommittedOffset handled = CommittedOffset.NONE;
+  private long committedOffset = -1;
+  private boolean hasCommitted;
+  private @Nullable PartitionBacklog backlog;
+  private @Nullable Turn turn;
+  private boolean isInBackoff;
+  private long passedOffset; // Up to here, the present assignment has left its backlog.
+  private long arrivedBytes;
+  private long backlogBytes;
+
+  /** A series of handler calls on one thread, to which the backlog belongs meanwhile. */
+  static final class Turn {
+    final PartitionBacklog backlog;
+    final long begunNanos;
+    volatile boolean mayContinue = true;
+    volatile @Nullable Thread thread;
+
+    /** True if the group was moved back meanwhile, or the topic replaced. */
+    private boolean isVoid;
+
+    private Turn(PartitionBacklog backlog, long begunNanos) {
+      this.backlog = backlog;
+      this.begunNanos = begunNanos;
+    }
+  }
+
+  void onAssigned(ConsumerPositions.Place start) {
+    toLost();
+    boolean continues = start.topicId().equals(topicId) && start.nextOffset() >= committedOffset;
+    if (!continues && turn != null) {
+      turn.isVoid = true;
+    }
+    if (!continues || start.nextOffset() > handled.offset()) {
+      handled = new CommittedOffset(start.nextOffset(), start.leaderEpoch(), "");
+    }
+    state = new Reading();
+    passedOffset = start.nextOffset();
+    topicId = start.topicId();
+    committedOffset = start.nextOffset();
+    // The group may have no offset yet, and its next member would then begin at a later end.
+    hasCommitted = false;
+  }
+
+  /** Stops the handling; completes when the partition may go to another member. */
+  Future<Void> toRevoked() {
+    dropRecords();
+    Promise<Void> released = Promise.promise();
+    state = new Revoked(released);
+    return released.future();
+  }
+
+  void toLost() {
+    dropRecords();
+    State before = state;
+    state = new Lost();
+    if (before instanceof Revoked revoked) {
+      revoked.released().complete();
+    }
+  }
+
+  private void dropRecords() {
+    if (turn != null) {
+      turn.mayContinue = false;
+    } else if (backlog != null) {
+      backlog.close();
+    }
+    backlog = null;
+    arrived.clear();
+    arrivedBytes = 0;
+    backlogBytes = 0;
+    isInBackoff = false;
+  }
+
+  void add(ConsumerEvent event) {
+    arrived.add(event);
+    arrivedBytes += event instanceof RecordChunk chunk ? chunk.sizeBytes() : 0;
+  }
+
+  long sizeBytes() {
+    return arrivedBytes + backlogBytes;
+  }
+
+  boolean isAssigned() {
+    return !(state instanceof Lost);
+  }
+
+  /** True if it was revoked, and its handler has returned. */
+  boolean isLeaving() {
+    return state instanceof Revoked && turn == null;
+  }
+
+  /** True if a turn can begin. */
+  boolean isReady() {
+    return turn == null && !isInBackoff && hasWork();
+  }
+
+  boolean isInBackoff() {
+    return isInBackoff;
+  }
+
+  private boolean hasWork() {
+    return !arrived.isEmpty() || (backlog != null && !backlog.isEmpty());
+  }
+
+  Turn beginTurn(GroupHandling handling, ClientMetrics metrics, long nowNanos) {
+    PartitionBacklog work =
+        backlog == null ? new PartitionBacklog(handling, metrics, handled, checksums) : backlog;
+    backlog = work;
+    work.moveTo(handled);
+    arrived.forEach(work::add);
+    arrived.clear();
+    arrivedBytes = 0;
+    backlogBytes = work.sizeBytes();
+    turn = new Turn(work, nowNanos);
+    return turn;
+  }
+
+  void endTurn(Turn ended) {
+    turn = null;
+    CommittedOffset reached = ended.backlog.handled();
+    if (ended.backlog == backlog) {
+      handled = reached;
+      passedOffset = ended.backlog.decodedOffset();
+      backlogBytes = ended.backlog.sizeBytes();
+      isInBackoff = ended.backlog.failures() > 0;
+    } else {
+      ended.backlog.close();
+      if (!ended.isVoid && reached.offset() > handled.offset()) {
+        handled = reached;
+      }
+    }
+  }
+
+  void endBackoff(Turn failed) {
+    isInBackoff &= failed.backlog != backlog;
+  }
+
+  /**
+   * Moves past the offsets without records, such as transaction markers, if nothing waits.
+   *
+   * @return the position up to which everything is handled
+   */
+  CommittedOffset advance(ConsumerPositions.Place delivered) {
+    if (state instanceof Reading
+        && turn == null
+        && !hasWork()
+        && delivered.nextOffset() > handled.offset()) {
+      handled = new CommittedOffset(delivered.nextOffset(), delivered.leaderEpoch(), "");
+    }
+    return handled;
+  }
+
+  /** True if records were handled that the group does not know of. */
+  boolean isAhead() {
+    return handled.offset() > committedOffset;
+  }
+
+  boolean needsCommit() {
+    return handled.offset() >= 0 && (!hasCommitted || handled.offset() != committedOffset);
+  }
+
+  void onCommitted(long offset) {
+    // The present assignment may still deliver the batches below its first commit.
+    checksums.headMap(Math.min(offset, passedOffset), true).clear();
+    committedOffset = offset;
+    hasCommitted = true;
+  }
+}
