@@ -41,12 +41,14 @@ public final class BrokerDecisions {
 
   private final Controller controller;
   private final RecoveryRules recovery;
+  private final HeardBrokers heard;
   private final RetentionRules retention = new RetentionRules();
   private final MaintenanceRules maintenance;
 
   BrokerDecisions(Controller controller, NodeSettings settings, AccessRules access) {
     this.controller = controller;
     this.recovery = new RecoveryRules(settings);
+    this.heard = new HeardBrokers(settings);
     this.maintenance = new MaintenanceRules(settings, recovery, access);
   }
 
@@ -57,6 +59,7 @@ public final class BrokerDecisions {
 
   void onElected() {
     recovery.forget();
+    heard.onElected();
     retention.forget();
   }
 
@@ -78,7 +81,8 @@ public final class BrokerDecisions {
    */
   public Decision<BrokerImage> register(BrokerRegistration registration) {
     Decision<BrokerImage> decision =
-        parts().repeating(() -> RegistrationRules.register(controller.latest(), registration));
+        parts()
+            .repeating(() -> RegistrationRules.register(controller.latest(), registration, heard));
     // Also if it is registered already: a new controller may hear of it first by a retry.
     if (!(decision instanceof Decision.Refused)) {
       recovery.onRunning(registration.nodeId());
@@ -97,6 +101,7 @@ public final class BrokerDecisions {
 
   /** Unfences a broker, which may then lead partitions; refused with STALE_BROKER_EPOCH. */
   public Decision<BrokerImage> unfence(NodeId node, long incarnation) {
+    heard.add(node);
     return controller.decide(BrokerRules.unfence(controller.latest(), node, incarnation));
   }
 
@@ -234,7 +239,16 @@ public final class BrokerDecisions {
 
   /** Lets partitions continue without the records that they have lost; see {@link LossRules}. */
   public Decision<List<PartitionResult>> acceptLoss(ControllerCommand.AcceptLoss command) {
-    return perPartition(isOpen -> LossRules.accept(latest(), command, recovery, isOpen));
+    Function<Predicate<PartitionId>, RuleResult<List<PartitionResult>>> rule =
+        isOpen -> LossRules.accept(latest(), command, recovery, isOpen);
+    // A lost node causes one command for each topic, and a failover reads all partitions.
+    return hasNoLeader(command.name()) ? parts().perPartition(rule) : perPartition(rule);
+  }
+
+  private boolean hasNoLeader(TopicName name) {
+    return latest().topic(name).stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .allMatch(partition -> partition.leader().isEmpty());
   }
 
   /** The partitions for which a broker must report its position. */
@@ -250,6 +264,7 @@ public final class BrokerDecisions {
   /** The monotonic time, which limits the waits for reports. */
   void onTime(long nowNanos) {
     recovery.onTime(nowNanos);
+    heard.onTime(nowNanos);
   }
 
   /** Takes what a registered broker says about itself in a heartbeat. */
@@ -261,6 +276,7 @@ public final class BrokerDecisions {
       recovery.onGone(broker.id());
     } else {
       recovery.onRunning(broker.id());
+      heard.add(broker.id());
     }
     onPositions(broker, request.positions());
   }

@@ -11,10 +11,13 @@ import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The rules for broker registrations. Messages may be duplicated or late, so each names the process
@@ -29,14 +32,19 @@ final class RegistrationRules {
    * metadata. Its former leaderships pass to other replicas, or end, in a later leader epoch, so
    * that messages of the former process are recognised as outdated.
    *
-   * <p>A broker that lost records, or its whole disk, leaves all in-sync replica sets. If no other
-   * replica with all committed records could lead now, the last known in-sync replicas are
-   * remembered (KIP-966).
+   * <p>A broker that lost records, or its whole disk, leaves all in-sync replica sets except those
+   * of its synced replicas. If no other replica with all committed records could lead now, the last
+   * known in-sync replicas are remembered (KIP-966).
    *
    * <p>The former incarnation is fenced first, and the registration is the last record. So a broker
    * whose registration was committed in part asks again, and reports its loss again.
+   *
+   * <p>A partition is not left to brokers that may be gone. If all its other in-sync replicas are
+   * silent, it loses its leader and keeps them all, so that the longest log of those that return
+   * leads. These changes precede the fencing, which would start a failover.
    */
-  static RuleResult<BrokerImage> register(MetadataState state, BrokerRegistration registration) {
+  static RuleResult<BrokerImage> register(
+      MetadataState state, BrokerRegistration registration, HeardBrokers heard) {
     Optional<BrokerImage> before = state.cluster().lastRegistration(registration.nodeId());
     if (before.isPresent() && isRegistered(before.get(), registration)) {
       return new Grant<>(
@@ -50,19 +58,25 @@ final class RegistrationRules {
     }
     boolean replaced = before.filter(known -> hasOtherDirectory(known, registration)).isPresent();
     BrokerImage broker = begun(before, registration);
-    List<MetadataRecord> records = new ArrayList<>();
+    ClusterImage image = state.cluster().withBroker(broker);
+    Predicate<PartitionImage> isAlone =
+        partition -> heard.areOthersSilent(image, partition, broker.id());
+    List<MetadataRecord> records =
+        new ArrayList<>(
+            endFormerLife(image, registration, replaced, isAlone, PartitionDraft::endLeadership));
+    if (!records.isEmpty() && heard.isTooEarly()) {
+      return new Deny<>(
+          ErrorCode.LEADER_NOT_AVAILABLE, "the new controller is waiting for the first heartbeats");
+    }
     before
         .filter(known -> !known.fenced())
         .ifPresent(
             known ->
                 records.add(
                     new BrokerChanged(known.id(), known.incarnation(), true, known.draining())));
+    LeaderElection election = LeaderElection.sharing(image);
     records.addAll(
-        endFormerLife(
-            state.cluster().withBroker(broker),
-            broker.id(),
-            registration.unclean() || replaced,
-            replaced));
+        endFormerLife(image, registration, replaced, isAlone.negate(), election::ensureLeader));
     records.add(new BrokerRegistered(broker));
     return new Grant<>(records, next -> next.cluster().broker(broker.id()).orElseThrow());
   }
@@ -98,17 +112,26 @@ final class RegistrationRules {
   }
 
   private static List<MetadataRecord> endFormerLife(
-      ClusterImage image, NodeId node, boolean lost, boolean replaced) {
-    LeaderElection election = new LeaderElection(image.brokers());
+      ClusterImage image,
+      BrokerRegistration registration,
+      boolean replaced,
+      Predicate<PartitionImage> some,
+      Consumer<PartitionDraft> changeLeader) {
+    NodeId node = registration.nodeId();
     return PartitionChanges.nextPart(
             image,
             partition ->
-                partition.mayLead(node) || (replaced && partition.lastKnownInSync().contains(node)),
+                (partition.mayLead(node)
+                        || (replaced && partition.lastKnownInSync().contains(node)))
+                    && some.test(partition),
             (topic, draft) -> {
+              boolean isSynced =
+                  registration.synced().contains(topic.partitionId(draft.partition()));
+              boolean lost = replaced || (registration.unclean() && !isSynced);
               if (lost) {
                 draft.markIncomplete(node);
               }
-              election.ensureLeader(draft);
+              changeLeader.accept(draft);
               if (lost && draft.leader().isEmpty()) {
                 draft.rememberLastKnownInSync();
               }

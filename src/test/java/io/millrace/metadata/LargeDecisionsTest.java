@@ -14,6 +14,7 @@ import io.millrace.model.config.RaftSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.IsrChange;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.ReplicaPosition;
@@ -21,6 +22,7 @@ import io.millrace.model.control.VerifiedReplica;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
 import io.millrace.testing.LongRun;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -134,6 +136,29 @@ class LargeDecisionsTest {
     report(A);
     rules.elect();
     assertAll(each -> each.isLedBy(A));
+  }
+
+  @Test
+  @LongRun
+  void shouldContinueWithoutANodeAfterAPowerCut() {
+    // given
+    cluster(A, B);
+    rules.controller.brokers().onElected();
+    rules.register(B, "disk" + B, true);
+    assertAll(each -> each.leader().isEmpty() && each.lastKnownInSync().size() == 2);
+    rules.fence(A);
+    report(B);
+
+    // when
+    for (TopicImage topic : rules.state().cluster().topics()) {
+      List<Integer> all = IntStream.range(0, topic.partitions().size()).boxed().toList();
+      rules.decide(
+          brokers ->
+              brokers.acceptLoss(new ControllerCommand.AcceptLoss(topic.name(), all, false)));
+    }
+
+    // then
+    assertAll(each -> each.isLedBy(B));
   }
 
   private void report(NodeId node) {

@@ -136,7 +136,7 @@ class LoadSpreadTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"stop", "drain"})
+  @ValueSource(strings = {"restart", "stop", "drain"})
   void shouldShareLeadershipsWhateverTheOrderOfReplicas(String event) {
     // given
     start(1, 3, 0);

@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.control.BrokerRegistration;
+import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RegistrationRulesTest {
   private static final NodeId ONE = new NodeId(1);
@@ -17,6 +24,56 @@ class RegistrationRulesTest {
   private static final NodeId THREE = new NodeId(3);
 
   private final RulesFixture rules = new RulesFixture();
+
+  @ParameterizedTest
+  @CsvSource({"disk1, true, true", "disk1, false, false", "another, true, false"})
+  void shouldKeepOnlyASyncedReplicaInSyncThroughAPowerLoss(
+      String disk, boolean isSynced, boolean stays) {
+    // given
+    rules.brokers(ONE);
+    rules.topic(List.of(ONE));
+    rules.fence(ONE);
+    BrokerRegistration plain = rules.registration(ONE, disk, true);
+
+    // when
+    register(
+        new BrokerRegistration(
+            ONE,
+            disk,
+            plain.rack(),
+            plain.endpoints(),
+            plain.supportedVersion(),
+            true,
+            plain.life(),
+            isSynced ? Set.of(rules.partitionId()) : Set.of()));
+
+    // then
+    assertThat(rules.partition().mayLead(ONE)).isEqualTo(stays);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldFailOverOnlyIfTheNewControllerHasHeardAnotherReplica(boolean isHeard) {
+    // given
+    rules.brokers(ONE, TWO);
+    rules.topic(List.of(ONE, TWO));
+    BrokerDecisions brokers = rules.controller.brokers();
+    brokers.onElected();
+    brokers.onTime(0);
+    BrokerRegistration registration = rules.registration(ONE, "disk1", false);
+    assertThat(refusal(registration)).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
+
+    // when
+    brokers.onTime(1_000_000_000L);
+    if (isHeard) {
+      brokers.onHeartbeat(rules.broker(TWO), new HeartbeatRequest(TWO, 1, true, false, Map.of()));
+    }
+    register(registration);
+
+    // then
+    assertThat(rules.partition().leader()).isEqualTo(isHeard ? Optional.of(TWO) : Optional.empty());
+    assertThat(rules.partition().mayLead(ONE)).isEqualTo(!isHeard);
+  }
 
   @Test
   void shouldAnswerALateCopyOfARegistrationAsTheFirst() {

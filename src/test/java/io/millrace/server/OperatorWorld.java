@@ -103,22 +103,31 @@ final class OperatorWorld {
   }
 
   void run() {
+    run(pick(favoured.sizes()), this::actAtRandom);
+  }
+
+  private void actAtRandom() {
+    outages.begin();
+    for (int i = 0; i < favoured.courseLength(); i++) {
+      link.ifPresent(OperatedLink::act);
+      operator.act(i % 3 == 1 ? favoured : pick(OperatorAction.common()));
+      pass(random.nextInt(3_000));
+    }
+  }
+
+  /** Runs a course on so many nodes, under all invariants. */
+  void run(int size, Runnable course) {
     transcript.open();
     try {
       note("%s", settings);
-      operator.install(pick(favoured.sizes()));
+      operator.install(size);
       link.ifPresent(OperatedLink::begin);
       clients.begin();
       claims.begin();
       every(250, ledger::requireLastCopies);
       every(5_000, () -> nodes().forEach(node -> node.removals().noteDurable()));
       pass(2_000);
-      outages.begin();
-      for (int i = 0; i < favoured.courseLength(); i++) {
-        link.ifPresent(OperatedLink::act);
-        operator.act(i % 3 == 1 ? favoured : pick(OperatorAction.common()));
-        pass(random.nextInt(3_000));
-      }
+      course.run();
       outages.end();
       operator.remedies().restoreService();
     } finally {

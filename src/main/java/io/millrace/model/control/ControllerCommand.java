@@ -38,6 +38,10 @@ public sealed interface ControllerCommand<R extends ControllerResult> {
   record RegisterBroker(String clusterId, BrokerRegistration registration)
       implements ControllerCommand<Registered> {}
 
+  /** The {@link RegisterBroker} that also carries the synced replicas to another node. */
+  record RegisterSyncedBroker(String clusterId, BrokerRegistration registration)
+      implements ControllerCommand<Registered> {}
+
   /** Gives a registration all endpoints of its broker. */
   record NameListeners(NodeId nodeId, long incarnation, List<BrokerEndpoint> endpoints)
       implements ControllerCommand<Done> {

@@ -1,5 +1,6 @@
 package io.millrace.verticle.controller;
 
+import java.util.Set;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.ImagePublisher;
@@ -22,6 +23,7 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.MovingReplicas;
 import io.millrace.replication.IsrProposal;
 import io.millrace.verticle.shard.ReplicationEnvironment;
+import io.millrace.verticle.shard.WriteDrain;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -42,12 +44,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterMetadataVerticle extends VerticleBase {
   private static final int TICK_MS = 100;
+  private static final int DRAIN_POLL_MS = 5;
+
+  /** The longest pause of writes that a silent follower may add to a stop. */
+  private static final long DRAIN_NANOS = 500_000_000;
+
   private static final int HEARTBEATS_MISSED = 2;
 
   private final MetadataEnvironment environment;
   private final ClusterEnvironment cluster;
   private final BrokerLease lease;
   private final MovingReplicas moves = new MovingReplicas();
+  private final WriteDrain drain = new WriteDrain();
   private final List<TypedBus.Registration> registrations = new ArrayList<>();
   private final List<Long> timers = new ArrayList<>();
   private ClusterImage committed = ClusterImage.empty();
@@ -70,7 +78,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   /** The shards' connection to the cluster; usable before this verticle is deployed. */
   public ReplicationEnvironment replication() {
     return new ReplicationEnvironment(
-        lease, this::brokerEpoch, this::propose, this::confirm, moves);
+        lease, this::brokerEpoch, this::propose, this::confirm, moves, drain);
   }
 
   /** The decisions that this node cannot commit as the controller; callable on any thread. */
@@ -311,11 +319,28 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     Promise<Void> done = Promise.promise();
     context.runOnContext(
         now -> {
-          BrokerLifecycle broker = lifecycle;
-          (broker == null ? Future.<Void>succeededFuture() : broker.beginControlledShutdown())
-              .onComplete(done);
+          drain.begin();
+          handOverWhenDrained(environment.time().monotonicNanos() + DRAIN_NANOS, done);
         });
     return done.future();
+  }
+
+  /** A sole voter keeps its leaderships, since no other node has a lease while it is down. */
+  private void handOverWhenDrained(long deadlineNanos, Promise<Void> done) {
+    BrokerLifecycle broker = lifecycle;
+    if (drain.drainedShards() < environment.shards()
+        && deadlineNanos - environment.time().monotonicNanos() > 0) {
+      vertx.setTimer(DRAIN_POLL_MS, id -> handOverWhenDrained(deadlineNanos, done));
+    } else if (broker == null || isSoleVoterOfSeveral()) {
+      done.complete();
+    } else {
+      broker.beginControlledShutdown().onComplete(done);
+    }
+  }
+
+  private boolean isSoleVoterOfSeveral() {
+    return committed.brokers().size() > 1
+        && committed.voters().equals(Set.of(environment.membership().nodeId()));
   }
 
   @Override

@@ -87,6 +87,9 @@ final class ControllerService {
   private void addHandlers() {
     on(AllocateNodeId.class, this::allocateNodeId);
     on(RegisterBroker.class, this::register);
+    on(
+        ControllerCommand.RegisterSyncedBroker.class,
+        ask -> register(new RegisterBroker(ask.clusterId(), ask.registration())));
     on(BrokerHeartbeat.class, this::heartbeat);
     on(BrokerStatus.class, this::status);
     on(BrokerPositions.class, ask -> status(new BrokerStatus(ask.request())));

@@ -3,6 +3,7 @@ package io.millrace.verticle.controller;
 import io.millrace.metadata.RegistrationRecord;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.ProcessIncarnation;
@@ -43,11 +44,14 @@ final class RecordedRegistration implements ControllerChannel {
 
   private Future<ControllerResult> register(
       ControllerCommand.RegisterBroker command, ProcessIncarnation process, int timeoutMs) {
+    BrokerRegistration registration = command.registration().of(process);
+    // Replicas are marked as synced only in a cluster whose controllers all know the longer form.
+    ControllerCommand<ControllerResult.Registered> sent =
+        registration.synced().isEmpty()
+            ? new ControllerCommand.RegisterBroker(command.clusterId(), registration)
+            : new ControllerCommand.RegisterSyncedBroker(command.clusterId(), registration);
     return controller
-        .execute(
-            new ControllerCommand.RegisterBroker(
-                command.clusterId(), command.registration().of(process)),
-            timeoutMs)
+        .execute(sent, timeoutMs)
         .compose(answer -> onGranted(process, answer), this::onRefused)
         .compose(
             answer ->

@@ -49,6 +49,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +77,17 @@ class ControllerWireTest {
         new ControllerCommand.AllocateNodeId("cluster", "disk", -1),
         new ControllerCommand.NameListeners(
             NODE, 5, List.of(new BrokerEndpoint(BrokerListener.KAFKA, "a", 9092, "HOST"))),
+        new ControllerCommand.RegisterSyncedBroker(
+            "cluster",
+            new BrokerRegistration(
+                NODE,
+                "disk",
+                Optional.empty(),
+                List.of(new BrokerEndpoint(BrokerListener.BUS, "10.0.0.1", 7801)),
+                9,
+                true,
+                ProcessIncarnation.UNKNOWN,
+                Set.of(PARTITION))),
         new ControllerCommand.RegisterBroker(
             "cluster",
             new BrokerRegistration(
