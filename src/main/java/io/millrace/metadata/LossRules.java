@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -71,6 +72,22 @@ final class LossRules {
             () -> new LossRules(image, topic, recovery, isEachNamed).decide(ids, command.dryRun()));
   }
 
+  /**
+   * Drops the reports on served partitions, whose logs move on. Call this after the last part, so
+   * that no part waits for them again.
+   */
+  static void endRounds(
+      ClusterImage image, ControllerCommand.AcceptLoss command, RecoveryRules recovery) {
+    TopicImage topic = image.topic(command.name()).orElseThrow();
+    Set<Integer> named = Set.copyOf(command.partitions());
+    for (PartitionImage partition : topic.partitions()) {
+      if (partition.leader().isPresent()
+          && (named.isEmpty() || named.contains(partition.partition()))) {
+        recovery.endRound(topic.partitionId(partition.partition()));
+      }
+    }
+  }
+
   private RuleResult<List<PartitionResult>> decide(List<PartitionId> ids, boolean dryRun) {
     List<PartitionResult> results =
         ids.stream()
@@ -100,11 +117,8 @@ final class LossRules {
   private PartitionResult decide(PartitionId id) {
     PartitionImage partition = topic.partitions().get(id.partition());
     Map<NodeId, ReplicaPosition> positions = recovery.known(image, id);
-    if (partition.leader().isPresent()) {
-      recovery.endRound(id); // The logs of a served partition move on.
-      if (!isStuck(partition, positions)) {
-        return notNeeded(id, partition.leader().get());
-      }
+    if (partition.leader().isPresent() && !isStuck(partition, positions)) {
+      return notNeeded(id, partition.leader().get());
     }
     PartitionDraft draft = recovery.draftForElection(image, topic, partition);
     draft.endLeadership();

@@ -7,6 +7,9 @@ import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.control.BrokerRegistration;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.PartitionResult;
+import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -171,6 +174,33 @@ class InterruptedDecisionsTest {
     // then
     assertThat(partitions(rules.state()))
         .allMatch(each -> each.leader().isPresent() && !each.mayLead(A));
+  }
+
+  @Test
+  void shouldReportEveryAcceptedLossOfATopicThatIsPartlyServed() {
+    // given
+    TopicImage topic =
+        rules.take(rules.controller.createTopic(new TopicName("single"), 9, 1, Map.of(), false));
+    rules.fence(A);
+    rules.register(A, "empty", false);
+    rules.unfence(A);
+    ControllerCommand.AcceptLoss command =
+        new ControllerCommand.AcceptLoss(topic.name(), List.of(), false);
+    assertThat(brokers.acceptLoss(command)).isInstanceOf(Decision.Refused.class);
+    for (NodeId node : List.of(A, B, C)) {
+      rules
+          .positionsWanted(node)
+          .forEach(
+              id ->
+                  brokers.onPositions(rules.broker(node), Map.of(id, new ReplicaPosition(-1, 0))));
+    }
+
+    // when
+    List<PartitionResult> results = rules.take(brokers.acceptLoss(command));
+
+    // then
+    assertThat(results).hasSize(3).allMatch(each -> each.reason().contains("is lost"));
+    assertThat(rules.positionsWanted(B)).isEmpty();
   }
 
   @Test

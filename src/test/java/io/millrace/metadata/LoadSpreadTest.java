@@ -136,7 +136,7 @@ class LoadSpreadTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"restart", "stop", "drain"})
+  @ValueSource(strings = {"restart", "stop", "drain", "restart"})
   void shouldShareLeadershipsWhateverTheOrderOfReplicas(String event) {
     // given
     start(1, 3, 0);
