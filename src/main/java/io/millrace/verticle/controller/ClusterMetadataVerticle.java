@@ -1,6 +1,5 @@
 package io.millrace.verticle.controller;
 
-import java.util.Set;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.ImagePublisher;
@@ -30,6 +29,7 @@ import io.vertx.core.VerticleBase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +126,10 @@ public final class ClusterMetadataVerticle extends VerticleBase {
                 environment.random(),
                 environment.memory(),
                 environment.ignoresCase()),
-            state -> onCommitted(state.cluster(), publications),
+            state -> {
+              environment.latest().setControllerTerm(state.controllerTerm());
+              onCommitted(state.cluster(), publications);
+            },
             this::onLogFailed);
     BrokerSupervisor supervisor = createSupervisor(driver);
     brokerSupervisor = supervisor;
