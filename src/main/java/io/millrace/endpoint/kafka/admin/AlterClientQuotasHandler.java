@@ -57,7 +57,7 @@ final class AlterClientQuotasHandler extends ApiHandler<AlterClientQuotasRequest
     List<EntryData> ofValid = new ArrayList<>();
     List<EntryData> results = new ArrayList<>();
     for (AlterClientQuotasRequestData.EntryData entry : request.entries()) {
-      EntryData result = new EntryData().setEntity(sameEntity(entry));
+      EntryData result = new EntryData().setEntity(sameEntity(entry)).setErrorMessage(null);
       try {
         QuotaEntity entity = entity(entry);
         List<Quota> quotas = quotas(entity, entry.ops());

@@ -91,7 +91,7 @@ final class AlterUserScramCredentialsHandler
       altered = Future.failedFuture(e);
     }
     return altered
-        .map(count -> new AlterUserScramCredentialsResult().setUser(user))
+        .map(count -> new AlterUserScramCredentialsResult().setUser(user).setErrorMessage(null))
         .otherwise(
             failure ->
                 new AlterUserScramCredentialsResult()
