@@ -242,7 +242,13 @@ public final class BrokerDecisions {
     Function<Predicate<PartitionId>, RuleResult<List<PartitionResult>>> rule =
         isOpen -> LossRules.accept(latest(), command, recovery, isOpen);
     // A lost node causes one command for each topic, and a failover reads all partitions.
-    return hasNoLeader(command.name()) ? parts().perPartition(rule) : perPartition(rule);
+    Decision<List<PartitionResult>> decision =
+        hasNoLeader(command.name()) ? parts().perPartition(rule) : perPartition(rule);
+    return decision.map(
+        results -> {
+          LossRules.endRounds(latest(), command, recovery);
+          return results;
+        });
   }
 
   private boolean hasNoLeader(TopicName name) {

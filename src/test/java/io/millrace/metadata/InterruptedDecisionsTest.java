@@ -200,7 +200,9 @@ class InterruptedDecisionsTest {
 
     // then
     assertThat(results).hasSize(3).allMatch(each -> each.reason().contains("is lost"));
-    assertThat(rules.positionsWanted(B)).isEmpty();
+    assertThat(brokers.acceptLoss(command))
+        .as("the next command waits for new reports")
+        .isInstanceOf(Decision.Refused.class);
   }
 
   @Test
