@@ -378,6 +378,14 @@ await should('carry running jobs over to the next connection, and never repeat a
   assert.deepEqual([await exchange(), runs[1].signal.reason.name], [['credit -2'], 'CLOSED']);
 });
 
+await should('give the causes of a failure as its reason', async (test) => {
+  const { runs } = handling(test.client);
+  const { deliver, exchange } = queueOf(test);
+  deliver([0]);
+  runs[0].reject(new TypeError('fetch failed', { cause: { code: 'ECONNREFUSED', password: 'secret' } }));
+  assert.deepEqual(await exchange(), ['release 0 TypeError: fetch failed; caused by code: ECONNREFUSED']);
+});
+
 await should('keep a job for which no handler is free, if the broker takes no returns', async (test) => {
   const { runs } = handling(test.client);
   const { deliver, exchange } = queueOf(test, ['queues']);

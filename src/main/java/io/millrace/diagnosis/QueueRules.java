@@ -29,6 +29,12 @@ final class QueueRules {
           Kind.QUEUE_RETENTION,
           Kind.QUEUE_COMPACTED);
 
+  private static final Advice SCHEDULES_OFF =
+      new Advice(
+          Kind.QUEUE_INVALID_DUE_TIME,
+          "ignores the header deliver-at, so scheduled jobs run at once",
+          "Set share.schedule.enable=true with 'millrace queue set', unless this queue is meant to get them early.");
+
   private final long delayMs;
 
   /**
@@ -44,6 +50,10 @@ final class QueueRules {
   List<Problem> examine(GroupStatus group) {
     ShareCounts counts = QueueDescription.countsOf(group.queue());
     boolean isLate = QueueDescription.behindMsOf(group.queue()) >= delayMs;
+    boolean ignoresDueTimes =
+        group.queue().stream()
+            .anyMatch(
+                each -> each.status().obstacles().containsKey(ShareObstacle.IGNORED_DUE_TIME));
     List<Problem> problems = new ArrayList<>();
     for (ShareObstacle obstacle : ShareObstacle.values()) {
       Advice advice = advice(obstacle);
@@ -74,7 +84,13 @@ final class QueueRules {
                   "Nothing, if its workers run only from time to time, or ask over HTTP. Otherwise start them again."),
               "It has no members, and no record is locked.",
               group.queue()));
-    } else if (isLate && problems.stream().map(Problem::kind).allMatch(LOSSES::contains)) {
+    } else if (isLate
+        && problems.stream()
+            .map(Problem::kind)
+            .allMatch(
+                kind ->
+                    LOSSES.contains(kind)
+                        || (ignoresDueTimes && kind == Kind.QUEUE_INVALID_DUE_TIME))) {
       problems.add(
           problem(
               group,
@@ -135,6 +151,7 @@ final class QueueRules {
               Kind.QUEUE_INVALID_DUE_TIME,
               "gets records whose deliver-at is no time",
               "Correct the header in the producer.");
+      case IGNORED_DUE_TIME -> SCHEDULES_OFF;
       case DEAD_LETTERS ->
           new Advice(
               Kind.QUEUE_DEAD_LETTERS,

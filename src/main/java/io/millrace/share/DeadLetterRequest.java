@@ -12,6 +12,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * An operator's request about the dead letters of a partition. It goes through its range once, in
@@ -207,9 +208,13 @@ final class DeadLetterRequest {
     if (hasMovedKey(asked.firstOffset())) {
       notes.put(ShareObstacle.MOVED_KEYS, MOVED_KEYS);
     }
+    Map<Long, String> reasons = new TreeMap<>();
+    if (asked.letters() == DeadLetterAction.LIST) {
+      listed.forEach(run -> reasons.putAll(letters.reasons().in(run)));
+    }
     return new ShareStatus(
         figures.error(),
-        figures.reason(),
+        ShareStatus.joinReasons(reasons),
         figures.startOffset(),
         figures.endOffset(),
         figures.logEndOffset(),

@@ -10,6 +10,7 @@ import io.millrace.share.Ledger.Figure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * delivery is refused. Its attempts are the deliveries since it died.
  */
 final class DeadLetters {
+  private static final long MAX_REASON_BYTES = 128 << 10;
+
+  private final FailureReasons reasons = new FailureReasons();
   private final Runs runs = new Runs();
   private final Ledger ledger;
   private final TimeSource time;
@@ -83,7 +87,15 @@ final class DeadLetters {
     ledger.set(Figure.FIRST_DEAD_OFFSET, runs.first(RecordState.DEAD, logStartOffset));
   }
 
-  void onDead(Run run) {
+  /** The workers' texts for the newest dead letters, which are not stored. */
+  FailureReasons reasons() {
+    return reasons;
+  }
+
+  void onDead(Run run, Map<Long, String> texts) {
+    reasons.remove(run);
+    texts.forEach((offset, text) -> reasons.put(run.of(offset, offset), text));
+    reasons.shrinkTo(MAX_REASON_BYTES);
     if (!isEnabled) {
       ledger.add(Figure.FORGOTTEN, run.length());
       ledger.raise(Figure.UNSETTLED_END_OFFSET, run.lastOffset() + 1);

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The texts that workers gave for records on their way to the dead-letter topic. They are in memory
- * only, and those beyond the limit are left out.
+ * The texts that workers gave for records that have failed. They are in memory only, and those
+ * beyond the limit are left out.
  */
 final class FailureReasons {
   private static final long MAX_BYTES = 4 << 20;
@@ -31,9 +31,21 @@ final class FailureReasons {
   }
 
   void remove(Run run) {
-    Map<Long, String> ended = byOffset.subMap(run.firstOffset(), true, run.lastOffset(), true);
+    Map<Long, String> ended = in(run);
     ended.values().forEach(reason -> sizeBytes -= sizeOf(reason));
     ended.clear();
+  }
+
+  /** Forgets the lowest offsets, until the others have this size. */
+  void shrinkTo(long maxBytes) {
+    while (sizeBytes > maxBytes) {
+      sizeBytes -= sizeOf(byOffset.pollFirstEntry().getValue());
+    }
+  }
+
+  /** The texts of these records, by offset. */
+  Map<Long, String> in(Run run) {
+    return byOffset.subMap(run.firstOffset(), true, run.lastOffset(), true);
   }
 
   /** An estimate of their heap. */

@@ -132,7 +132,11 @@ final class LoadedQueue implements StateWriter.Listener {
   }
 
   private void countMemory() {
-    account.set(OWN_BYTES + partition.sizeBytes() + partition.letters().sizeBytes());
+    account.set(
+        OWN_BYTES
+            + partition.sizeBytes()
+            + partition.letters().sizeBytes()
+            + partition.letters().reasons().sizeBytes());
   }
 
   private boolean isMemoryFull() {
@@ -356,7 +360,13 @@ final class LoadedQueue implements StateWriter.Listener {
   /** Whether it has nothing that only lives here, and nothing to do. */
   boolean isIdle() {
     Runs runs = partition.backlog().runs();
-    return !dispatcher.hasFetches()
+    DeadLetters letters = partition.letters();
+    boolean holdsReasons =
+        partition.config().deadLetterTopic().isEmpty()
+            && letters.reasons().sizeBytes() > 0
+            && letters.redeliverableCount() > 0;
+    return !holdsReasons
+        && !dispatcher.hasFetches()
         && writer.isIdle()
         && runs.count(RecordState.GIVEN) + runs.count(RecordState.MOVING) == 0;
   }

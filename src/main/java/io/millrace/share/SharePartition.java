@@ -383,8 +383,8 @@ final class SharePartition {
 
   /** Finishes dead letters that are in their topic, or need not be. */
   void onDead(Run run) {
+    letters.onDead(run, reasons.in(run));
     reasons.remove(run);
-    letters.onDead(run);
     deadLetters += run.length();
     meters.add(Event.DEAD, run.length());
     backlog.finish(run.firstOffset(), run.lastOffset());

@@ -2121,6 +2121,7 @@ components:
         state: {type: string, enum: [waiting, locked, delayed, moving, scheduled, withheld, dead]}
         deliveryCount: {type: integer}
         dueMs: {$ref: '#/components/schemas/LongOrNull'}
+        reason: {type: string, description: "The worker's text for a dead letter, while the partition's leader remembers it."}
     Preview:
       type: object
       description: What a change would delete.

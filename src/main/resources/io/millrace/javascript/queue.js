@@ -47,13 +47,27 @@ const isNearlyOver = (lock) => locksSince(lock, lock.startMs) >= 2 / 3;
 /** @type {(lock: Lock) => boolean} */
 const isNeeded = (lock) => locksSince(lock, lock.neededMs) < 1;
 
+const MAX_CAUSES = 5;
+
 /**
- * The text of anything that can be thrown. Half a character would make the message invalid.
+ * The text of one thrown value. A plain object shows only the fields that describe errors, since others may hold credentials.
+ * @type {(thrown: any) => string}
+ */
+function ownText(thrown) {
+  const text = typeof thrown.toString === 'function' ? String(thrown) : '[object]';
+  if (!text.startsWith('[object')) return text;
+  const names = ['name', 'code', 'status', 'statusCode', 'error', 'message', 'reason'].filter((name) => ['string', 'number'].includes(typeof thrown[name]));
+  return names.map((name) => `${name}: ${thrown[name]}`).join(', ') || 'an object';
+}
+
+/**
+ * The text of anything that can be thrown, with its causes. Half a character would make the message invalid.
  * @type {(reason: any) => string}
  */
 function reasonText(reason) {
-  const text = reason == null ? '' : typeof reason.toString === 'function' ? String(reason) : 'an object';
-  return text.slice(0, MAX_REASON_CHARS).replace(/\p{Surrogate}/gu, '\uFFFD');
+  const texts = [];
+  for (let each = reason; each != null && texts.length < MAX_CAUSES; each = each.cause) texts.push(ownText(each));
+  return texts.join('; caused by ').slice(0, MAX_REASON_CHARS).replace(/\p{Surrogate}/gu, '\uFFFD');
 }
 
 /** @type {(unsent: Unsent[]) => Item[]} */

@@ -88,6 +88,10 @@ public final class QueueJson {
     json.put("state", word(run.state()));
     json.put("deliveryCount", run.deliveryCount());
     json.put("dueMs", number(run.state().isTimed() ? run.dueMs() : -1));
+    String reason = partition.status().reasonOf(offset);
+    if (!reason.isEmpty()) {
+      json.put("reason", reason);
+    }
     return json;
   }
 

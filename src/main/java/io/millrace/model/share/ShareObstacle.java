@@ -31,5 +31,9 @@ public enum ShareObstacle {
   /** In answers about dead letters: some cannot be delivered again. */
   GONE_DEAD_LETTERS,
   /** In answers about dead letters: their keys may belong to other partitions now. */
-  MOVED_KEYS
+  MOVED_KEYS,
+  /**
+   * A recent record has a {@code deliver-at}, but schedules are off. No node sends this to another.
+   */
+  IGNORED_DUE_TIME
 }

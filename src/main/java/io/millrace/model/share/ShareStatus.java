@@ -10,6 +10,8 @@ import java.util.Map;
  *
  * @param error NOT_FOUND if the queue has no state for the partition; after an error the rest means
  *     nothing
+ * @param reason that of the error; in a list of dead letters without an error, see {@link
+ *     #joinReasons}
  * @param startOffset the first unfinished offset
  * @param endOffset the first offset that was not looked at
  * @param logEndOffset the end of what the queue can read
@@ -36,6 +38,26 @@ public record ShareStatus(
   public static ShareStatus failed(ErrorCode error, String reason) {
     return new ShareStatus(
         error, reason, -1, -1, -1, -1, -1, ShareCounts.NONE, Map.of(), List.of(), 0);
+  }
+
+  /**
+   * The workers' texts for dead letters as a {@link #reason}: a line for each, with its offset, a
+   * tab and the text.
+   */
+  public static String joinReasons(Map<Long, String> byOffset) {
+    StringBuilder lines = new StringBuilder();
+    byOffset.forEach(
+        (offset, text) ->
+            lines.append('\n').append(offset).append('\t').append(text.replace('\n', ' ')));
+    return lines.toString();
+  }
+
+  /** The text that a worker gave for a listed dead letter; empty if it is not known. */
+  public String reasonOf(long offset) {
+    String start = "\n" + offset + "\t";
+    int at = reason.indexOf(start);
+    int end = reason.indexOf('\n', at + 1);
+    return at < 0 ? "" : reason.substring(at + start.length(), end < 0 ? reason.length() : end);
   }
 
   /** The same, with one more obstacle. */

@@ -267,6 +267,10 @@ final class GroupExaminer {
                   deadlineNanos);
             })
         .compose(all -> new QueueExpiry(node).mark(all, timedPartitions, deadlineNanos))
+        .compose(
+            all ->
+                new IgnoredSchedules(node, deadlineNanos)
+                    .mark(group.groupId(), all, TIMED_PARTITIONS))
         .map(
             all -> {
               all.forEach(each -> requireNone(each.status().error()));
