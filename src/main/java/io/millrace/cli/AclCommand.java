@@ -175,6 +175,7 @@ final class AclCommand extends CommandGroup {
 
   @Command(
       name = "remove",
+      aliases = "delete",
       description = "Remove an ACL: name it as when it was added.",
       sortOptions = false)
   int remove(@Mixin ClientOptions client, @Mixin AclArguments arguments)
@@ -205,7 +206,7 @@ final class AclCommand extends CommandGroup {
               defaultValue = "127.0.0.1")
           String host,
       @Option(
-              names = "--group",
+              names = {"-g", "--group"},
               paramLabel = "NAME",
               description = "A group in the user's token; may be repeated.")
           @Nullable List<String> groups)

@@ -90,7 +90,7 @@ final class BenchFanoutCommand extends Subcommand implements Callable<Integer> {
   private String topic;
 
   @Option(
-      names = "--partitions",
+      names = {"-p", "--partitions"},
       paramLabel = "N",
       description = "Partitions of the topic, if it is made (default: ${DEFAULT-VALUE}).",
       defaultValue = "1")

@@ -73,7 +73,7 @@ final class BenchProduceCommand extends Subcommand implements Callable<Integer> 
   private String acks;
 
   @Option(
-      names = "--compression",
+      names = {"-z", "--compression"},
       paramLabel = "TYPE",
       description = "none, gzip, snappy, lz4 or zstd (default: ${DEFAULT-VALUE}).",
       defaultValue = "none")

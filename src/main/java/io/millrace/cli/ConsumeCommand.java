@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Parameters;
     })
 final class ConsumeCommand extends Subcommand implements Callable<Integer> {
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
   private static final String NO_BROKER_MS = "10000";
   private static final int OUTPUT_BUFFER_BYTES = 1 << 16;
 
@@ -162,10 +164,22 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
 
   private @Nullable ConsumeEnds ends;
   private final AtomicBoolean caughtUp = new AtomicBoolean();
+  private BooleanSupplier isStopped = () -> false;
   private long written;
 
   @Override
   public Integer call() throws InterruptedException {
+    if (group == null && queue == null) {
+      return read();
+    }
+    // After Ctrl-C, a member commits what it has written and leaves.
+    try (StopRequest stop = StopRequest.within(STOP_TIMEOUT)) {
+      isStopped = stop::isWanted;
+      return read();
+    }
+  }
+
+  private int read() throws InterruptedException {
     from = StartOption.canonical(from);
     Subscription subscription = subscription();
     // Who follows waits for a broker that is away for a while; who reads to the end wants to know.
@@ -230,7 +244,7 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
     Vertx vertx = CommandVertx.open();
     OutputStream out = new BufferedOutputStream(output, OUTPUT_BUFFER_BYTES);
     try {
-      new QueueCopy(records -> write(records, out), shown::note)
+      new QueueCopy(records -> write(records, out), shown::note, isStopped)
           .run(vertx, settings, topics, max, follow);
     } finally {
       vertx.close();
@@ -297,7 +311,7 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
     boolean atEnd = false;
     boolean isRead = true;
     boolean isIdle = false;
-    while (written < max && !atEnd && isRead) {
+    while (written < max && !atEnd && isRead && !isStopped.getAsBoolean()) {
       // Read before the poll: what was there when the end was reached is polled before the end is
       // believed.
       boolean endSeen = caughtUp.get();

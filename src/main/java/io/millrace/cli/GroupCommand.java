@@ -98,9 +98,13 @@ final class GroupCommand extends CommandGroup {
       sortOptions = false)
   void delete(
       @Mixin ClientOptions client,
-      @Parameters(paramLabel = "GROUP", description = "Which.") String group)
+      @Parameters(paramLabel = "GROUP", arity = "1..*", description = "Which.") List<String> groups)
       throws InterruptedException {
-    AdminSession.ask(client, admin -> admin.deleteGroup(group));
-    print("deleted: " + group);
+    try (AdminSession session = new AdminSession(client)) {
+      for (String group : groups) {
+        AdminSession.await(session.admin().deleteGroup(group));
+        print("deleted: " + group);
+      }
+    }
   }
 }

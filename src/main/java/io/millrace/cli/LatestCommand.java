@@ -46,7 +46,10 @@ final class LatestCommand extends Subcommand implements Callable<Integer> {
   @Option(names = "--base64", description = "KEY is in Base64.")
   private boolean isBase64;
 
-  @Option(names = "--partition", paramLabel = "N", description = "Only in this partition.")
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      description = "Only in this partition.")
   private int partition = ProducerRecord.ANY_PARTITION;
 
   @Option(

@@ -77,7 +77,7 @@ final class LinkOptions {
   private Map<String, String> others = new LinkedHashMap<>();
 
   @Option(
-      names = "--config",
+      names = {"-c", "--config"},
       paramLabel = "NAME=VALUE",
       description =
           "A topic setting that the mirrors have in place of the source's; may be repeated.")

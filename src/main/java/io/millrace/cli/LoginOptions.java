@@ -68,9 +68,28 @@ final class LoginOptions {
     this.login = login;
   }
 
+  /** True if the settings have a way to log in. */
+  static boolean areIn(Map<String, String> settings) {
+    return WAYS.stream().anyMatch(settings::containsKey);
+  }
+
+  /**
+   * These options, or the profile's file as that of {@code --login} if only the profile has
+   * credentials.
+   */
+  LoginOptions orElse(Profiles.Profile profile) {
+    return login == null
+            && profile
+                .settings()
+                .keySet()
+                .containsAll(List.of(JAAS, ClientSettings.SASL_MECHANISM.name()))
+        ? new LoginOptions(profile.file())
+        : this;
+  }
+
   /** Puts settings over others; a way to log in replaces an earlier one. */
   static void override(Map<String, String> settings, Map<String, String> stronger) {
-    if (WAYS.stream().anyMatch(stronger::containsKey)) {
+    if (areIn(stronger)) {
       settings.keySet().removeAll(WAYS);
     }
     settings.putAll(stronger);

@@ -136,6 +136,7 @@ public final class MillraceCommand {
     commands.put("queue", QueueCommand::new);
     commands.put("user", UserCommand::new);
     commands.put("whoami", WhoamiCommand::new);
+    commands.put("profile", ProfileCommand::new);
     commands.put("acl", AclCommand::new);
     commands.put("quota", QuotaCommand::new);
     commands.put("config", ConfigCommand::new);

@@ -307,6 +307,7 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     long line = 0;
     try {
+      records.skipToLine(cursor.isFirst ? fromLine : 1);
       InputRecord record = next(records);
       // Nothing is no JSON: such a line is only between others.
       while (record != null

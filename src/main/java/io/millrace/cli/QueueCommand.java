@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import io.millrace.client.Admin;
+import io.millrace.client.BlockingQueueWorker;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.TopicDetails;
 import io.millrace.model.ErrorCode;
@@ -54,7 +55,10 @@ final class QueueCommand extends CommandGroup {
     @Option(names = "--topic", paramLabel = "TOPIC", description = "Only in this topic.")
     private String topic = "";
 
-    @Option(names = "--partition", paramLabel = "N", description = "Only in this partition of it.")
+    @Option(
+        names = {"-p", "--partition"},
+        paramLabel = "N",
+        description = "Only in this partition of it.")
     private int partition = QueueRange.ALL_PARTITIONS;
 
     @Option(
@@ -71,7 +75,7 @@ final class QueueCommand extends CommandGroup {
   }
 
   QueueCommand() {
-    super("list, describe, set, unset, peek, redeliver, requeue or purge");
+    super("list, describe, set, unset, peek, redeliver, requeue, purge or delete");
   }
 
   @Command(name = "list", aliases = "ls", description = "List all queues.", sortOptions = false)
@@ -105,6 +109,7 @@ final class QueueCommand extends CommandGroup {
 
   @Command(
       name = "set",
+      aliases = "create",
       description = "Set settings of a queue, also before its first worker starts.",
       sortOptions = false)
   int set(
@@ -115,6 +120,12 @@ final class QueueCommand extends CommandGroup {
               description =
                   "Copy dead letters to this topic, which is created if it is missing, and set to accept them.")
           @Nullable String deadLetters,
+      @Option(
+              names = "--topic",
+              paramLabel = "TOPIC",
+              description =
+                  "Begin the queue in this topic now, so that it gets the jobs that are written before its first worker starts; may be repeated.")
+          @Nullable List<String> topics,
       @Parameters(index = "0", paramLabel = "QUEUE", description = "Which.") String group,
       @Parameters(
               index = "1..*",
@@ -126,9 +137,9 @@ final class QueueCommand extends CommandGroup {
     if (deadLetters != null) {
       changes.put(OwnShareSettings.DEAD_LETTER_TOPIC.name(), deadLetters);
     }
-    if (changes.isEmpty() || changes.containsValue("")) {
+    if ((changes.isEmpty() && topics == null) || changes.containsValue("")) {
       throw usageError(
-          "set needs NAME=VALUE or --dead-letter-topic; to remove a value, use 'queue unset'");
+          "set needs NAME=VALUE or --dead-letter-topic, or --topic; to remove a value, use 'queue unset'");
     }
     // Checked first, so that a mistake leaves no topic behind.
     OwnGroupSettings.none().with(changes);
@@ -136,8 +147,34 @@ final class QueueCommand extends CommandGroup {
       if (deadLetters != null) {
         acceptDeadLetters(session.admin(), group, new TopicName(deadLetters));
       }
-      return alter(session.admin(), group, changes);
+      if (!changes.isEmpty()) {
+        alter(session.admin(), group, changes);
+      }
     }
+    if (topics != null) {
+      try (var worker =
+          BlockingQueueWorker.open(
+              client.settings(Map.of("group.id", group, "reconnect.timeout.ms", "10s")))) {
+        worker.limit(0);
+        worker.subscribe(topics);
+      }
+      print(Escapes.show(group) + " reads " + String.join(", ", topics));
+    }
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "delete",
+      description = "Delete a queue without workers. Its topics keep their records.",
+      sortOptions = false)
+  void delete(
+      @Mixin ClientOptions client,
+      @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
+      throws InterruptedException {
+    // The description fails for a consumer group of that name.
+    AdminSession.ask(
+        client, admin -> admin.queues().describe(group).compose(queue -> admin.deleteGroup(group)));
+    print("deleted: " + group);
   }
 
   private void acceptDeadLetters(Admin admin, String group, TopicName topic)
@@ -258,6 +295,7 @@ final class QueueCommand extends CommandGroup {
     Table table =
         new Table("TOPIC", "PARTITION", "OFFSET", "STATE", "DELIVERIES", "DUE", "KEY", "VALUE");
     JsonArray records = new JsonArray();
+    List<String> reasons = new ArrayList<>();
     List<QueuePartition> found;
     try (AdminSession session = new AdminSession(client);
         RecordLookup log = new RecordLookup(client)) {
@@ -283,12 +321,20 @@ final class QueueCommand extends CommandGroup {
                   run.state().isTimed() ? Instant.ofEpochMilli(run.dueMs()) : "-",
                   shortened(record.keyText()),
                   shortened(record.valueText()));
+              String reason = each.status().reasonOf(offset);
+              if (!reason.isEmpty()) {
+                reasons.add(
+                    "millrace: %s@%s failed: %s"
+                        .formatted(each.partition(), offset, Escapes.show(reason)));
+              }
             }
           }
         }
       }
     }
     print(output.isJson() ? List.of(records.encode()) : table.lines());
+    out().flush();
+    reasons.forEach(err()::println);
     noteGone(found);
     requireAnswers(found);
   }

@@ -11,6 +11,7 @@ import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** The work of {@code consume --queue}: it accepts a record only after it is written out. */
@@ -22,6 +23,7 @@ final class QueueCopy {
 
   private final Output output;
   private final Consumer<String> notes;
+  private final BooleanSupplier isStopped;
   private volatile boolean isCaughtUp;
 
   /** The destination of the records. */
@@ -30,7 +32,8 @@ final class QueueCopy {
     boolean write(List<ConsumerRecord> records) throws InterruptedException;
   }
 
-  QueueCopy(Output output, Consumer<String> notes) {
+  QueueCopy(Output output, Consumer<String> notes, BooleanSupplier isStopped) {
+    this.isStopped = isStopped;
     this.output = output;
     this.notes = notes;
   }
@@ -50,7 +53,7 @@ final class QueueCopy {
       long left = Math.max(0, max);
       worker.limit((int) Math.min(most, left));
       worker.subscribe(topics);
-      while (left > 0) {
+      while (left > 0 && !isStopped.getAsBoolean()) {
         boolean isLast = isCaughtUp && !follow;
         List<QueueRecord> polled = worker.poll(isLast ? Duration.ZERO : POLL_TIMEOUT);
         List<QueueRecord> records = polled.subList(0, (int) Math.min(left, polled.size()));

@@ -1,12 +1,14 @@
 package io.millrace.cli;
 
 import io.millrace.client.Admin;
+import io.millrace.model.config.Units;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaKey;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.math.BigDecimal;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,9 +109,11 @@ final class QuotaCommand extends CommandGroup {
       @Mixin ClientOptions client,
       @Mixin EntityOptions clients,
       @Parameters(arity = "1..*", paramLabel = "QUOTA=VALUE", description = KEYS)
-          Map<String, Double> values)
+          Map<String, String> typed)
       throws InterruptedException {
     QuotaEntity entity = clients.entity();
+    Map<String, Double> values = new LinkedHashMap<>();
+    typed.forEach((key, text) -> values.put(key, number(key, text)));
     values.forEach(
         (key, value) -> {
           if (value <= 0) {
@@ -122,6 +126,15 @@ final class QuotaCommand extends CommandGroup {
             .toList();
     int changed = AdminSession.ask(client, admin -> admin.changeQuotas(quotas));
     print(changed == 0 ? "it is so already" : "set");
+  }
+
+  private double number(String key, String text) {
+    try {
+      return Double.parseDouble(Units.toNumber(key, text));
+    } catch (NumberFormatException e) {
+      throw usageError(
+          "%s is '%s', expected a number, or for bytes a size such as 10MiB".formatted(key, text));
+    }
   }
 
   @Command(name = "delete", description = "Delete quotas.", sortOptions = false)

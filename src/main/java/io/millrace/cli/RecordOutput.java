@@ -16,7 +16,7 @@ final class RecordOutput {
   private CommandSpec spec;
 
   @Option(
-      names = "--format",
+      names = {"--format", "--output"},
       paramLabel = "FORM",
       defaultValue = "text",
       description =

@@ -1,27 +1,21 @@
 package io.millrace.cli;
 
-import io.millrace.client.ClientSettings;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.model.config.SettingValues;
+import io.millrace.schema.format.RegisteredSchemas;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** The options that say where the schema registry is, and requests to it. */
 final class RegistryOptions {
@@ -31,27 +25,14 @@ final class RegistryOptions {
   private static final int FIRST_ERROR_STATUS = 400;
   private static final int NOT_FOUND = 404;
 
-  @Option(
-      names = "--registry",
-      paramLabel = "URL",
-      description =
-          "The registry (default: $${MILLRACE_REGISTRY}, or else http://127.0.0.1:8080/registry).")
-  private @Nullable String url;
+  private final @Nullable String url;
+  private final LoginOptions login;
+  private final Map<String, String> properties;
 
-  @Mixin private LoginOptions login = new LoginOptions();
-
-  @Option(
-      names = "--property",
-      paramLabel = "NAME=VALUE",
-      description = "A client setting, such as tls.trust.pem=ca.pem; may be repeated.")
-  private Map<String, String> properties = new LinkedHashMap<>();
-
-  /** Those of the client beside which the registry is asked; null if there is none. */
-  private @Nullable Map<String, String> settings;
+  /** Those of the client beside which the registry is asked. */
+  private final Map<String, String> settings;
 
   private @Nullable HttpClient client;
-
-  RegistryOptions() {}
 
   RegistryOptions(String url, @Nullable Path login) {
     this(url, new LoginOptions(login), Map.of(), Map.of());
@@ -70,7 +51,7 @@ final class RegistryOptions {
 
   /** Encodes a name as one segment of a path. */
   static String segment(String name) {
-    return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+    return RegisteredSchemas.segment(name);
   }
 
   static boolean isHttps(String url) {
@@ -125,7 +106,7 @@ final class RegistryOptions {
                     ? HttpRequest.BodyPublishers.noBody()
                     : HttpRequest.BodyPublishers.ofString(body.encode()));
     login
-        .authorization(settings(), target)
+        .authorization(settings, target)
         .ifPresent(value -> request.header("Authorization", value));
     HttpResponse<String> response;
     try {
@@ -170,17 +151,5 @@ final class RegistryOptions {
     } catch (RuntimeException e) {
       return "the registry answered with status " + response.statusCode();
     }
-  }
-
-  private Map<String, String> settings() {
-    if (settings != null) {
-      return settings;
-    }
-    Map<String, String> saved = SavedClientSettings.read(System.getenv());
-    LoginOptions.override(saved, login.settings(System.getenv()));
-    // A misspelt name is refused.
-    SettingValues unused = SettingValues.of(ClientSettings.all(), properties);
-    LoginOptions.override(saved, properties);
-    return saved;
   }
 }

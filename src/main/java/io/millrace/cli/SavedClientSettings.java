@@ -26,18 +26,9 @@ final class SavedClientSettings {
    * @throws StreamException INVALID_CONFIG if the file cannot be read
    */
   static Map<String, String> read(Map<String, String> environment) {
-    Map<String, String> settings = new LinkedHashMap<>();
     Path file = file(environment);
-    if (Files.isRegularFile(file)) {
-      Properties lines;
-      try {
-        lines = UserText.properties(file);
-      } catch (IOException | IllegalArgumentException e) {
-        throw new StreamException(
-            ErrorCode.INVALID_CONFIG, file + " cannot be read: " + e.getMessage(), e);
-      }
-      lines.stringPropertyNames().forEach(name -> settings.put(name, lines.getProperty(name)));
-    }
+    Map<String, String> settings =
+        Files.isRegularFile(file) ? readFile(file) : new LinkedHashMap<>();
     String address = environment.getOrDefault(ADDRESS, "");
     if (!address.isBlank()) {
       settings.put("bootstrap.servers", address.strip());
@@ -45,7 +36,19 @@ final class SavedClientSettings {
     return settings;
   }
 
-  private static Path file(Map<String, String> environment) {
+  static Map<String, String> readFile(Path file) {
+    try {
+      Properties lines = UserText.properties(file);
+      Map<String, String> settings = new LinkedHashMap<>();
+      lines.stringPropertyNames().forEach(name -> settings.put(name, lines.getProperty(name)));
+      return settings;
+    } catch (IOException | IllegalArgumentException e) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG, file + " cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  static Path file(Map<String, String> environment) {
     String configured = environment.getOrDefault("XDG_CONFIG_HOME", "");
     Path folder =
         configured.isEmpty()

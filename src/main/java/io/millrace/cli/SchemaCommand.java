@@ -27,6 +27,16 @@ import picocli.CommandLine.Parameters;
 final class SchemaCommand extends CommandGroup {
   private static final String SUBJECT = "The subject, such as orders-value.";
 
+  /** The option that names the registry. */
+  private static final class Address {
+    @Option(
+        names = "--registry",
+        paramLabel = "URL",
+        description =
+            "The registry (default: $${MILLRACE_REGISTRY}, that of -b or the profile, or else http://127.0.0.1:8080/registry).")
+    private @Nullable String url;
+  }
+
   /** A schema in a file. */
   private static final class SchemaFile {
     @Parameters(index = "0", paramLabel = "SUBJECT", description = SUBJECT)
@@ -138,8 +148,9 @@ final class SchemaCommand extends CommandGroup {
       aliases = "ls",
       description = "List the subjects with their latest versions.",
       sortOptions = false)
-  void list(@Mixin RegistryOptions registry, @Mixin OutputOption output)
+  void list(@Mixin ClientOptions client, @Mixin Address address, @Mixin OutputOption output)
       throws InterruptedException {
+    RegistryOptions registry = client.registry(address.url);
     String latest = registry.send("GET", "/schemas?latestOnly=true", null);
     if (output.isJson()) {
       print(latest);
@@ -159,7 +170,8 @@ final class SchemaCommand extends CommandGroup {
 
   @Command(name = "get", description = "Print a schema.", sortOptions = false)
   void get(
-      @Mixin RegistryOptions registry,
+      @Mixin ClientOptions client,
+      @Mixin Address address,
       @Parameters(paramLabel = "SUBJECT", description = SUBJECT) String subject,
       @Option(
               names = "--version",
@@ -168,6 +180,7 @@ final class SchemaCommand extends CommandGroup {
               defaultValue = "latest")
           String version)
       throws InterruptedException {
+    RegistryOptions registry = client.registry(address.url);
     print(
         registry.send(
             "GET",
@@ -180,8 +193,9 @@ final class SchemaCommand extends CommandGroup {
       name = "register",
       description = "Add a schema as the next version of a subject, and print its id.",
       sortOptions = false)
-  void register(@Mixin RegistryOptions registry, @Mixin SchemaFile schema)
+  void register(@Mixin ClientOptions client, @Mixin Address address, @Mixin SchemaFile schema)
       throws InterruptedException {
+    RegistryOptions registry = client.registry(address.url);
     JsonObject answer = schema.post(registry, schema.path(), schema.body());
     print("id " + answer.getInteger("id"));
   }
@@ -191,7 +205,9 @@ final class SchemaCommand extends CommandGroup {
       description =
           "Say with which versions of a subject a schema is compatible, and who reads its topic.",
       sortOptions = false)
-  int check(@Mixin RegistryOptions registry, @Mixin SchemaFile schema) throws InterruptedException {
+  int check(@Mixin ClientOptions client, @Mixin Address address, @Mixin SchemaFile schema)
+      throws InterruptedException {
+    RegistryOptions registry = client.registry(address.url);
     JsonObject body = schema.body();
     JsonArray versions = new JsonArray(registry.send("GET", schema.path(), null));
     for (Object version : versions) {
@@ -227,7 +243,8 @@ final class SchemaCommand extends CommandGroup {
       description = "Delete a subject or one of its versions. Records stay readable.",
       sortOptions = false)
   void delete(
-      @Mixin RegistryOptions registry,
+      @Mixin ClientOptions client,
+      @Mixin Address address,
       @Parameters(paramLabel = "SUBJECT", description = SUBJECT) String subject,
       @Option(names = "--version", paramLabel = "N", description = "Only this version.")
           @Nullable String version,
@@ -238,6 +255,7 @@ final class SchemaCommand extends CommandGroup {
                       + " more.")
           boolean permanent)
       throws InterruptedException {
+    RegistryOptions registry = client.registry(address.url);
     String path =
         "/subjects/"
             + RegistryOptions.segment(subject)
@@ -252,7 +270,8 @@ final class SchemaCommand extends CommandGroup {
       description = "Print or set what new versions must be compatible with.",
       sortOptions = false)
   void compatibility(
-      @Mixin RegistryOptions registry,
+      @Mixin ClientOptions client,
+      @Mixin Address address,
       @Option(names = "--subject", paramLabel = "SUBJECT", description = "Only for this subject.")
           @Nullable String subject,
       @Parameters(
@@ -263,6 +282,7 @@ final class SchemaCommand extends CommandGroup {
                       + " its end: with all.")
           @Nullable String level)
       throws InterruptedException {
+    RegistryOptions registry = client.registry(address.url);
     String path = "/config" + (subject == null ? "" : "/" + RegistryOptions.segment(subject));
     if (level != null) {
       String unused = registry.send("PUT", path, new JsonObject().put("compatibility", level));

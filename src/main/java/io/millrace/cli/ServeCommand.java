@@ -30,7 +30,10 @@ import picocli.CommandLine.Option;
 final class ServeCommand extends Subcommand implements Callable<Integer> {
   private final ServerStarter starter;
 
-  @Option(names = "--config", paramLabel = "FILE", description = "A YAML file of settings.")
+  @Option(
+      names = {"-c", "--config"},
+      paramLabel = "FILE",
+      description = "A YAML file of settings.")
   private @org.jspecify.annotations.Nullable Path config;
 
   @Option(

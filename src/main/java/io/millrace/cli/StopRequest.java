@@ -1,7 +1,9 @@
 package io.millrace.cli;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,22 @@ final class StopRequest implements AutoCloseable {
       wanted.complete(null);
       over.join();
     }
+  }
+
+  /**
+   * A request after which the process waits only for so long, since a command may be stuck in its
+   * output.
+   */
+  static StopRequest within(Duration limit) {
+    StopRequest request = new StopRequest();
+    var unused =
+        request.wanted.thenCompose(
+            now -> request.over.completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS));
+    return request;
+  }
+
+  boolean isWanted() {
+    return wanted.isDone();
   }
 
   CompletionStage<@Nullable Void> wanted() {

@@ -27,7 +27,7 @@ final class TopicAcceptLossCommand extends Subcommand implements Callable<Intege
   private String topic;
 
   @Option(
-      names = "--partition",
+      names = {"-p", "--partition"},
       paramLabel = "N",
       description =
           "Only this partition, even if it waits for a node that is away; may be repeated.")

@@ -5,6 +5,9 @@ import io.millrace.client.Admin;
 import io.millrace.client.TopicChange;
 import io.millrace.client.TopicDetails;
 import io.millrace.client.TopicDetails.PartitionDetails;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.InternalTopics;
+import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.link.MirrorOrigin;
 import io.vertx.core.Future;
@@ -69,32 +72,62 @@ final class TopicCommand extends CommandGroup {
               paramLabel = "NAME=VALUE",
               description = "A topic setting, such as retention.ms=3600000; may be repeated.")
           Map<String, String> settings,
-      @Option(names = "--validate-only", description = "Check everything and create nothing.")
-          boolean validateOnly)
+      @Option(
+              names = {"--dry-run", "--validate-only"},
+              description = "Check everything and create nothing.")
+          boolean validateOnly,
+      @Option(names = "--if-not-exists", description = "Leave a topic that exists as it is.")
+          boolean ifNotExists,
+      @Mixin OutputOption output)
       throws InterruptedException {
+    JsonArray json = new JsonArray();
     try (AdminSession session = new AdminSession(client)) {
       Admin admin = session.admin();
       Map<String, String> given = settings == null ? Map.of() : settings;
       for (TopicName name : topics.stream().distinct().map(TopicName::new).toList()) {
-        TopicChange change =
-            AdminSession.await(
-                replicationFactor < 0
-                    ? admin.createTopic(name, partitions, given, validateOnly)
-                    : admin.createTopic(name, partitions, replicationFactor, given, validateOnly));
-        print(
-            (validateOnly ? "could be created: " : "created: ")
-                + change.name()
-                + " with "
-                + counted(change.partitions()));
+        Optional<Integer> count =
+            AdminSession.unless(
+                    ifNotExists ? ErrorCode.TOPIC_ALREADY_EXISTS : ErrorCode.NONE,
+                    replicationFactor < 0
+                        ? admin.createTopic(name, partitions, given, validateOnly)
+                        : admin.createTopic(
+                            name, partitions, replicationFactor, given, validateOnly))
+                .map(TopicChange::partitions);
+        if (output.isJson()) {
+          json.add(creation(name, count, validateOnly));
+        } else if (count.isEmpty()) {
+          print("exists: " + name);
+        } else {
+          print(
+              (validateOnly ? "could be created: " : "created: ")
+                  + name
+                  + " with "
+                  + counted(count.get()));
+        }
+      }
+    } finally {
+      // Also after a failure, since the topics before it stay.
+      if (!json.isEmpty()) {
+        print(json.encode());
       }
     }
   }
 
   @Command(name = "list", aliases = "ls", description = "List all topics.", sortOptions = false)
-  void list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
+  void list(
+      @Mixin ClientOptions client,
+      @Mixin OutputOption output,
+      @Option(
+              names = "--exclude-internal",
+              description = "Leave out the topics in which the server keeps its own state.")
+          boolean excludesInternal)
+      throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       List<TopicReport> topics =
-          session.withOffsets(AdminSession.await(session.admin().listTopics()));
+          session.withOffsets(
+              AdminSession.await(session.admin().listTopics()).stream()
+                  .filter(each -> !excludesInternal || !isInternal(each))
+                  .toList());
       if (output.isJson()) {
         print(new JsonArray(topics.stream().map(TopicReport::json).toList()).encode());
         return;
@@ -189,18 +222,18 @@ final class TopicCommand extends CommandGroup {
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "TOPIC", description = "Which.") String topic,
       @Option(
-              names = "--config",
+              names = {"-c", "--config"},
               paramLabel = "NAME=VALUE",
               description = "A new value; an empty one is back to the default.")
           Map<String, String> settings,
       @Option(
-              names = "--partitions",
+              names = {"-p", "--partitions"},
               paramLabel = "N",
               defaultValue = "0",
               description = "How many there shall be; keys may move to other partitions.")
           int partitions,
       @Option(
-              names = "--replication-factor",
+              names = {"-r", "--replication-factor"},
               paramLabel = "N",
               description =
                   "How many nodes shall have each partition; copies beyond that are deleted.")
@@ -243,18 +276,50 @@ final class TopicCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "delete", description = "Delete a topic and its records.", sortOptions = false)
+  @Command(
+      name = "delete",
+      description = "Delete topics and their records, one after the other.",
+      sortOptions = false)
   void delete(
       @Mixin ClientOptions client,
       @Mixin DeletionOptions deletion,
-      @Parameters(paramLabel = "TOPIC", description = "Which.") String topic)
+      @Option(names = "--if-exists", description = "Pass over a topic that does not exist.")
+          boolean ifExists,
+      @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Which.") List<String> topics)
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
-      if (deletion.confirmRecords(session.admin(), new TopicName(topic), Map.of())) {
-        AdminSession.await(session.admin().deleteTopic(new TopicName(topic)));
-        print("deleted: " + topic);
+      for (TopicName name : topics.stream().distinct().map(TopicName::new).toList()) {
+        try {
+          if (deletion.confirmRecords(session.admin(), name, Map.of())) {
+            AdminSession.await(session.admin().deleteTopic(name));
+            print("deleted: " + name);
+          }
+        } catch (StreamException e) {
+          if (!ifExists || e.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+            throw e;
+          }
+        }
       }
     }
+  }
+
+  /**
+   * @param count of its partitions; empty if the topic existed
+   */
+  private static JsonObject creation(
+      TopicName name, Optional<Integer> count, boolean validateOnly) {
+    return new JsonObject()
+        .put("name", name.value())
+        .put("existed", count.isEmpty())
+        .put("created", count.isPresent() && !validateOnly)
+        .put("partitions", count.orElse(null));
+  }
+
+  private static boolean isInternal(TopicDetails topic) {
+    TopicName name = new TopicName(topic.name());
+    return name.isInternal()
+        || name.equals(InternalTopics.SHARE_STATE)
+        || name.equals(InternalTopics.SCHEMAS);
   }
 
   private static String counted(int partitions) {

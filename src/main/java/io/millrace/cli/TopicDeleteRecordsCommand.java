@@ -31,7 +31,7 @@ final class TopicDeleteRecordsCommand extends Subcommand implements Callable<Int
   private String topic;
 
   @Option(
-      names = "--partition",
+      names = {"-p", "--partition"},
       paramLabel = "N",
       description = "Only in this partition; may be repeated.")
   private List<Integer> partitions = new ArrayList<>();

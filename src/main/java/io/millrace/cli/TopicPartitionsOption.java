@@ -16,7 +16,7 @@ final class TopicPartitionsOption {
   private String topic;
 
   @Option(
-      names = "--partitions",
+      names = {"-p", "--partitions"},
       paramLabel = "N",
       split = ",",
       description = "Only in these partitions, as in 0,1.")

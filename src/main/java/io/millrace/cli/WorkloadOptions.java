@@ -39,7 +39,7 @@ final class WorkloadOptions {
   private int drainSeconds;
 
   @Option(
-      names = "--partitions",
+      names = {"-p", "--partitions"},
       paramLabel = "N",
       description = "Of the topic (default: ${DEFAULT-VALUE}).",
       defaultValue = "6")

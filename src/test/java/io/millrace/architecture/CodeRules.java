@@ -177,6 +177,7 @@ final class CodeRules {
           "metadata.file.NioMetadataDirectory",
           "tier.directory.DirectoryStore",
           // Files without records, and copies.
+          "cli.Profiles",
           "cluster.NodeAddressFile",
           "log.directory.LocalMachine",
           "log.directory.ReserveFile",

@@ -84,4 +84,40 @@ class FamiliarCommandsIT {
   void shouldShowTheStatusAsInfo() {
     assertThat(done("cluster info")).contains("nodes: 1, all alive");
   }
+
+  @Test
+  void shouldManageTopicsWithTheOptionsOfTheirNeighbours() {
+    assertThat(done("topic create a --dry-run --output json"))
+        .contains("\"name\":\"a\"", "\"created\":false");
+    done("topic create a -c retention.ms=7d");
+    assertThat(done("topic create a b --if-not-exists")).contains("exists: a", "created: b");
+    done("topic alter a -c retention.bytes=10GiB -p 2");
+    assertThat(done("topic describe a"))
+        .contains("retention.ms=604800000", "retention.bytes=10737418240");
+    assertThat(done("topic delete a missing b --if-exists").lines())
+        .containsExactly("deleted: a", "deleted: b");
+    done("group seek internal --to end --topics times");
+    assertThat(done("topic list --exclude-internal")).contains("times").doesNotContain("__");
+    assertThat(broker.talk("queue", "delete", "internal").exitCode()).isOne();
+    done("quota set --client-id c producer_byte_rate=1MiB");
+    assertThat(done("quota list")).contains("1048576");
+    assertThat(done("schema list")).contains("SUBJECT");
+  }
+
+  @Test
+  void shouldContinueAfterALineThatIsNoJson() {
+    // given
+    done("topic create resumed");
+
+    // when
+    broker.pass(
+        utf8("{\"id\":1}\noops\n{\"id\":3}\n"),
+        "produce resumed --key-field id --from-line 3".split(" "));
+
+    // then
+    assertThat(done("consume resumed --output json").lines())
+        .singleElement()
+        .asString()
+        .contains("\"key\":\"3\"");
+  }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.client.BlockingProducer;
+import io.millrace.client.JobWorker;
 import io.millrace.client.ProducerRecord;
 import io.millrace.model.TopicPartition;
 import io.millrace.record.RecordHeader;
@@ -519,5 +520,61 @@ class QueueCommandsIT {
           "{'items':[{'topic':%s,'partition':0,'first':%s,'deliveryCount':%s,'type':'%s'}]}"
               .formatted(each.get("topic"), each.get("offset"), each.get("deliveryCount"), type));
     }
+  }
+
+  @Test
+  void shouldShowWhyAJobDiedWithoutADeadLetterTopic() throws Exception {
+    // given
+    fill("died", 1);
+    broker.done("queue", "set", "died", "share.delivery.count.limit=1");
+
+    // when
+    try (JobWorker worker =
+        JobWorker.start(
+            Map.of("bootstrap.servers", broker.address(), "group.id", "died"),
+            List.of("died"),
+            1,
+            job -> {
+              throw new IllegalStateException("no mail", new IOException("refused\n7\tx"));
+            })) {
+      Await.until(
+          () -> {
+            Await.require(worker.metrics().errors() == 1, "the job has not run");
+            return true;
+          });
+    }
+
+    // then
+    String reason = "no mail; caused by java.io.IOException: refused 7";
+    assertThat(broker.talk("queue", "peek", "died", "--dead").err())
+        .contains("died-0@0 failed", reason);
+    assertThat(broker.done("queue", "peek", "died", "--dead", "--output", "json")).contains(reason);
+  }
+
+  @Test
+  void shouldReportDueTimesOnlyForTheQueueThatIgnoresThem() {
+    // given
+    fill("early", 3);
+    broker.done("queue", "create", "timely", "--topic", "early", "share.schedule.enable=true");
+    broker.pass(
+        utf8("reminder"),
+        "produce",
+        "early",
+        "--header",
+        "deliver-at=" + (System.currentTimeMillis() + 3_600_000));
+
+    // when
+    work("early", 3, AcknowledgeType.ACCEPT);
+    broker.done("consume", "early", "--queue", "early");
+
+    // then
+    Await.until(
+        () -> {
+          String why = broker.talk("why", "group", "early").out();
+          Await.require(why.contains("offset 3 has a deliver-at"), why);
+          return true;
+        });
+    assertThat(broker.talk("why", "group", "timely").out()).doesNotContain("deliver-at");
+    assertThat(broker.done("queue", "delete", "timely")).contains("deleted: timely");
   }
 }

@@ -9,6 +9,7 @@ import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import picocli.CommandLine;
 
 /**
@@ -29,10 +30,17 @@ public final class TerminalRun {
 
   /** Runs a command to its end. */
   public static CommandResult result(String... words) {
+    // The profiles of whoever runs the tests may name real clusters.
+    return result(Map.of("XDG_CONFIG_HOME", "target/no-configuration"), words);
+  }
+
+  /** Runs a command with these variables. */
+  static CommandResult result(Map<String, String> environment, String... words) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     StringWriter err = new StringWriter();
     PrintWriter text = new PrintWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
     CommandLine line = commandLine(words).setOut(text).setErr(new PrintWriter(err));
+    new CommandVariables(environment).applyTo(line.getCommandSpec());
     CommandLine consume = line.getSubcommands().get("consume");
     if (consume != null) {
       consume.<ConsumeCommand>getCommand().output = out;

@@ -64,6 +64,13 @@ final class LineReader implements Closeable {
     return withoutMark(line);
   }
 
+  /** Passes the lines before this one, however long they are. */
+  void skipTo(long line) throws IOException {
+    while (lineNumber + 1 < line && (at < end || fill())) {
+      lineNumber += chunk[at++] == '\n' ? 1 : 0;
+    }
+  }
+
   private byte[] ended(byte[] line) {
     boolean isCut = !keepsAllBytes && line.length > 0 && line[line.length - 1] == '\r';
     return isCut ? Arrays.copyOf(line, line.length - 1) : line;

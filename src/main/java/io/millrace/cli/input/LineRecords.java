@@ -91,6 +91,11 @@ final class LineRecords implements RecordReader {
   }
 
   @Override
+  public void skipToLine(long line) throws IOException {
+    lines.skipTo(line);
+  }
+
+  @Override
   public long line() {
     return lines.lineNumber();
   }

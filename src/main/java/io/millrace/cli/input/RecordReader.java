@@ -15,6 +15,9 @@ public interface RecordReader extends Closeable {
    */
   @Nullable InputRecord next() throws IOException;
 
+  /** Passes the lines before this one without parsing them, if each line is a record. */
+  default void skipToLine(long line) throws IOException {}
+
   /** The line that is read, or was read last, from 1; 0 before the first. */
   long line();
 }

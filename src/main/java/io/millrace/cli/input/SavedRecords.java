@@ -107,6 +107,11 @@ final class SavedRecords implements RecordReader {
   }
 
   @Override
+  public void skipToLine(long line) throws IOException {
+    lines.skipTo(line);
+  }
+
+  @Override
   public long line() {
     return lines.lineNumber();
   }
