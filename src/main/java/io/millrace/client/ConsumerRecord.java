@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.model.StreamException;
 import io.millrace.record.RecordHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
