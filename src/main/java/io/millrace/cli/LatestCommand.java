@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -65,7 +66,8 @@ final class LatestCommand extends Subcommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    LatestQuery query = new LatestQuery(topic, ByteBuffer.wrap(keyBytes()), partition, select);
+    LatestQuery query =
+        new LatestQuery(topic, ByteBuffer.wrap(keyBytes(spec, key, isBase64)), partition, select);
     Map<String, String> settings = client.settings(Map.of());
     try (AdminSession session = AdminSession.of(settings)) {
       records.begin(false, client, settings, session.admin());
@@ -89,7 +91,7 @@ final class LatestCommand extends Subcommand implements Callable<Integer> {
         : absence;
   }
 
-  private byte[] keyBytes() {
+  static byte[] keyBytes(CommandSpec spec, String key, boolean isBase64) {
     try {
       return isBase64 ? Base64.getDecoder().decode(key) : key.getBytes(StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {

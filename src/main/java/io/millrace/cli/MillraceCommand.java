@@ -147,6 +147,7 @@ public final class MillraceCommand {
     commands.put("produce", ProduceCommand::new);
     commands.put("consume", ConsumeCommand::new);
     commands.put("latest", LatestCommand::new);
+    commands.put("history", HistoryCommand::new);
     commands.put("bench", BenchCommand::new);
     commands.put("log", LogCommand::new);
     commands.put("verify", VerifyCommand::new);

@@ -374,6 +374,18 @@ public final class BlockingConsumer implements AutoCloseable {
     return BlockingCalls.await(consumer.latest(query));
   }
 
+  /** Waits for {@link Consumer#history}. */
+  public HistoryPage history(HistoryQuery query) throws InterruptedException {
+    BlockingCalls.requireMayBlock(consumer.isOnLoop());
+    return BlockingCalls.await(consumer.history(query));
+  }
+
+  /** Waits for {@link Consumer#startCursor}. */
+  public String startCursor() throws InterruptedException {
+    BlockingCalls.requireMayBlock(consumer.isOnLoop());
+    return BlockingCalls.await(consumer.startCursor());
+  }
+
   /** As {@link Consumer#undecodableRecords()}. */
   public long undecodableRecords() {
     return consumer.undecodableRecords();

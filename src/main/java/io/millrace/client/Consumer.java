@@ -131,6 +131,34 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   }
 
   /**
+   * Reads a page of the records of a key, whatever is subscribed.
+   *
+   * @return a page that is empty only if it is the last, or has gaps; fails with
+   *     INVALID_RESUME_TOKEN for a cursor of another topic
+   */
+  public Future<HistoryPage> history(HistoryQuery query) {
+    return onLoop((Promise<HistoryPage> done) -> keys.history(query, done));
+  }
+
+  /**
+   * The cursor at which the subscription began, from which {@link #history} reads the earlier
+   * records. It fails with INVALID_REQUEST in a group, and before {@link #subscribe} is complete.
+   */
+  public Future<String> startCursor() {
+    return onLoop(
+        (Promise<String> done) -> {
+          if (stream.isEstablished() && !isInGroup()) {
+            done.complete(stream.startCursor());
+          } else {
+            done.fail(
+                new StreamException(
+                    ErrorCode.INVALID_REQUEST,
+                    "only an open subscription without group.id has a start cursor"));
+          }
+        });
+  }
+
+  /**
    * The number of records so far whose fields a {@code where} or {@code select} needed, and that
    * the broker could not decode. It reports them every few seconds.
    */

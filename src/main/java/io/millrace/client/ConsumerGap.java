@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param fromOffset the first that is left out
  * @param toOffset the next that will be delivered, -1 if none
- * @param cause retention, deleted, truncation, compaction, skipped, damaged or reset
+ * @param cause retention, deleted, truncation, compaction, skipped, damaged, reset or incomplete
  */
 public record ConsumerGap(String topic, int partition, long fromOffset, long toOffset, String cause)
     implements ConsumerEvent {

@@ -54,6 +54,7 @@ final class ConsumerStream implements Connection.Listener {
   private int streamId;
   private int failures;
   private String clusterId = "";
+  private final ConsumerPositions startPositions = new ConsumerPositions();
   private boolean established; // The received positions are known.
   private @Nullable Subscription wanted;
   private @Nullable Completable<Void> opening;
@@ -118,6 +119,10 @@ final class ConsumerStream implements Connection.Listener {
 
   boolean isEstablished() {
     return established;
+  }
+
+  String startCursor() {
+    return startPositions.resumeToken(clusterId);
   }
 
   String resumeToken() {
@@ -332,6 +337,9 @@ final class ConsumerStream implements Connection.Listener {
         receiver.begin(position);
       }
       pauses.onBegun(partition);
+    }
+    if (!established) {
+      startPositions.setAll(receiver.positions());
     }
     established = true;
     Completable<Void> whoWaits = opening;

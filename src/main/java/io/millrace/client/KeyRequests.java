@@ -8,6 +8,7 @@ import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.ConditionFailed;
 import io.millrace.protocol.stream.message.GetLatest;
 import io.millrace.protocol.stream.message.LatestReply;
+import io.millrace.protocol.stream.message.PlainHeader;
 import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.TopicProduced;
@@ -59,6 +60,21 @@ final class KeyRequests {
     new Lookup(query, promise).send();
   }
 
+  void history(HistoryQuery query, Promise<HistoryPage> promise) {
+    new HistoryRequest(loop, connection, timeoutMs, query, promise).begin();
+  }
+
+  /** The refusal of a lookup with this key and these texts, if it exceeds the broker's frames. */
+  static @Nullable StreamException tooLarge(ByteBuffer key, String texts, Welcome broker) {
+    long sizeBytes = LOOKUP_OVERHEAD_BYTES + key.remaining() + 3L * texts.length();
+    return sizeBytes <= broker.getMaxFrameBytes()
+        ? null
+        : new StreamException(
+            ErrorCode.MESSAGE_TOO_LARGE,
+            "the lookup has up to %d bytes, the broker accepts %d"
+                .formatted(sizeBytes, broker.getMaxFrameBytes()));
+  }
+
   /** A lookup that is not answered. */
   private final class Lookup implements Reply {
     private final LatestQuery query;
@@ -89,16 +105,8 @@ final class KeyRequests {
 
     @Override
     public @Nullable StreamException beforeSend(Welcome broker) {
-      long sizeBytes =
-          LOOKUP_OVERHEAD_BYTES
-              + query.key().remaining()
-              + 3L * (query.topic() + query.select()).length();
-      return sizeBytes <= broker.getMaxFrameBytes()
-          ? unsupported(broker)
-          : new StreamException(
-              ErrorCode.MESSAGE_TOO_LARGE,
-              "the lookup has up to %d bytes, the broker accepts %d"
-                  .formatted(sizeBytes, broker.getMaxFrameBytes()));
+      StreamException refusal = tooLarge(query.key(), query.topic() + query.select(), broker);
+      return refusal == null ? unsupported(broker) : refusal;
     }
 
     @Override
@@ -118,9 +126,7 @@ final class KeyRequests {
           reply.getTimestampMs(),
           copy(query.key()),
           copy(reply.getValue()),
-          reply.getHeaders().stream()
-              .map(header -> new RecordHeader(header.getName(), copy(header.getValue())))
-              .toList());
+          headers(reply.getHeaders()));
     }
 
     @Override
@@ -133,7 +139,15 @@ final class KeyRequests {
     }
   }
 
-  private static @Nullable ByteBuffer copy(@Nullable ByteBuffer bytes) {
+  static List<RecordHeader> headers(List<PlainHeader> received) {
+    return received.isEmpty()
+        ? List.of()
+        : received.stream()
+            .map(header -> new RecordHeader(header.getName(), copy(header.getValue())))
+            .toList();
+  }
+
+  static @Nullable ByteBuffer copy(@Nullable ByteBuffer bytes) {
     return bytes == null
         ? null
         : ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();

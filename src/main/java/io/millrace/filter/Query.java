@@ -6,6 +6,7 @@ import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordReader;
 import io.millrace.record.StoredRecords;
+import io.millrace.schema.format.SchemaPrefix;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,30 @@ public final class Query {
   }
 
   /**
+   * The same selection of the records with one of these stored keys. Call it before {@link
+   * #within}.
+   *
+   * @param plain the keys of records without the header {@link SchemaPrefix#KEY_HEADER}
+   * @param tagged the keys of records with it
+   */
+  public Query withStoredKeys(List<ByteBuffer> plain, List<ByteBuffer> tagged) {
+    if (plain.equals(tagged)) {
+      return new Query(allowed, storedKeyIn(plain), select);
+    }
+    Condition isPlain =
+        new Condition.IsNull(new Field(Field.Source.HEADER, List.of(SchemaPrefix.KEY_HEADER)));
+    List<Condition> either =
+        List.of(
+            new Condition.And(List.of(storedKeyIn(plain), isPlain)),
+            new Condition.And(List.of(storedKeyIn(tagged), new Condition.Not(isPlain))));
+    return new Query(allowed, new Condition.Or(either), select);
+  }
+
+  private static Condition storedKeyIn(List<ByteBuffer> keys) {
+    return Condition.In.of(Field.STORED_KEY, keys.stream().<Datum>map(Datum.Text::new).toList());
+  }
+
+  /**
    * The query for the owner of a ticket, whose limits must hold too.
    *
    * @param ticket null for other clients
@@ -92,6 +117,11 @@ public final class Query {
 
   public boolean isEverything() {
     return equals(EVERYTHING);
+  }
+
+  /** Whether the reader or its ticket has a condition, so that records may be left out. */
+  public boolean hasCondition() {
+    return !where.equals(Condition.ALWAYS);
   }
 
   /** Whether the condition reads nothing but the key. */

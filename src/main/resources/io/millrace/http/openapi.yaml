@@ -190,6 +190,48 @@ paths:
         '507': {$ref: '#/components/responses/Failure', description: KEY_INDEX_FULL. The index has no memory.}
         default: {$ref: '#/components/responses/Failure'}
 
+  /v1/topics/{topic}/history/{key}:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/key'}
+    get:
+      operationId: getKeyHistory
+      tags: [records]
+      summary: Read a page of the records of one key
+      description: All partitions are searched, and merged by timestamp. With decode=schema, the key is encoded by TOPIC-key if that exists.
+      parameters:
+        - {name: before, in: query, description: The cursor from which to read backward., schema: {type: string}}
+        - {name: after, in: query, description: The cursor from which to read forward., schema: {type: string}}
+        - name: direction
+          in: query
+          description: Without a cursor, backward begins at the newest record and forward at the oldest. The default is backward, unless after is given.
+          schema: {type: string, enum: [backward, forward]}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
+        - name: encoding
+          in: query
+          description: base64 if the key is in Base64, with either alphabet.
+          schema: {type: string, enum: [none, base64], default: none}
+        - {$ref: '#/components/parameters/isolation'}
+        - {$ref: '#/components/parameters/decode'}
+        - {$ref: '#/components/parameters/select'}
+        - {$ref: '#/components/parameters/timeoutMs'}
+      responses:
+        '200':
+          description: Whole records, in the direction of the read. A page can be short or empty although more is true.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [records, gaps, previous, next, more]
+                properties:
+                  records: {type: array, items: {$ref: '#/components/schemas/Record'}}
+                  gaps: {type: array, items: {$ref: '#/components/schemas/HistoryGap'}}
+                  previous: {type: string, description: The cursor at which the page began.}
+                  next: {type: string, description: The cursor at which it ended.}
+                  more: {type: boolean, description: False if the key has no further record in this direction.}
+        '416': {$ref: '#/components/responses/Failure', description: The cursor is beyond the end of a partition.}
+        default: {$ref: '#/components/responses/Failure'}
+
   /v1/topics/{topic}/find:
     parameters:
       - {$ref: '#/components/parameters/topic'}
@@ -1815,6 +1857,15 @@ components:
         fromOffset: {$ref: '#/components/schemas/Long'}
         toOffset: {$ref: '#/components/schemas/Long', description: 'Exclusive, so 12 and 15 mean that 12 to 14 are missing.'}
         cause: {type: string, enum: [damaged]}
+    HistoryGap:
+      type: object
+      description: Offsets that could not be searched for the key.
+      required: [partition, fromOffset, toOffset, cause]
+      properties:
+        partition: {type: integer}
+        fromOffset: {$ref: '#/components/schemas/Long'}
+        toOffset: {$ref: '#/components/schemas/Long', description: Exclusive.}
+        cause: {type: string, enum: [retention, damaged]}
     GivenLong:
       type: [string, integer]
       pattern: ^-?[0-9]+$

@@ -77,7 +77,7 @@ export interface Gap {
   partition: number;
   fromOffset: bigint;
   toOffset: bigint;
-  cause: 'retention' | 'deleted' | 'truncation' | 'compaction' | 'skipped' | 'damaged' | 'reset';
+  cause: 'retention' | 'deleted' | 'truncation' | 'compaction' | 'skipped' | 'damaged' | 'reset' | 'incomplete';
 }
 
 export interface Options {
@@ -120,6 +120,7 @@ export interface Subscription {
   start?: 'earliest' | 'latest' | 'continue' | 'offsets' | 'timestamp' | 'last' | 'table';
   offsets?: Position[];
   timestampMs?: bigint | number;
+  /** So many of the records that this reader gets, in each partition. If the search for them ends early, onGap gets the cause incomplete. */
   lastRecords?: bigint | number;
   /**
    * A consumer group, whose members share the partitions. It continues behind the records that were processed. Whoever takes more than five
@@ -142,6 +143,33 @@ export interface Subscription {
    * Without it, the loop ends with the error OFFSET_OUT_OF_RANGE.
    */
   onReset?: () => void;
+}
+
+export interface HistoryOptions {
+  /** Reads backward from a cursor: that of a page, or the startCursor of a subscription. With null the call fails. */
+  before?: string | null;
+  /** Reads forward from a cursor. */
+  after?: string | null;
+  /** Without a cursor, backward (the default) begins at the newest record and forward at the oldest. */
+  direction?: 'backward' | 'forward';
+  /** The maximum number of records, from 1 to 1,000: by default 50. */
+  limit?: number;
+  /** As in a Subscription. */
+  select?: string | string[];
+  decode?: 'schema' | 'none';
+}
+
+export interface HistoryPage<Item = ReceivedRecord> {
+  /** In the direction of the read. There can be fewer than the limit although more follow. */
+  records: Item[];
+  /** The offsets between the two cursors that could not be searched. */
+  gaps: Gap[];
+  /** The cursor at which the page began. */
+  previous: string;
+  /** The cursor at which it ended. */
+  next: string;
+  /** False if the key has no further record in this direction. */
+  more: boolean;
 }
 
 export interface LatestOptions {
@@ -167,6 +195,8 @@ export type Condition = { ifKeyOffset: bigint | number } | { ifEndOffset: bigint
 export interface Reader<Item = ReceivedRecord> extends AsyncIterable<Item> {
   /** Behind the records that the loop got: store them with its results to go on there with start continue. */
   readonly positions: Position[];
+  /** The cursor at which the subscription began, for history. It is set before the first record or onCaughtUp. In a group it stays null. */
+  readonly startCursor: string | null;
   /** How many records had no fields for where or select, being neither JSON nor of a known schema. */
   readonly undecodableRecords: number;
   /** Ends the loop; leaving the loop does the same. */
@@ -273,6 +303,10 @@ export class Millrace {
   /** The latest record of a key, in a topic with key.index.enable; null if the key is absent or deleted. */
   latest<Value = unknown, Key = unknown>(topic: string, key: NonNullable<unknown>, options: LatestOptions & Decoding): Promise<(ReceivedRecord & Decoded<Value, Key>) | null>;
   latest(topic: string, key: string | Uint8Array, options?: LatestOptions): Promise<ReceivedRecord | null>;
+
+  /** A page of the records of one key, from all partitions. */
+  history<Value = unknown, Key = unknown>(topic: string, key: NonNullable<unknown>, options: HistoryOptions & Decoding): Promise<HistoryPage<ReceivedRecord & Decoded<Value, Key>>>;
+  history(topic: string, key: string | Uint8Array, options?: HistoryOptions): Promise<HistoryPage>;
 
   /**
    * Writes records; resolves when all in-sync replicas have them, with the place of each. If the connection ends before the reply, the error is

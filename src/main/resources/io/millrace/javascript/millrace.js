@@ -6,6 +6,7 @@
  */
 import { clientOptions, jobOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, toJson } from './arguments.js';
 import { MillraceError, unsupported } from './errors.js';
+import { readHistory, toCursor } from './history.js';
 import { QueueStream } from './queue.js';
 import { parseExactly, toLookup, toRecord } from './records.js';
 import { Requests, backoffDelayMs, sizeOf, tooLarge } from './requests.js';
@@ -107,6 +108,7 @@ export class Millrace {
         send(message);
       },
       request: (message, traits) => this.#requests.add({ ...message, streamId }, performance.now(), traits),
+      clusterId: () => this.#welcomed.clusterId,
       resume: () => this.#requests.resume(),
       forget: () => this.#readers.delete(streamId),
     });
@@ -122,6 +124,11 @@ export class Millrace {
     const reply = await this.#requests.add({ type: isDecoded ? 'getLatestDecoded' : 'getLatest', ...toLookup(topic, key, isDecoded), ...rest });
     const found = isDecoded ? parseExactly(reply.record ?? 'null') : { ...reply, key };
     return !found || found.offset < 0 ? null : toRecord({ topic, partition: found.partition, offset: BigInt(found.offset) }, found, isDecoded);
+  }
+
+  async history(topic, key, options = {}, surplus = undefined) {
+    refuseSurplus(surplus);
+    return readHistory((message) => this.#requests.add(message), topic, key, options);
   }
 
   async send(topic, records, options = {}, surplus = undefined) {
@@ -281,6 +288,9 @@ class Reader {
   #isRestarting = false;
   #isReset = false;
 
+  /** The cluster and the positions at which the first stream began. */
+  #start = null;
+
   /** Of all streams, and of the open one. */
   undecodableRecords = 0;
   #undecodableOfStream = 0;
@@ -291,6 +301,10 @@ class Reader {
     this.#stream = stream;
     this.#send = stream.send;
     if (options.group && !options.instanceId) this.#memberId = randomId();
+  }
+
+  get startCursor() {
+    return this.#start && toCursor(this.#start.clusterId, this.#start.positions);
   }
 
   get positions() {
@@ -329,6 +343,7 @@ class Reader {
     if (doubt) return void this.#restartTable(doubt);
     switch (message.type) {
       case 'subscribed':
+        if (!this.#wasOpen && !this.#options.group) this.#start = { clusterId: this.#stream.clusterId(), positions: message.positions };
         this.#isOpen = this.#wasOpen = true;
         for (const position of message.positions) this.#move(position, position.nextOffset);
         break;

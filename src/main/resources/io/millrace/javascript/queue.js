@@ -18,6 +18,7 @@ const MAX_DELAY_MS = 3_650 * 86_400_000;
  * @property {(message: object, traits: import('./requests.js').Traits) => Promise<any>} request waits for a connection
  * @property {() => void} resume sends the requests that have waited for the stream
  * @property {() => void} forget
+ * @property {() => string} clusterId of the server that is connected
  * @property {(feature: string) => boolean} has whether the server that is connected has a feature
  *
  * @typedef {{topic: string, topicId: string, partition: number, first: bigint, last: bigint, deliveryCount: number}} Delivery

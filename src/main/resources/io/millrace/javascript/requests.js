@@ -10,7 +10,7 @@ const MAX_ITEMS = 65_536;
 
 /**
  * The kinds of requests. One that changes nothing is sent again on the next connection. An idempotent one is also sent again after a retriable error.
- * @type {Record<string, {changes?: string, isIdempotent?: boolean, feature?: 'keys' | 'recordSchemas'}>}
+ * @type {Record<string, {changes?: string, isIdempotent?: boolean, feature?: 'keys' | 'keyHistory' | 'recordSchemas'}>}
  */
 const REQUESTS = {
   produceRecords: { changes: 'the records' },
@@ -18,6 +18,7 @@ const REQUESTS = {
   produceTransaction: { changes: 'the transaction', isIdempotent: true },
   acknowledge: { changes: 'the acknowledgement', isIdempotent: true },
   acknowledgeFailure: { changes: 'the acknowledgement', isIdempotent: true },
+  getHistory: { feature: 'keyHistory' },
   getLatest: { feature: 'keys' },
   getLatestDecoded: { feature: 'recordSchemas' },
   encodeRecords: { feature: 'recordSchemas' },

@@ -354,6 +354,7 @@ final class PackagePlan {
               "endpoint.session.write",
               "plain, conditional and transactional writes, batched by the server",
               "endpoint",
+              "filter",
               "endpoint.session.read",
               "endpoint.transaction",
               "schema",

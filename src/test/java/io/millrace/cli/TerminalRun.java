@@ -49,6 +49,10 @@ public final class TerminalRun {
     if (topic != null) {
       topic.getSubcommands().get("consume").<ConsumeCommand>getCommand().output = out;
     }
+    CommandLine history = line.getSubcommands().get("history");
+    if (history != null) {
+      history.<HistoryCommand>getCommand().output = out;
+    }
     CommandLine latest = line.getSubcommands().get("latest");
     if (latest != null) {
       latest.<LatestCommand>getCommand().output = out;

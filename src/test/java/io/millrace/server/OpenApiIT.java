@@ -220,6 +220,8 @@ class OpenApiIT {
         "readRecords?decode=schema",
         "readRecords?select=price",
         "getLatest",
+        "getKeyHistory",
+        "getKeyHistory?direction=forward&decode=schema",
         "findRecords");
     call("readRecords?offset=99", "{}", 416);
     call("alterTopic", "{'validateOnly':true,'settings':{'cleanup.policy':'compact'}}", 200);

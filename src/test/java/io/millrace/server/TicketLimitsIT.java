@@ -10,6 +10,7 @@ import io.millrace.client.SendCondition;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
 import io.millrace.endpoint.Listener;
+import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.testing.Http;
 import io.millrace.testing.Seeds;
 import io.vertx.core.json.JsonArray;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.security.auth.callback.Callback;
@@ -193,7 +195,17 @@ final class TicketLimitsIT {
         assertThat(assertAlike(topics, path, topic -> send(ticket, "GET", topic + path, "")))
             .doesNotContain("INVALID_REQUEST");
       }
-      for (String path : List.of("?from=earliest&" + query, "?from=table&" + query)) {
+      for (String direction : List.of("backward", "forward")) {
+        String path =
+            "/history/%s?direction=%s&limit=%s&%s"
+                .formatted(encoded(key), direction, 1 + round, select);
+        assertThat(
+                assertAlike(
+                    topics, path, topic -> withOffsets(send(ticket, "GET", topic + path, ""))))
+            .containsAnyOf("\"more\"", "the ticket selects only");
+      }
+      for (String path :
+          List.of("?from=earliest&" + query, "?from=table&" + query, "?from=last:2&" + query)) {
         assertThat(assertAlike(topics, path, topic -> caughtUp(ticket, topic + path)))
             .containsAnyOf("caughtUp", "the ticket selects only");
       }
@@ -205,6 +217,18 @@ final class TicketLimitsIT {
                   topic -> send(ticket, "POST", topic + "/records?ifKeyOffset=999", record)))
           .startsWith(key.startsWith("ann/") ? "409" : "403");
     }
+  }
+
+  /** A page with the offsets of its cursors in their place, since those name the topic's id. */
+  private static String withOffsets(String page) {
+    return Pattern.compile("\"(?:next|previous)\":\"([^\"]+)\"")
+        .matcher(page)
+        .replaceAll(
+            cursor ->
+                ResumeToken.parse(cursor.group(1)).positions().stream()
+                    .map(ResumeToken.Position::nextOffset)
+                    .toList()
+                    .toString());
   }
 
   private static String caughtUp(String ticket, String path) throws Exception {

@@ -9,29 +9,38 @@ import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.read.Finding;
+import io.millrace.endpoint.session.read.HistoryRead;
 import io.millrace.endpoint.session.read.KeyLookup;
 import io.millrace.endpoint.session.write.RecordEncoder;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ContentDecoder;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The route to the latest record of a key, {@code GET /v1/topics/{topic}/keys/{key}}.
+ * The routes to the latest record of a key and to its history.
  *
  * <p>Threading: one event loop.
  */
 final class KeyRoutes implements HttpRoutes {
-  private static final Pattern PATH = Pattern.compile("/v1/topics/[^/]+/keys/(.*)");
+  private static final Pattern PATH = Pattern.compile("/v1/topics/[^/]+/(?:keys|history)/(.*)");
 
   private final SessionLoop sessions;
   private final OutgoingMemory memory;
@@ -48,6 +57,86 @@ final class KeyRoutes implements HttpRoutes {
         .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::latest)
         .taking("partition", "timeoutMs", "decode", "select", "encoding")
         .end();
+    resources
+        .at("/v1/topics/:topic/history/*")
+        .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::history)
+        .taking(
+            "before",
+            "after",
+            "direction",
+            "limit",
+            "isolation",
+            "timeoutMs",
+            "decode",
+            "select",
+            "encoding")
+        .end();
+  }
+
+  private void history(RoutingContext context, ClientAccess client) {
+    ClientAccess access = client.filteringKeys();
+    HttpServerRequest request = context.request();
+    TopicImage topic = TopicRoutes.topic(context, READ, access);
+    HistoryRead read = new HistoryRead(sessions, access, topic, historyOptions(request));
+    boolean decodes = ContentDecoder.isAsked("decode", request.getParam("decode"));
+    Query all = Query.of(null, request.getParam("select"));
+    String encoding = request.getParam("encoding", "none");
+    ByteBuffer key = key(request.path(), encoding);
+    Future<Query> ofKey =
+        decodes
+            ? new RecordEncoder(sessions, access, topic)
+                .withKey(all, key, encoding.equals("base64"))
+            : Future.succeededFuture(all.withStoredKeys(List.of(key), List.of(key)));
+    ofKey
+        .compose(read::read)
+        .compose(
+            page -> {
+              memory.requireRoom();
+              return read.toJson(page, decodes).map(records -> json(page, records));
+            })
+        .onSuccess(json -> JsonReply.send(context, 200, json))
+        .onFailure(context::fail);
+  }
+
+  private static HistoryRead.Options historyOptions(HttpServerRequest request) {
+    String before = request.getParam("before");
+    String after = request.getParam("after");
+    String direction = request.getParam("direction", after == null ? "backward" : "forward");
+    boolean isBackward = direction.equals("backward");
+    if (isBackward ? after != null : before != null || !direction.equals("forward")) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "expected direction=backward, perhaps with before, or direction=forward, perhaps with after");
+    }
+    return new HistoryRead.Options(
+        isBackward,
+        isBackward ? before : after,
+        ReadQuery.number(request, "limit", HistoryRead.DEFAULT_LIMIT, HistoryRead.MAX_LIMIT),
+        Isolation.parse(request.getParam("isolation", "committed")),
+        ReadQuery.number(request, "timeoutMs", 0, RecordWrites.MAX_TIMEOUT_MS));
+  }
+
+  private static Buffer json(HistoryRead.Page page, List<Buffer> records) {
+    Buffer json = Buffer.buffer("{\"records\":[");
+    for (int i = 0; i < records.size(); i++) {
+      json.appendString(i == 0 ? "" : ",").appendBuffer(records.get(i));
+    }
+    JsonArray gaps = new JsonArray();
+    for (Finding.Missing gap : page.gaps()) {
+      gaps.add(
+          new JsonObject()
+              .put("partition", gap.partition())
+              .put("fromOffset", JsonReply.number(gap.offset()))
+              .put("toOffset", JsonReply.number(gap.nextOffset()))
+              .put("cause", gap.cause()));
+    }
+    JsonObject rest =
+        new JsonObject()
+            .put("gaps", gaps)
+            .put("previous", page.previous())
+            .put("next", page.next())
+            .put("more", page.hasMore());
+    return json.appendString("],").appendString(rest.encode().substring(1));
   }
 
   private void latest(RoutingContext context, ClientAccess client) {
@@ -94,7 +183,9 @@ final class KeyRoutes implements HttpRoutes {
   static ByteBuffer key(String path, String encoding) {
     Matcher parts = PATH.matcher(path);
     if (!parts.matches()) {
-      throw new StreamException(ErrorCode.NOT_FOUND, "expected /v1/topics/TOPIC/keys/KEY");
+      throw new StreamException(
+          ErrorCode.NOT_FOUND,
+          "expected /v1/topics/TOPIC/keys/KEY or /v1/topics/TOPIC/history/KEY");
     }
     try {
       // Each character is one byte. A plus sign means a space only in queries.

@@ -9,9 +9,7 @@ import io.millrace.quota.ClientQuotas;
 import io.millrace.record.RecordSlice;
 import io.millrace.record.StoredRecords;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.io.IOException;
-import java.util.ArrayDeque;
 
 /**
  * The scans of one event loop, which run on workers, a few at a time and in turn. A reader waits
@@ -21,11 +19,13 @@ import java.util.ArrayDeque;
  */
 public final class Scans {
   private static final int MAX_RUNNING = 2;
+  private static final int MAX_SEARCH_READS = 16;
+  private static final int MAX_HISTORY_PAGES = 32;
 
   private final SessionLoop loop;
-  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-  private final Pump pump = new Pump(this::step);
-  private int running;
+  private final Turns workers = new Turns(MAX_RUNNING);
+  private final Turns searchReads = new Turns(MAX_SEARCH_READS);
+  private final Turns historyPages = new Turns(MAX_HISTORY_PAGES);
 
   private record Timed(Filtered filtered, long nanos) {}
 
@@ -35,7 +35,17 @@ public final class Scans {
 
   /** Whether scans have to wait, so that streams had better share the work. */
   public boolean isCrowded() {
-    return !waiting.isEmpty();
+    return workers.hasWaiting();
+  }
+
+  /** The turns of searches to fetch and scan, which bound the blocks in memory. */
+  public Turns searchReads() {
+    return searchReads;
+  }
+
+  /** The turns to collect a page of a key's history, which bound the matches in memory. */
+  public Turns historyPages() {
+    return historyPages;
   }
 
   /**
@@ -66,31 +76,14 @@ public final class Scans {
   }
 
   private Future<Timed> attempt(Scan scan, boolean schemasAreCurrent) {
-    Promise<Timed> done = Promise.promise();
-    waiting.add(
+    return workers.run(
         () -> {
           ContentDecoder decoder =
               loop.schemas()
                   .viewForWorker(scan.access())
                   .forFilter(scan.topic(), schemasAreCurrent);
-          loop.tasks()
-              .onWorker(() -> run(scan, decoder))
-              .onComplete(
-                  result -> {
-                    running--;
-                    pump.run();
-                    done.handle(result);
-                  });
+          return loop.tasks().onWorker(() -> run(scan, decoder));
         });
-    pump.run();
-    return done.future();
-  }
-
-  private void step() {
-    while (running < MAX_RUNNING && !waiting.isEmpty()) {
-      running++;
-      waiting.remove().run();
-    }
   }
 
   private Timed run(Scan scan, ContentDecoder decoder) {

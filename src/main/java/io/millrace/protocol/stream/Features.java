@@ -76,6 +76,9 @@ public final class Features {
   /** The server knows getLatest and produceIf. */
   public static final String KEYS = "keys";
 
+  /** The server knows getHistory. */
+  public static final String KEY_HISTORY = "keyHistory";
+
   /** The server knows locateKeys. */
   public static final String LOCATE_KEYS = "locateKeys";
 

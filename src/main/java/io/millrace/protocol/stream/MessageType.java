@@ -56,6 +56,7 @@ import io.millrace.protocol.stream.message.ExplainAccess;
 import io.millrace.protocol.stream.message.FetchOffsets;
 import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.Gap;
+import io.millrace.protocol.stream.message.GetHistory;
 import io.millrace.protocol.stream.message.GetLatest;
 import io.millrace.protocol.stream.message.GetLatestDecoded;
 import io.millrace.protocol.stream.message.GetMetadata;
@@ -66,6 +67,7 @@ import io.millrace.protocol.stream.message.GroupDescribed;
 import io.millrace.protocol.stream.message.GroupsListed;
 import io.millrace.protocol.stream.message.HandleDeadLetters;
 import io.millrace.protocol.stream.message.Hello;
+import io.millrace.protocol.stream.message.HistoryReply;
 import io.millrace.protocol.stream.message.InitProducer;
 import io.millrace.protocol.stream.message.KeysLocated;
 import io.millrace.protocol.stream.message.LatestDecoded;
@@ -188,6 +190,8 @@ public enum MessageType {
   ENCODE_RECORDS(EncodeRecords::new),
   DECODE_STREAM(DecodeStream::new),
   LATEST_DECODED(LatestDecoded::new),
+  GET_HISTORY(GetHistory::new),
+  HISTORY_REPLY(HistoryReply::new),
   RECORDS_ENCODED(RecordsEncoded::new),
   PRODUCE_TRANSACTION(ProduceTransaction::new),
   TRANSACTION_PRODUCED(TransactionProduced::new),

@@ -9,6 +9,8 @@ import io.millrace.protocol.stream.message.CommittedPosition;
 import io.millrace.protocol.stream.message.ComparisonCount;
 import io.millrace.protocol.stream.message.ComparisonFinding;
 import io.millrace.protocol.stream.message.GroupMember;
+import io.millrace.protocol.stream.message.HistoryGap;
+import io.millrace.protocol.stream.message.HistoryRecord;
 import io.millrace.protocol.stream.message.LinkEntry;
 import io.millrace.protocol.stream.message.ListedGroup;
 import io.millrace.protocol.stream.message.ListedOffset;
@@ -73,6 +75,8 @@ final class NestedRecords {
               MoveDescription::new,
               NodeDescription::new,
               PartitionDescription::new,
+              HistoryGap::new,
+              HistoryRecord::new,
               PlainHeader::new,
               PlainRecord::new,
               Position::new,

@@ -2,7 +2,7 @@ package io.millrace.endpoint.session.group;
 
 import io.millrace.endpoint.access.GroupAccess;
 import io.millrace.endpoint.session.SessionLoop;
-import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.read.RecordStream;
 import io.millrace.endpoint.session.read.StartResolver;
 import io.millrace.endpoint.session.read.StartSpec;
 import io.millrace.endpoint.session.read.StreamCursor;
@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
  * <p>Threading: its session's.
  */
 final class GroupStartResolver {
-  private final StreamSession session;
+  private final RecordStream stream;
   private final SessionLoop loop;
   private final GroupAccess groups;
   private final String group;
@@ -43,13 +43,13 @@ final class GroupStartResolver {
   private final Map<TopicId, Integer> knownPartitions = new HashMap<>();
 
   GroupStartResolver(
-      StreamSession session,
+      RecordStream stream,
       GroupAccess groups,
       String group,
       StartSpec start,
       List<TopicImage> topics) {
-    this.session = session;
-    this.loop = session.loop();
+    this.stream = stream;
+    this.loop = stream.session().loop();
     this.groups = groups;
     this.group = group;
     this.start = start;
@@ -107,7 +107,7 @@ final class GroupStartResolver {
       boolean isNew = partition.partition() >= knownPartitions.getOrDefault(partition.topicId(), 0);
       (found.offset() >= 0 || isNew ? resumed : asked).add(cursor);
     }
-    StartResolver resolver = new StartResolver(session);
+    StartResolver resolver = new StartResolver(stream);
     Map<PartitionId, StartResolver.StartPosition> positions = new HashMap<>();
     return resolver
         .resolve(new StartSpec.Resume(loop.image().clusterId(), committed), resumed)

@@ -83,7 +83,7 @@ public final class GroupStream implements StreamMember {
             loop,
             access,
             new GroupStartResolver(
-                session, requests.groups(), options.group(), start, topics.topics()),
+                stream, requests.groups(), options.group(), start, topics.topics()),
             this);
     this.acknowledgements = new MemberPositions(options.commitsByItself());
     this.committer =

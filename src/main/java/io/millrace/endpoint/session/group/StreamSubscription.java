@@ -100,7 +100,7 @@ public final class StreamSubscription implements OpenStream {
     return changes.add(
         () ->
             table == null
-                ? new StartResolver(stream.session()).resolve(start, cursors.all())
+                ? new StartResolver(stream).resolve(start, cursors.all())
                 : table.resolve(start, cursors.all()),
         positions -> {
           stream.place(positions);
@@ -192,7 +192,7 @@ public final class StreamSubscription implements OpenStream {
       return Future.failedFuture(e);
     }
     return changes.add(
-        () -> new StartResolver(stream.session()).resolve(to, cursors.movedBy(to)),
+        () -> new StartResolver(stream).resolve(to, cursors.movedBy(to)),
         positions -> {
           stream.moveTo(positions);
           return stream.positions();

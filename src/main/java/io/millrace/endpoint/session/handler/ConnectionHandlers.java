@@ -92,6 +92,7 @@ final class ConnectionHandlers {
                 Features.DEAD_LETTERS,
                 Features.FILTERS,
                 Features.KEYS,
+                Features.KEY_HISTORY,
                 Features.RECORD_SCHEMAS,
                 Features.LOCATE_KEYS,
                 Features.MAINTENANCE,

@@ -8,16 +8,24 @@ import io.millrace.endpoint.session.KeyPartitions;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.read.Finding;
+import io.millrace.endpoint.session.read.HistoryRead;
 import io.millrace.endpoint.session.read.KeyLookup;
 import io.millrace.endpoint.session.write.ConditionalRequest;
 import io.millrace.endpoint.session.write.EndpointProducers;
 import io.millrace.endpoint.session.write.PlainRequest;
 import io.millrace.endpoint.session.write.RecordEncoder;
+import io.millrace.filter.Query;
+import io.millrace.model.Buffers;
 import io.millrace.model.access.Operation;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.GetHistory;
 import io.millrace.protocol.stream.message.GetLatest;
 import io.millrace.protocol.stream.message.GetLatestDecoded;
+import io.millrace.protocol.stream.message.HistoryGap;
+import io.millrace.protocol.stream.message.HistoryRecord;
+import io.millrace.protocol.stream.message.HistoryReply;
 import io.millrace.protocol.stream.message.KeysLocated;
 import io.millrace.protocol.stream.message.LatestDecoded;
 import io.millrace.protocol.stream.message.LatestReply;
@@ -29,6 +37,8 @@ import io.millrace.record.RecordReader;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.avro.specific.SpecificRecord;
@@ -105,6 +115,64 @@ final class KeyHandlers {
         frame::release);
   }
 
+  static void getHistory(
+      StreamSession session, GetHistory message, ByteBuf frame, ClientAccess client) {
+    ClientAccess access = client.filteringKeys();
+    TopicImage topic = access.requireTopic(READ, message.getTopic());
+    HistoryRead read =
+        new HistoryRead(
+            session.loop(),
+            access,
+            topic,
+            new HistoryRead.Options(
+                !message.getForward(),
+                message.getCursor(),
+                message.getLimit(),
+                session.isolation(),
+                message.getTimeoutMs()));
+    Query all = Query.of(null, message.getSelect());
+    ByteBuffer key = ByteBuffer.wrap(Buffers.toArray(message.getKey()));
+    Request request = beginLookup(session, message, frame, topic);
+    if (message.getDecode()) {
+      request.answer(
+          new RecordEncoder(session.loop(), access, topic)
+              .withKey(all, key, /* mayBeStoredBytes= */ false)
+              .compose(read::read)
+              .compose(
+                  page ->
+                      read.toJson(page, true)
+                          .map(json -> historyReply(message, page, List.of(), json))),
+          reply -> reply);
+    } else {
+      request.answer(
+          Future.succeededFuture(all.withStoredKeys(List.of(key), List.of(key)))
+              .compose(read::read),
+          page -> historyReply(message, page, page.records(), List.of()));
+    }
+  }
+
+  private static HistoryReply historyReply(
+      GetHistory asked, HistoryRead.Page page, List<Finding.Match> plain, List<Buffer> decoded) {
+    return new HistoryReply(
+        asked.getRequestId(),
+        plain.stream().map(KeyHandlers::historyRecord).toList(),
+        decoded.stream().map(Buffer::toString).toList(),
+        page.gaps().stream()
+            .map(
+                gap -> new HistoryGap(gap.partition(), gap.offset(), gap.nextOffset(), gap.cause()))
+            .toList(),
+        page.previous(),
+        page.next(),
+        page.hasMore());
+  }
+
+  private static HistoryRecord historyRecord(Finding.Match match) {
+    try (RecordReader record = match.read()) {
+      return new HistoryRecord(
+          match.partition(), match.offset(), match.timestampMs(), record.value(), headers(record));
+    }
+  }
+
   /** The answer counts as if it had the largest size, so that few large ones are under way. */
   private static Request beginLookup(
       StreamSession session, SpecificRecord message, ByteBuf frame, TopicImage topic) {
@@ -122,9 +190,13 @@ final class KeyHandlers {
           found.offset(),
           record.timestampMs(),
           record.value(),
-          record.headers().stream()
-              .map(header -> new PlainHeader(header.key(), header.value()))
-              .toList());
+          headers(record));
     }
+  }
+
+  private static List<PlainHeader> headers(RecordReader record) {
+    List<PlainHeader> headers = new ArrayList<>();
+    record.headers().forEach(header -> headers.add(new PlainHeader(header.key(), header.value())));
+    return headers;
   }
 }

@@ -76,6 +76,7 @@ import io.millrace.protocol.stream.message.EncodeRecords;
 import io.millrace.protocol.stream.message.ExplainAccess;
 import io.millrace.protocol.stream.message.FetchOffsets;
 import io.millrace.protocol.stream.message.ForceRestore;
+import io.millrace.protocol.stream.message.GetHistory;
 import io.millrace.protocol.stream.message.GetLatest;
 import io.millrace.protocol.stream.message.GetLatestDecoded;
 import io.millrace.protocol.stream.message.GetMetadata;
@@ -232,6 +233,7 @@ public final class MessageHandlers implements MessageDispatcher {
 
   private void addKeys() {
     add(GetLatest.class, Needs.to(READ, TOPIC), KeyHandlers::getLatest);
+    add(GetHistory.class, Needs.to(READ, TOPIC), KeyHandlers::getHistory);
     add(LocateKeys.class, Needs.to(WRITE, TOPIC), keys::locateKeys);
     add(ProduceIf.class, Needs.to(WRITE, TOPIC).and(READ, TOPIC), keys::produceIf);
   }

@@ -190,13 +190,17 @@ public final class KeyLookup {
     return UnparsedSchemaException.onceParsed(
         () -> {
           ContentDecoder decoder = decodes ? loop.schemas().view(access).of(topic.name()) : null;
-          try (RecordReader record = read(found)) {
-            ByteBuf json = Unpooled.buffer();
-            ByteBufUtil.writeAscii(json, "{\"partition\":" + found.partition() + ",");
-            new JsonRecordWriter(decoder, Integer.MAX_VALUE).writeMembers(record, json);
-            return BufferInternal.buffer(json.writeByte('}'));
-          }
+          return json(found, decoder);
         });
+  }
+
+  static Buffer json(Found found, @Nullable ContentDecoder decoder) {
+    try (RecordReader record = read(found)) {
+      ByteBuf json = Unpooled.buffer();
+      ByteBufUtil.writeAscii(json, "{\"partition\":" + found.partition() + ",");
+      new JsonRecordWriter(decoder, Integer.MAX_VALUE).writeMembers(record, json);
+      return BufferInternal.buffer(json.writeByte('}'));
+    }
   }
 
   /** A reader at the record that was found; the caller closes it. */

@@ -42,6 +42,7 @@ public final class RecordStream {
   private final StreamReader reader;
   private final CaughtUpNotifier caughtUpNotifier;
   private final Map<StreamCursor, Long> truncations = new LinkedHashMap<>();
+  private final Map<StreamCursor, Gap> incompleteStarts = new LinkedHashMap<>();
   private @Nullable StreamMember member;
   private @Nullable StreamFilter filter;
   private boolean opened;
@@ -124,6 +125,16 @@ public final class RecordStream {
     forgetUntold(cursor);
     if (to.isTruncated()) {
       truncations.put(cursor, to.commonEndOffset());
+    } else if (to.unsearchedOffset() < to.offset()) {
+      incompleteStarts.put(
+          cursor,
+          new Gap(
+              id,
+              cursor.topic.value(),
+              cursor.partition.partition(),
+              to.unsearchedOffset(),
+              to.offset(),
+              "incomplete"));
     }
   }
 
@@ -204,8 +215,17 @@ public final class RecordStream {
   /** Continues reading if there is something to read and credit and socket allow it. */
   public void pump() {
     if (isOpen()) {
+      tellIncompleteStarts();
       tellTruncations();
       reader.pump();
+    }
+  }
+
+  private void tellIncompleteStarts() {
+    if (!incompleteStarts.isEmpty()) {
+      List<Gap> gaps = List.copyOf(incompleteStarts.values());
+      incompleteStarts.clear();
+      gaps.forEach(session::send);
     }
   }
 
@@ -408,6 +428,7 @@ public final class RecordStream {
 
   private void forgetUntold(StreamCursor cursor) {
     truncations.remove(cursor);
+    incompleteStarts.remove(cursor);
     if (filter != null) {
       filter.onTold(cursor);
     }

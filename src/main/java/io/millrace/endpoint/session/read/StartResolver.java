@@ -28,15 +28,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StartResolver {
   /** The time for counting the last records of all partitions together. */
-  private static final int COUNT_TIMEOUT_MS = 2_000;
+  static final int COUNT_TIMEOUT_MS = 2_000;
 
   private static final int PARTITIONS_AT_ONCE = 4;
 
   private final StreamSession session;
   private final SessionLoop loop;
   private final Isolation isolation;
+  private final @Nullable StreamFilter filter;
 
-  public StartResolver(StreamSession session) {
+  /** A resolver that counts the records which pass the stream's filter. */
+  public StartResolver(RecordStream stream) {
+    this(stream.session(), stream.filter());
+  }
+
+  StartResolver(StreamSession session, @Nullable StreamFilter filter) {
+    this.filter = filter;
     this.session = session;
     this.loop = session.loop();
     this.isolation = loop.readIsolation(session.isolation());
@@ -48,8 +55,19 @@ public final class StartResolver {
    * @param leaderEpoch of the leader that served the record before it, -1 if unknown
    * @param proven whether the records before it are known to have existed
    * @param commonEndOffset up to here the log is unchanged since then, if that is below the offset
+   * @param unsearchedOffset from here to the offset, records that the client asked for may be left
+   *     out, since the search for them has ended early
    */
-  public record StartPosition(long offset, int leaderEpoch, boolean proven, long commonEndOffset) {
+  public record StartPosition(
+      long offset, int leaderEpoch, boolean proven, long commonEndOffset, long unsearchedOffset) {
+    StartPosition(long offset, int leaderEpoch, boolean proven, long commonEndOffset) {
+      this(offset, leaderEpoch, proven, commonEndOffset, offset);
+    }
+
+    StartPosition incompleteFrom(long fromOffset) {
+      return new StartPosition(offset, leaderEpoch, proven, commonEndOffset, fromOffset);
+    }
+
     static StartPosition at(long offset) {
       return new StartPosition(offset, -1, false, Long.MAX_VALUE);
     }
@@ -155,6 +173,13 @@ public final class StartResolver {
       List<PartitionQuery> open,
       List<OffsetResult> ends,
       Map<PartitionId, StartPosition> positions) {
+    if (filter != null && filter.query().hasCondition()) {
+      LastMatches matches = new LastMatches(filter.newSearch());
+      for (int i = 0; i < open.size(); i++) {
+        matches.add(open.get(i).cursor, ends.get(i), records);
+      }
+      return matches.find();
+    }
     long deadlineNanos = loop.inMs(COUNT_TIMEOUT_MS);
     return BoundedCalls.forEach(
             IntStream.range(0, open.size()).boxed().toList(),

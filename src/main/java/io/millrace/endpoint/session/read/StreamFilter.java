@@ -62,6 +62,11 @@ final class StreamFilter {
     return query;
   }
 
+  /** A search for the records that the stream would get. */
+  MatchSearch newSearch() {
+    return new MatchSearch(loop, access, query, session.isolation(), loop.requestDeadline());
+  }
+
   /** Whether a tailer had better read these records than the stream itself. */
   boolean shouldShare(StreamCursor cursor, RecordSlice slice, boolean isCrowded) {
     return !cursor.scansAlone

@@ -80,7 +80,7 @@ public final class TableStart {
       return resolve(new StartSpec.Earliest(), cursors);
     }
     Future<Map<PartitionId, StartPosition>> found =
-        new StartResolver(session).resolve(from, cursors);
+        new StartResolver(session, null).resolve(from, cursors);
     if (from instanceof StartSpec.Earliest) {
       return found.compose(
           positions -> listedKeys().compose(keys -> begin(List.copyOf(cursors), keys, positions)));

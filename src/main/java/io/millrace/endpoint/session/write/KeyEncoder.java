@@ -39,10 +39,17 @@ final class KeyEncoder {
   private final List<SchemaVersion> versions;
 
   KeyEncoder(RecordSchemas schemas, RecordSchemas.View view, TopicImage topic) {
+    this(schemas, view, topic, topic.settings().get(TopicSettings.KEY_INDEX_ENABLE));
+  }
+
+  /**
+   * @param isIndexed whether to give all the forms of a topic with a key index
+   */
+  KeyEncoder(RecordSchemas schemas, RecordSchemas.View view, TopicImage topic, boolean isIndexed) {
     this.schemas = schemas;
     this.view = view;
     this.name = topic.name().value();
-    this.isIndexed = topic.settings().get(TopicSettings.KEY_INDEX_ENABLE);
+    this.isIndexed = isIndexed;
     this.versions =
         schemas.keyVersions(topic.name()).stream()
             .filter(version -> isIndexed || !version.deleted())

@@ -10,6 +10,7 @@ import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.endpoint.session.read.KeyLookup;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.TopicSettings;
@@ -293,13 +294,7 @@ public final class RecordEncoder {
    */
   public Future<Optional<Found>> find(
       KeyLookup lookup, ByteBuffer key, boolean mayBeStoredBytes, @Nullable Integer partition) {
-    return UnparsedSchemaException.onceParsed(
-            () -> new KeyEncoder(schemas, schemas.view(access), topic).forms(key, List.of()))
-        .recover(
-            cause ->
-                StreamException.of(cause).code() == ErrorCode.INVALID_RECORD
-                    ? Future.succeededFuture(KeyForms.only(key))
-                    : Future.failedFuture(cause))
+    return formsToRead(key)
         .compose(
             forms ->
                 first(
@@ -311,6 +306,32 @@ public final class RecordEncoder {
                     (form, found) ->
                         (mayBeStoredBytes && form.equals(key))
                             || forms.matches(form, isTagged(found))));
+  }
+
+  /** Narrows a query to the records of a key, which is given as for {@link #find}. */
+  public Future<Query> withKey(Query query, ByteBuffer key, boolean mayBeStoredBytes) {
+    return loop.readSchemas()
+        .compose(read -> formsToRead(key))
+        .map(
+            forms -> {
+              List<ByteBuffer> tagged =
+                  Stream.concat(forms.usable().stream(), forms.bare().stream())
+                      .filter(
+                          form ->
+                              (mayBeStoredBytes && form.equals(key)) || forms.matches(form, true))
+                      .toList();
+              return query.withStoredKeys(forms.usable(), tagged);
+            });
+  }
+
+  private Future<KeyForms> formsToRead(ByteBuffer key) {
+    return UnparsedSchemaException.onceParsed(
+            () -> new KeyEncoder(schemas, schemas.view(access), topic, true).forms(key, List.of()))
+        .recover(
+            cause ->
+                StreamException.of(cause).code() == ErrorCode.INVALID_RECORD
+                    ? Future.succeededFuture(KeyForms.only(key))
+                    : Future.failedFuture(cause));
   }
 
   private static boolean isTagged(Found found) {

@@ -1,0 +1,133 @@
+package io.millrace.cli;
+
+import io.millrace.client.BlockingConsumer;
+import io.millrace.client.ConsumerGap;
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.HistoryPage;
+import io.millrace.client.HistoryQuery;
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** The {@code history} command: writes the records of one key to standard output. */
+@Command(
+    name = "history",
+    description = "Show the records of one key, the newest first.",
+    sortOptions = false,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace history orders 4711",
+      "  millrace history accounts ann --forward --max 1000 --format json",
+      "",
+      "If more records follow, standard error names the cursor from which to continue."
+    })
+final class HistoryCommand extends Subcommand implements Callable<Integer> {
+  private static final int PAGE_RECORDS = 1_000;
+
+  @Mixin private ClientOptions client;
+
+  @Parameters(index = "0", paramLabel = "TOPIC", description = "Where to look.")
+  private String topic;
+
+  @Parameters(index = "1", paramLabel = "KEY", description = "The key, as it is stored.")
+  private String key;
+
+  @Option(names = "--base64", description = "KEY is in Base64.")
+  private boolean isBase64;
+
+  @Option(names = "--forward", description = "Show the oldest record first.")
+  private boolean isForward;
+
+  @Option(
+      names = "--before",
+      paramLabel = "CURSOR",
+      description = "Read backward from this cursor.")
+  private @Nullable String before;
+
+  @Option(names = "--after", paramLabel = "CURSOR", description = "Read forward from this cursor.")
+  private @Nullable String after;
+
+  @Option(
+      names = "--max",
+      paramLabel = "N",
+      defaultValue = "50",
+      description = "Stop after so many records (default: ${DEFAULT-VALUE}).")
+  private long max;
+
+  @Option(
+      names = "--select",
+      paramLabel = "PATHS",
+      description = "Only these fields of the value, separated by commas.")
+  private @Nullable String select;
+
+  @Mixin private RecordOutput records;
+
+  /** The destination of the records, as in {@link ConsumeCommand}. */
+  OutputStream output = new FileOutputStream(FileDescriptor.out);
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    HistoryQuery query = query();
+    Map<String, String> settings = client.settings(Map.of());
+    try (AdminSession session = AdminSession.of(settings)) {
+      records.begin(false, client, settings, session.admin());
+    }
+    try (BlockingConsumer consumer = BlockingConsumer.open(AdminSession.common(settings))) {
+      for (long left = max; left > 0; ) {
+        HistoryPage page = consumer.history(query.limit((int) Math.min(left, PAGE_RECORDS)));
+        write(page);
+        if (!page.hasMore()) {
+          return ExitCode.OK;
+        }
+        left -= page.records().size();
+        query = query.following(page);
+      }
+    }
+    records.note(
+        "for more, add %s %s"
+            .formatted(query.isForward() ? "--after" : "--before", query.cursor()));
+    return ExitCode.OK;
+  }
+
+  private HistoryQuery query() {
+    boolean goesForward = isForward || after != null;
+    if (goesForward && before != null) {
+      throw new ParameterException(
+          spec.commandLine(), "--before reads backward; leave out --forward and --after");
+    } else if (max < 1) {
+      throw new ParameterException(spec.commandLine(), "--max is " + max + ", expected 1 or more");
+    }
+    return new HistoryQuery(
+        topic,
+        ByteBuffer.wrap(LatestCommand.keyBytes(spec, key, isBase64)),
+        goesForward,
+        goesForward ? after : before,
+        PAGE_RECORDS,
+        select);
+  }
+
+  private void write(HistoryPage page) throws IOException, InterruptedException {
+    OutputStream buffered = new BufferedOutputStream(output);
+    for (ConsumerRecord record : page.records()) {
+      records.write(record, buffered);
+    }
+    buffered.flush();
+    for (ConsumerGap gap : page.gaps()) {
+      records.note(
+          "%s-%s could not be searched from offset %s to %s (%s)"
+              .formatted(
+                  gap.topic(), gap.partition(), gap.fromOffset(), gap.toOffset(), gap.cause()));
+    }
+  }
+}

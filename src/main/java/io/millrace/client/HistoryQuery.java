@@ -1,0 +1,70 @@
+package io.millrace.client;
+
+import io.millrace.record.RecordText;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request for a page of the records of one key. By default it asks for the newest 50.
+ *
+ * @param key its remaining bytes, which must not change until the answer
+ * @param isForward whether the oldest records come first
+ * @param cursor of a {@link HistoryPage}, or {@link Consumer#startCursor()}; null to begin at an
+ *     end
+ * @param limit the maximum number of records, from 1 to 1,000
+ * @param select as in a {@link Subscription}
+ */
+public record HistoryQuery(
+    String topic,
+    ByteBuffer key,
+    boolean isForward,
+    @Nullable String cursor,
+    int limit,
+    @Nullable String select) {
+  private static final int DEFAULT_LIMIT = 50;
+
+  public HistoryQuery {
+    Objects.requireNonNull(topic, "topic");
+    Objects.requireNonNull(key, "key");
+  }
+
+  public static HistoryQuery of(String topic, ByteBuffer key) {
+    return new HistoryQuery(topic, key, false, null, DEFAULT_LIMIT, null);
+  }
+
+  /** The key as UTF-8. */
+  public static HistoryQuery of(String topic, String key) {
+    return of(topic, ByteBuffer.wrap(RecordText.bytes("the key", key)));
+  }
+
+  /** Reads forward from the oldest record. */
+  public HistoryQuery fromEarliest() {
+    return new HistoryQuery(topic, key, true, null, limit, select);
+  }
+
+  /** Reads backward from a cursor. */
+  public HistoryQuery before(String position) {
+    return new HistoryQuery(
+        topic, key, false, Objects.requireNonNull(position, "cursor"), limit, select);
+  }
+
+  /** Reads forward from a cursor. */
+  public HistoryQuery after(String position) {
+    return new HistoryQuery(
+        topic, key, true, Objects.requireNonNull(position, "cursor"), limit, select);
+  }
+
+  /** Continues in the same direction where a page has ended. */
+  public HistoryQuery following(HistoryPage page) {
+    return isForward ? after(page.next()) : before(page.next());
+  }
+
+  public HistoryQuery limit(int maxRecords) {
+    return new HistoryQuery(topic, key, isForward, cursor, maxRecords, select);
+  }
+
+  public HistoryQuery select(@Nullable String paths) {
+    return new HistoryQuery(topic, key, isForward, cursor, limit, paths);
+  }
+}

@@ -1,0 +1,186 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.bus.client.Retry;
+import io.millrace.bus.request.FetchReply;
+import io.millrace.bus.request.FetchRequest;
+import io.millrace.bus.request.OffsetsRequest;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.Scan;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.filter.Query;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
+import io.millrace.model.OffsetResult;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.image.TopicImage;
+import io.millrace.record.BatchHeader;
+import io.millrace.record.ReadResult;
+import io.millrace.record.RecordSlice;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The reads of one search for the matches of a query. Each fetches a block of some partitions and
+ * scans it. A read is repeated until the deadline while a leader changes.
+ *
+ * <p>Threading: its loop's event loop.
+ */
+final class MatchSearch {
+  private static final int BLOCKS_AT_ONCE = 4;
+  private static final int RETRY_MS = 100;
+
+  /** A leader that has not answered by then may be gone, and is looked up again. */
+  private static final int ATTEMPT_MS = 2_000;
+
+  private final SessionLoop loop;
+  private final ClientAccess access;
+  private final Query query;
+  private final Isolation isolation;
+  private final long deadlineNanos;
+  private long readNanos;
+
+  MatchSearch(
+      SessionLoop loop, ClientAccess access, Query query, Isolation isolation, long deadlineNanos) {
+    this.loop = loop;
+    this.access = access;
+    this.query = query;
+    this.isolation = isolation;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  /** The duration of its successful reads, without the time that they waited for their turn. */
+  long readMs() {
+    return TimeUnit.NANOSECONDS.toMillis(readNanos);
+  }
+
+  /** Finds the start and the visible end of each partition of a topic. */
+  Future<List<OffsetResult>> ends(TopicImage topic) {
+    List<OffsetsRequest.Entry> entries = new ArrayList<>();
+    for (int i = 0; i < topic.partitions().size(); i++) {
+      entries.add(
+          new OffsetsRequest.Entry(
+              topic.partitionId(i), OffsetsRequest.LATEST, -1, loop.readIsolation(isolation)));
+    }
+    return retrying(
+        topic.partitionId(0),
+        () ->
+            loop.clients()
+                .offsets(entries, loop.inMs(ATTEMPT_MS))
+                .map(
+                    reply -> {
+                      reply.results().forEach(end -> requireNone(end.error(), end.reason()));
+                      return reply.results();
+                    }));
+  }
+
+  /** Reads a block of the first few of these partitions, which all need one. */
+  Future<Void> read(List<SearchedPartition> partitions) {
+    List<SearchedPartition> some =
+        partitions.subList(0, Math.min(partitions.size(), BLOCKS_AT_ONCE));
+    return retrying(
+        some.get(0).id,
+        () ->
+            loop.scans()
+                .searchReads()
+                .run(() -> fetch(some.stream().filter(SearchedPartition::needsRead).toList())));
+  }
+
+  private <T> Future<T> retrying(PartitionId partition, Supplier<Future<T>> call) {
+    return new Retry(RETRY_MS, loop::nowNanos, loop.services().later())
+        .until(
+            deadlineNanos,
+            error -> error.retriable() && loop.image().partition(partition).isPresent(),
+            call);
+  }
+
+  private Future<Void> fetch(List<SearchedPartition> partitions) {
+    long beganNanos = loop.nowNanos();
+    List<FetchRequest.Entry> entries = partitions.stream().map(this::entry).toList();
+    Promise<FetchReply> fetched = Promise.promise();
+    var unused =
+        loop.partitions()
+            .fetch(
+                new FetchRequest(
+                    entries,
+                    0,
+                    BLOCKS_AT_ONCE * Scan.BLOCK_BYTES,
+                    loop.image().version(),
+                    loop.inMs(ATTEMPT_MS)),
+                fetched::complete);
+    return fetched
+        .future()
+        .compose(reply -> takeAll(partitions, reply.results()))
+        .andThen(done -> readNanos += done.succeeded() ? loop.nowNanos() - beganNanos : 0);
+  }
+
+  private FetchRequest.Entry entry(SearchedPartition partition) {
+    return new FetchRequest.Entry(
+        partition.id, partition.readOffset(), -1, Scan.BLOCK_BYTES, loop.readIsolation(isolation));
+  }
+
+  private Future<Void> takeAll(List<SearchedPartition> partitions, List<ReadResult> results) {
+    if (results.stream()
+        .allMatch(result -> result.error() == ErrorCode.NONE && result.slice().isEmpty())) {
+      return Future.failedFuture(
+          new StreamException(
+              ErrorCode.OFFSET_NOT_AVAILABLE, "the leader cannot serve the records yet; retry"));
+    }
+    List<Future<Void>> scans = new ArrayList<>();
+    for (int i = 0; i < results.size(); i++) {
+      SearchedPartition partition = partitions.get(i);
+      ReadResult result = results.get(i);
+      scans.add(
+          Future.succeededFuture()
+              .compose(begun -> take(partition, result))
+              .andThen(done -> result.slice().ifPresent(RecordSlice::release)));
+    }
+    return Future.join(scans).mapEmpty();
+  }
+
+  private Future<Void> take(SearchedPartition partition, ReadResult result) {
+    if (result.error() == ErrorCode.OFFSET_OUT_OF_RANGE
+        && result.logStartOffset() > partition.readOffset()) {
+      partition.onLogStart(result.logStartOffset());
+      return Future.succeededFuture();
+    }
+    requireNone(result.error(), result.reason());
+    RecordSlice slice = result.slice().orElse(null);
+    if (slice == null) {
+      return Future.succeededFuture(); // Other partitions have filled the reply.
+    }
+    SearchedPartition.Block block = partition.blockOf(slice);
+    try {
+      return block == null
+          ? Future.succeededFuture()
+          : scan(block, loop.visible(isolation, result, slice));
+    } catch (IOException e) {
+      throw new StreamException(ErrorCode.STORAGE_ERROR, "the records could not be read", e);
+    }
+  }
+
+  private Future<Void> scan(SearchedPartition.Block block, RecordSlice records) {
+    if (block.isScanned() || records.sizeBytes() <= BatchHeader.SIZE_BYTES) {
+      block.finish();
+      return Future.succeededFuture();
+    }
+    return loop.scans()
+        .scan(block.nextScan(query, access, records.retain()))
+        .compose(
+            filtered -> {
+              block.onScanned(filtered);
+              return scan(block, records);
+            });
+  }
+
+  private static void requireNone(ErrorCode error, String reason) {
+    if (error != ErrorCode.NONE) {
+      throw new StreamException(error, reason.isEmpty() ? error.sentence() : reason);
+    }
+  }
+}
