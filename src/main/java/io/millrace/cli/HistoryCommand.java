@@ -59,7 +59,7 @@ final class HistoryCommand extends Subcommand implements Callable<Integer> {
   private @Nullable String after;
 
   @Option(
-      names = "--max",
+      names = {"-n", "--max"},
       paramLabel = "N",
       defaultValue = "50",
       description = "Stop after so many records (default: ${DEFAULT-VALUE}).")

@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.cli.TopicReport.PartitionReport;
 import io.millrace.client.Admin;
+import io.millrace.client.KeyHistoryStatus;
 import io.millrace.client.TopicChange;
 import io.millrace.client.TopicDetails;
 import io.millrace.client.TopicDetails.PartitionDetails;
@@ -9,6 +10,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.link.MirrorOrigin;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -160,9 +162,24 @@ final class TopicCommand extends CommandGroup {
       TopicDetails details = report.details();
       Optional<MirrorOrigin> origin =
           AdminSession.await(session.admin().links().originOf(new TopicName(details.name())));
+      Optional<KeyHistoryStatus> index =
+          Boolean.parseBoolean(details.settings().get(TopicSettings.KEY_HISTORY_ENABLE.name()))
+              ? Optional.of(AdminSession.await(session.admin().keyHistoryStatus(details.name())))
+              : Optional.empty();
       if (output.isJson()) {
         JsonObject json = report.json();
         origin.ifPresent(of -> json.put("mirror", of.toJson()));
+        index.ifPresent(
+            of ->
+                json.put(
+                    "keyHistory",
+                    JsonObject.of(
+                        "sizeBytes",
+                        of.sizeBytes(),
+                        "indexedBytes",
+                        of.indexedBytes(),
+                        "unindexedBytes",
+                        of.unindexedBytes())));
         print(json.encode());
         return;
       }
@@ -178,6 +195,11 @@ final class TopicCommand extends CommandGroup {
                   report.load().sizeBytes(),
                   report.load().recordsInPerSecond(),
                   report.load().bytesInPerSecond()));
+      index.ifPresent(
+          of ->
+              print(
+                  "key history index: %,d bytes; covers %,d bytes of records, %,d are not indexed yet"
+                      .formatted(of.sizeBytes(), of.indexedBytes(), of.unindexedBytes())));
       long lacking =
           details.partitions().stream()
               .filter(p -> !p.inSyncReplicas().containsAll(p.replicas()))

@@ -23,10 +23,12 @@ import io.millrace.protocol.stream.message.CreateTopic;
 import io.millrace.protocol.stream.message.DeleteRecords;
 import io.millrace.protocol.stream.message.DeleteTopic;
 import io.millrace.protocol.stream.message.DescribeCluster;
+import io.millrace.protocol.stream.message.DescribeKeyHistory;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.GetMetadata;
+import io.millrace.protocol.stream.message.KeyHistoryDescribed;
 import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.NodeChanged;
@@ -221,6 +223,19 @@ public final class Admin {
                             reply.getTopics().stream()
                                 .collect(Collectors.toMap(TopicLoadEntry::getTopic, TopicLoad::of)))
                     : Future.succeededFuture(Map.of()));
+  }
+
+  /** The size and progress of the index of a topic with {@code key.history.enable}. */
+  public Future<KeyHistoryStatus> keyHistoryStatus(String topic) {
+    return requests
+        .requiring(Features.KEY_HISTORY, "the history of keys")
+        .ask(
+            id -> new DescribeKeyHistory(id, topic),
+            true,
+            KeyHistoryDescribed.class,
+            reply ->
+                new KeyHistoryStatus(
+                    reply.getSizeBytes(), reply.getIndexedBytes(), reply.getUnindexedBytes()));
   }
 
   /**

@@ -122,6 +122,11 @@ public final class BlockingAdmin implements AutoCloseable {
     return BlockingCalls.await(admin().topicLoads(names));
   }
 
+  /** Waits for {@link Admin#keyHistoryStatus(String)}. */
+  public KeyHistoryStatus keyHistoryStatus(String topic) throws InterruptedException {
+    return BlockingCalls.await(admin().keyHistoryStatus(topic));
+  }
+
   /** Waits for {@link Admin#offsets(Collection, long)}. */
   public Map<TopicPartition, OffsetAnswer> offsets(
       Collection<TopicPartition> partitions, long timestampMs) throws InterruptedException {

@@ -127,6 +127,7 @@ public record Problem(
     NO_MEMBERS("a group has no members", "groups have no members"),
     NO_WORKERS("a queue has no workers", "queues have no workers"),
     ADVERTISED_ADDRESS("an advertised address may be wrong", "advertised addresses may be wrong"),
+    KEY_SCANS("reads by key scan a topic", "topics are scanned by reads by key"),
     DRAINING("a node is being drained", "nodes are being drained"),
     MOVING("a topic's replicas are moving", "topics' replicas are moving"),
     SHARED_RACK("a topic is not spread over the racks", "topics are not spread over the racks"),
@@ -156,6 +157,7 @@ public record Problem(
               || this == UNCONFIRMED_RECORDS
               || this == NO_BACKUP
               || this == ADVERTISED_ADDRESS
+              || this == KEY_SCANS
               || this == DRAINING
               || this == MOVING
               || this == SHARED_RACK

@@ -1,6 +1,7 @@
 package io.millrace.filter;
 
 import io.millrace.model.access.Scope;
+import io.millrace.model.keys.KeyRanges;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
@@ -124,6 +125,11 @@ public final class Query {
     return !where.equals(Condition.ALWAYS);
   }
 
+  /** The stored keys outside which no record passes; empty if any can. */
+  public Optional<KeyRanges> keyRanges() {
+    return Optional.ofNullable(KeyBounds.of(allowed, asked));
+  }
+
   /** Whether the condition reads nothing but the key. */
   public boolean testsOnlyKeys() {
     return where.fields().allMatch(Field::isOfKey);
@@ -242,9 +248,7 @@ public final class Query {
     long undecodable = 0;
     try (RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 1_024)) {
       while (records.hasMore() && !records.isDamaged() && records.current().offset() < endOffset) {
-        if (batch.recordCount() >= maxRecords
-            || (batch.recordCount() > 0 && batch.sizeBytes() >= maxBytes)
-            || !batch.reaches(records.current().offset())) {
+        if (isFull(batch, maxRecords, maxBytes) || !batch.reaches(records.current().offset())) {
           return Filtered.of(batch, fromOffset, records.current().offset(), undecodable, -1);
         }
         RecordFields record = fieldsOf(records.current(), decoder);
@@ -255,11 +259,20 @@ public final class Query {
         }
         undecodable += record.takeMissed() ? 1 : 0;
         records.skip();
+        if (allowed != null && isFull(batch, maxRecords, maxBytes)) {
+          // After a read by the index, the offset of the next record would tell of a hidden key.
+          return Filtered.of(batch, fromOffset, records.nextOffset(), undecodable, -1);
+        }
       }
       long reached = records.hasMore() && !records.isDamaged() ? endOffset : records.nextOffset();
       long damagedEnd = records.isDamaged() && reached < endOffset ? records.skipDamaged() : -1;
       return Filtered.of(batch, fromOffset, Math.min(reached, endOffset), undecodable, damagedEnd);
     }
+  }
+
+  private static boolean isFull(RecordBatchBuilder batch, long maxRecords, int maxBytes) {
+    return batch.recordCount() >= maxRecords
+        || (batch.recordCount() > 0 && batch.sizeBytes() >= maxBytes);
   }
 
   @Override

@@ -102,6 +102,10 @@ final class TopicSettingRules {
     if (indexesKeys != null && !state.cluster().supports(Feature.KEY_INDEX)) {
       throw unreadable(TopicSettings.KEY_INDEX_ENABLE.name(), indexesKeys);
     }
+    String indexesHistory = changes.get(TopicSettings.KEY_HISTORY_ENABLE.name());
+    if (indexesHistory != null && !state.cluster().supports(Feature.KEY_HISTORY)) {
+      throw unreadable(TopicSettings.KEY_HISTORY_ENABLE.name(), indexesHistory);
+    }
     String waits = changes.get(TopicSettings.QUEUE_RETENTION_MS.name());
     if (waits != null && !state.cluster().supports(Feature.QUEUE_RETENTION)) {
       throw unreadable(TopicSettings.QUEUE_RETENTION_MS.name(), waits);

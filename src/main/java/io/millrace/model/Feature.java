@@ -69,6 +69,9 @@ public enum Feature {
    * Restores from the trash, protected topics, and the guards of operations that remove records.
    */
   SAFE_REMOVAL(8),
+
+  /** Topics may have a key history index, and reads may name the keys that they want. */
+  KEY_HISTORY(9),
   /**
    * Checkpoints mark synced replicas and unacknowledged tails; fetches and registrations name the
    * former.

@@ -1,6 +1,7 @@
 package io.millrace.partition;
 
 import io.millrace.log.Journal;
+import io.millrace.log.KeyHistoryFolder;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TransientDiskException;
@@ -162,6 +163,11 @@ public interface PartitionLogs {
 
   /** The next step in moving those of them to the trash that have expired, if there is one. */
   default Optional<LogTask<?>> expireUnconfirmed(PartitionId id, RetainedRange retained) {
+    return Optional.empty();
+  }
+
+  /** The folder of the node's key history indexes; empty if the logs are not on a disk. */
+  default Optional<KeyHistoryFolder> keyHistory() {
     return Optional.empty();
   }
 

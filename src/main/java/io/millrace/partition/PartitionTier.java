@@ -203,7 +203,7 @@ public final class PartitionTier {
    * The first offset that is read from the local log. An accepted loss leaves gaps in that log, so
    * the uploaded records from before it are read from the store.
    */
-  long localStart() {
+  public long localStart() {
     PartitionImage image = partition.image();
     if (pointer == null || image == null || image.lossAcceptedEpoch() < 0 || !keepsHistory()) {
       return log.startOffset();

@@ -21,6 +21,7 @@ import java.util.Optional;
  *     skip, by their first offset; empty for other reads
  * @param hasMarkers whether there may be markers of transactions among the batches, which such a
  *     reader must skip as well; false for other reads
+ * @param indexed present if the slice has only the keys of the read's hint
  */
 public record ReadResult(
     ErrorCode error,
@@ -31,9 +32,34 @@ public record ReadResult(
     int leaderEpoch,
     long lastStableOffset,
     List<AbortedTransaction> aborted,
-    boolean hasMarkers) {
+    boolean hasMarkers,
+    Optional<IndexedRead> indexed) {
   public ReadResult {
     aborted = List.copyOf(aborted);
+  }
+
+  /** The result of a read of all keys. */
+  public ReadResult(
+      ErrorCode error,
+      String reason,
+      Optional<RecordSlice> slice,
+      long highWatermark,
+      long logStartOffset,
+      int leaderEpoch,
+      long lastStableOffset,
+      List<AbortedTransaction> aborted,
+      boolean hasMarkers) {
+    this(
+        error,
+        reason,
+        slice,
+        highWatermark,
+        logStartOffset,
+        leaderEpoch,
+        lastStableOffset,
+        aborted,
+        hasMarkers,
+        Optional.empty());
   }
 
   /** The result of a read of all records. */
@@ -125,5 +151,25 @@ public record ReadResult(
         lastStableOffset,
         aborted,
         hasMarkers);
+  }
+
+  /** The same offsets with the records that the key history index has found. */
+  public ReadResult withIndexed(RecordSlice found, IndexedRead summary) {
+    return new ReadResult(
+        error,
+        reason,
+        Optional.of(found),
+        highWatermark,
+        logStartOffset,
+        leaderEpoch,
+        lastStableOffset,
+        List.of(),
+        false,
+        Optional.of(summary));
+  }
+
+  /** Whether the key history index has found no record in the range of the slice. */
+  public boolean isSkipped() {
+    return indexed.isPresent() && indexed.get().records() == 0;
   }
 }

@@ -3,9 +3,9 @@ package io.millrace.server;
 import io.millrace.log.Disk;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.LocalMachine;
-import io.millrace.log.directory.Trash;
 import io.millrace.log.directory.TrashLimits;
 import io.millrace.metadata.file.NioMetadataDirectory;
+import io.millrace.model.SpareSpace;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.ServerSettings;
@@ -54,13 +54,13 @@ final class DataDirectoryStep implements StartStep {
   @Override
   public void start() throws IOException {
     directory = DataDirectory.open(place.disk(), place.path(), new LocalMachine());
-    Trash trash = directory.trash();
-    trash.configure(trashLimits, TimeSource.SYSTEM);
+    SpareSpace spare = directory.spareSpace();
+    directory.trash().configure(trashLimits, TimeSource.SYSTEM);
     NodeDisk reclaiming =
         new NodeDisk(
             disk(),
             place.path(),
-            metadata -> NioMetadataDirectory.open(metadata, trash),
+            metadata -> NioMetadataDirectory.open(metadata, spare),
             place.inodes());
     try {
       files = NodeFiles.open(reclaiming, directory);

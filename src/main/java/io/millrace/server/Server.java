@@ -15,6 +15,7 @@ import io.millrace.cli.ServerStarter;
 import io.millrace.diagnosis.ControllerProblems;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.KeyIndexProblems;
+import io.millrace.diagnosis.KeyScanProblems;
 import io.millrace.diagnosis.ListenerProblems;
 import io.millrace.diagnosis.MissingReplicas;
 import io.millrace.diagnosis.ProblemSource;
@@ -384,7 +385,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
                 access.quotas()::pauses,
                 shards.topicMeters(),
                 shards.unserved()::offline,
-                problemSources(shards.keyIndexes(), stores),
+                problemSources(shards, stores),
                 data.directory().path(),
                 TimeSource.SYSTEM));
     diagnosis.measure(loops.metrics(), replication().lease());
@@ -421,7 +422,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         List.copyOf(logLevels.all().keySet()));
   }
 
-  private List<ProblemSource> problemSources(NodeKeyIndexes keys, StoreStatuses stores) {
+  private List<ProblemSource> problemSources(ShardsStep shards, StoreStatuses stores) {
+    NodeKeyIndexes keys = shards.keyIndexes();
     List<ProblemSource> sources = new ArrayList<>();
     sources.add(new MissingReplicas());
     sources.add(new UnleasedLeader(metadataLog.self(), replication().lease()));
@@ -432,6 +434,9 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));
     sources.add(new StateNearBudget(memory, metadataLog::self));
     sources.add(new KeyIndexProblems(metadataLog.self(), keys::statuses, keys.limitBytes()));
+    sources.add(
+        new KeyScanProblems(
+            () -> shards.topicMeters().repeatedKeyScans(TimeSource.SYSTEM.monotonicNanos())));
     sources.add(links.problems());
     sources.add(new StoreProblems(metadataLog.self(), settings, stores::status, TimeSource.SYSTEM));
     return sources;

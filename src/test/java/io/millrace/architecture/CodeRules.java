@@ -179,6 +179,8 @@ final class CodeRules {
           // Files without records, and copies.
           "cli.Profiles",
           "cluster.NodeAddressFile",
+          "log.KeyHistoryFolder",
+          "log.history.IndexFiles",
           "log.directory.LocalMachine",
           "log.directory.ReserveFile",
           "log.directory.RestoredCopies",

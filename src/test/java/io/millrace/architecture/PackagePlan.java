@@ -57,6 +57,8 @@ final class PackagePlan {
               .using(RE2J),
           row("model.share", "the records of queues: acknowledgements, states, what is stored")
               .importing("model", "model.group"),
+          row("model.keys", "the keys that a reader asks a partition for")
+              .importing("model", "model.group"),
           row("model.quota", "quotas of clients, and which of them applies").importing("model"),
           row("model.schema", "schemas, and what the schema coordinator is asked and answers")
               .importing("model"),
@@ -90,6 +92,8 @@ final class PackagePlan {
               .importing("log", "log.retention", "record", "model.*"),
           row("log.keys", "the keys of a log in memory: digests, and maps to offsets")
               .importing("log", "record", "model.*"),
+          row("log.history", "the key history index: which batches of a log have a key")
+              .importing("log", "log.segment", "schema.format", "record", "model.*"),
           row("log.compaction", "the last record of each key")
               .importing("log", "log.keys", "log.segment", "record", "model.*"),
           row("log.scrub", "reads cold segments again, to find damage early")

@@ -451,6 +451,14 @@ enum Row {
     }
   },
 
+  /** Reads by key go through the key history index. */
+  KEY_HISTORY(Feature.KEY_HISTORY, TopicSettings.KEY_HISTORY_ENABLE) {
+    @Override
+    void prepare(Trial trial) {
+      trial.set(TopicSettings.KEY_HISTORY_ENABLE, true);
+    }
+  },
+
   /** The topic is also read with filters and as a table, by {@link Filters}; members filter too. */
   FILTERS {
     @Override

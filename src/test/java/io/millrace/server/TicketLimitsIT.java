@@ -165,7 +165,7 @@ final class TicketLimitsIT {
   }
 
   static IntStream seeds() {
-    return IntStream.range(0, Seeds.count(6));
+    return IntStream.range(0, Seeds.count(12));
   }
 
   @ParameterizedTest
@@ -178,6 +178,12 @@ final class TicketLimitsIT {
         List.of(
             create("twin-a" + seed, TwinTopics.PARTITIONS),
             create("twin-b" + seed, TwinTopics.PARTITIONS));
+
+    for (String topic : topics) {
+      String settings =
+          JsonObject.of("settings", Map.of("key.history.enable", "" + (seed % 12 >= 6))).encode();
+      assertThat(broker.send("PATCH", topic, settings).statusCode()).isEqualTo(200);
+    }
 
     // when
     for (String from : List.of("latest", "table")) {

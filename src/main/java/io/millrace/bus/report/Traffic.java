@@ -6,14 +6,18 @@ import io.vertx.core.json.JsonObject;
  * The size of topics, and the rates at which they were written and read in the last seconds.
  *
  * @param sizeBytes of all replicas that are counted
+ * @param keyHistoryBytes the size of their key history indexes
+ * @param indexedBytes the part of their size that those cover
  */
 public record Traffic(
     long sizeBytes,
     double recordsInPerSecond,
     double bytesInPerSecond,
     double recordsOutPerSecond,
-    double bytesOutPerSecond) {
-  static final Traffic NONE = new Traffic(0, 0, 0, 0, 0);
+    double bytesOutPerSecond,
+    long keyHistoryBytes,
+    long indexedBytes) {
+  static final Traffic NONE = new Traffic(0, 0, 0, 0, 0, 0, 0);
 
   Traffic plus(Traffic other) {
     return new Traffic(
@@ -21,7 +25,9 @@ public record Traffic(
         recordsInPerSecond + other.recordsInPerSecond,
         bytesInPerSecond + other.bytesInPerSecond,
         recordsOutPerSecond + other.recordsOutPerSecond,
-        bytesOutPerSecond + other.bytesOutPerSecond);
+        bytesOutPerSecond + other.bytesOutPerSecond,
+        keyHistoryBytes + other.keyHistoryBytes,
+        indexedBytes + other.indexedBytes);
   }
 
   /** Zeros are left out, since many topics are idle. */
@@ -32,6 +38,8 @@ public record Traffic(
     putUnlessZero(json, "bytesInPerSecond", bytesInPerSecond);
     putUnlessZero(json, "recordsOutPerSecond", recordsOutPerSecond);
     putUnlessZero(json, "bytesOutPerSecond", bytesOutPerSecond);
+    putUnlessZero(json, "keyHistoryBytes", keyHistoryBytes);
+    putUnlessZero(json, "indexedBytes", indexedBytes);
     return json;
   }
 
@@ -47,6 +55,8 @@ public record Traffic(
         json.getDouble("recordsInPerSecond", 0.0),
         json.getDouble("bytesInPerSecond", 0.0),
         json.getDouble("recordsOutPerSecond", 0.0),
-        json.getDouble("bytesOutPerSecond", 0.0));
+        json.getDouble("bytesOutPerSecond", 0.0),
+        json.getLong("keyHistoryBytes", 0L),
+        json.getLong("indexedBytes", 0L));
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.bus.request;
 
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
+import io.millrace.model.keys.KeyHint;
 import java.util.List;
 import java.util.Optional;
 
@@ -51,6 +52,7 @@ public record FetchRequest(
    *     since requests to other nodes go to the leader
    * @param isolation which records of transactions the reader wants; COMMITTED is sent to other
    *     nodes, so only once all know transactions
+   * @param hint only once all nodes know key histories
    */
   public record Entry(
       PartitionId partition,
@@ -58,7 +60,37 @@ public record FetchRequest(
       int currentLeaderEpoch,
       int maxBytes,
       boolean fromFollower,
-      Isolation isolation) {
+      Isolation isolation,
+      Optional<KeyHint> hint) {
+    /** An entry for the records of all keys. */
+    public Entry(
+        PartitionId partition,
+        long offset,
+        int currentLeaderEpoch,
+        int maxBytes,
+        boolean fromFollower,
+        Isolation isolation) {
+      this(
+          partition,
+          offset,
+          currentLeaderEpoch,
+          maxBytes,
+          fromFollower,
+          isolation,
+          Optional.empty());
+    }
+
+    /** An entry that is read from the leader, perhaps for only some keys. */
+    public Entry(
+        PartitionId partition,
+        long offset,
+        int currentLeaderEpoch,
+        int maxBytes,
+        Isolation isolation,
+        Optional<KeyHint> hint) {
+      this(partition, offset, currentLeaderEpoch, maxBytes, false, isolation, hint);
+    }
+
     /** An entry that is read from the leader, with all records of transactions. */
     public Entry(PartitionId partition, long offset, int currentLeaderEpoch, int maxBytes) {
       this(partition, offset, currentLeaderEpoch, maxBytes, Isolation.UNCOMMITTED);
@@ -77,7 +109,7 @@ public record FetchRequest(
     /** The same read from another offset. */
     public Entry at(long otherOffset) {
       return new Entry(
-          partition, otherOffset, currentLeaderEpoch, maxBytes, fromFollower, isolation);
+          partition, otherOffset, currentLeaderEpoch, maxBytes, fromFollower, isolation, hint);
     }
   }
 }

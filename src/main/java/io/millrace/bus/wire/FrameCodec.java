@@ -122,6 +122,12 @@ final class FrameCodec {
       return WireKind.CONDITIONAL_APPEND;
     } else if (sent instanceof ShardRequest.Append append && append.hasTransactions()) {
       return WireKind.APPEND_TO_TRANSACTIONS;
+    } else if (sent instanceof ShardRequest.Read read
+        && read.entries().stream().anyMatch(entry -> entry.hint().isPresent())) {
+      return WireKind.KEYED_READ;
+    } else if (sent instanceof ShardReply.ReadDone done
+        && done.results().stream().anyMatch(result -> result.indexed().isPresent())) {
+      return WireKind.KEYED_READ_DONE;
     } else if (sent instanceof ShardRequest.Read read && read.isOfCommitted()) {
       return WireKind.READ_COMMITTED;
     } else if (sent instanceof ShardReply.ReadDone done && done.hasTransactions()) {

@@ -29,6 +29,8 @@ import io.millrace.bus.message.ForgetRequest;
 import io.millrace.bus.message.HelloAnswer;
 import io.millrace.bus.message.InspectSharesAnswer;
 import io.millrace.bus.message.InspectSharesQuestion;
+import io.millrace.bus.message.KeyedReadReply;
+import io.millrace.bus.message.KeyedReadRequest;
 import io.millrace.bus.message.MetadataFetchAnswer;
 import io.millrace.bus.message.MetadataFetchQuestion;
 import io.millrace.bus.message.RaftLetter;
@@ -137,6 +139,10 @@ enum WireKind {
 
   // Dead letters that queues remember; earlier releases do not know it.
   DEAD_LETTERS(112, DeadLettersQuestion.class, ShardRequest.InspectShares.class),
+
+  // Reads of some keys; earlier releases do not know them.
+  KEYED_READ(120, KeyedReadRequest.class, ShardRequest.Read.class),
+  KEYED_READ_DONE(121, KeyedReadReply.class, ShardReply.ReadDone.class),
 
   /** Replaces a message that its sender could not encode. */
   VOID(127);

@@ -99,8 +99,10 @@ final class BlockSearch {
       return found(to, to);
     }
     // The whole batch was read: to read it again for the records before would cost as much.
-    long first =
-        query.findsAll() ? readFrom : Math.max(from, Math.min(readFrom, slice.baseOffset()));
+    // A read by the index covers only the offsets of its slice.
+    long covered =
+        read.indexed().isPresent() ? slice.baseOffset() : Math.min(readFrom, slice.baseOffset());
+    long first = query.findsAll() ? readFrom : Math.max(from, covered);
     long end = Math.min(to, slice.nextOffset());
     ByteBuffer batches = CommittedSlice.of(read, slice).readAll();
     for (int at = 0; at < batches.limit(); at += BatchHeader.sizeBytes(batches, at)) {

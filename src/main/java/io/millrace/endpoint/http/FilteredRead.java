@@ -1,16 +1,21 @@
 package io.millrace.endpoint.http;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.KeyHints;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.filter.Filtered;
+import io.millrace.model.keys.KeyHint;
 import io.millrace.model.quota.QuotaKey;
+import io.millrace.record.IndexedRead;
+import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.vertx.core.Future;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -22,10 +27,14 @@ import java.util.concurrent.TimeUnit;
 final class FilteredRead {
   private static final long MAX_SCAN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** About what a partition reads by its index in that time. */
+  private static final long MAX_INDEXED_BYTES = 256 << 20;
+
   private final SessionLoop sessions;
   private final ReadQuery query;
   private final ClientAccess access;
   private final int maxBytes;
+  private final KeyHints hints;
   private final ByteArrayOutputStream batches = new ByteArrayOutputStream();
   private final List<Gap> gaps = new ArrayList<>();
   private final long firstOffset;
@@ -33,6 +42,7 @@ final class FilteredRead {
   private long records;
   private long undecodable;
   private long scanNanos;
+  private long indexedBytes;
   private boolean isBeforeDamage;
 
   /** The offsets of a damaged batch. */
@@ -43,13 +53,21 @@ final class FilteredRead {
     this.sessions = sessions;
     this.query = query;
     this.access = access;
+    this.hints = new KeyHints(sessions, access, query.filter());
     this.firstOffset = offset;
     this.nextOffset = offset;
     this.maxBytes = maxBytes;
   }
 
+  /** The hint for the read of the next block. */
+  Optional<KeyHint> hint() {
+    return hints.of(query.partition(), Long.MAX_VALUE, false, query.maxRecords() - records);
+  }
+
   /** Scans the next block, and releases it. */
-  Future<?> scan(RecordSlice block) {
+  Future<?> scan(ReadResult result, RecordSlice block) {
+    hints.count(result);
+    indexedBytes += result.indexed().map(IndexedRead::readBytes).orElse(0L);
     long beganNanos = sessions.time().monotonicNanos();
     Scan scan =
         new Scan(
@@ -90,6 +108,7 @@ final class FilteredRead {
     return records >= query.maxRecords()
         || batches.size() >= maxBytes
         || isBeforeDamage
+        || indexedBytes >= MAX_INDEXED_BYTES
         || scanNanos >= MAX_SCAN_NANOS
         || access.quotas().isExceeded(QuotaKey.CONSUMER_BYTE_RATE);
   }

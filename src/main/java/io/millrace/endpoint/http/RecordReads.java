@@ -34,6 +34,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
@@ -161,7 +162,14 @@ final class RecordReads {
       int readBytes = filtered == null ? maxBytes : Scan.BLOCK_BYTES;
       FetchRequest request =
           new FetchRequest(
-              List.of(new FetchRequest.Entry(query.partition(), offset, -1, readBytes, readAs)),
+              List.of(
+                  new FetchRequest.Entry(
+                      query.partition(),
+                      offset,
+                      -1,
+                      readBytes,
+                      readAs,
+                      filtered == null ? Optional.empty() : filtered.hint())),
               waits ? 1 : 0,
               readBytes,
               metadata.image().version(),
@@ -232,7 +240,7 @@ final class RecordReads {
 
     private void scan(FilteredRead read, ReadResult result, RecordSlice block) {
       isScanning = true;
-      read.scan(block)
+      read.scan(result, block)
           .onFailure(answer::fail)
           .onSuccess(
               scanned -> {

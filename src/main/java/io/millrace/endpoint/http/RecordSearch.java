@@ -6,6 +6,7 @@ import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.http.BlockSearch.Hit;
+import io.millrace.endpoint.session.KeyHints;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
@@ -13,6 +14,7 @@ import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.keys.KeyHint;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
@@ -32,6 +34,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
@@ -56,6 +59,7 @@ final class RecordSearch {
   private final BooleanSupplier isWanted;
   private final TimeSource time;
   private final long deadlineNanos;
+  private final KeyHints hints;
   private final List<PartitionSearch> partitions = new ArrayList<>();
   private final List<ResumeToken.Position> begunAt = new ArrayList<>();
   private final Promise<Buffer> answer = Promise.promise();
@@ -77,6 +81,7 @@ final class RecordSearch {
       BooleanSupplier isWanted) {
     this.query = query;
     this.access = access;
+    this.hints = new KeyHints(sessions, access, query.filter());
     this.client = client;
     this.sessions = sessions;
     this.vertx = vertx;
@@ -184,9 +189,11 @@ final class RecordSearch {
   private void read(PartitionSearch partition, long offset) {
     Isolation isolation = sessions.readIsolation(Isolation.COMMITTED);
     int maxBytes = PartitionSearch.BLOCK_BYTES;
+    Optional<KeyHint> hint =
+        hints.of(partition.id(), partition.to(), query.isBackward(), query.limit());
     client.fetch(
         new FetchRequest(
-            List.of(new FetchRequest.Entry(partition.id(), offset, -1, maxBytes, isolation)),
+            List.of(new FetchRequest.Entry(partition.id(), offset, -1, maxBytes, isolation, hint)),
             0,
             maxBytes,
             image.version(),

@@ -3,12 +3,14 @@ package io.millrace.log.directory;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFullException;
 import io.millrace.log.Journal;
+import io.millrace.log.KeyHistoryFolder;
 import io.millrace.log.LogTask;
 import io.millrace.log.journal.GenerationNumbers;
 import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.journal.JournaledDisk;
 import io.millrace.log.journal.WriteJournal;
 import io.millrace.model.PartitionId;
+import io.millrace.model.SpareSpace;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
@@ -58,6 +60,8 @@ public final class DataDirectory implements Closeable {
   private final Checkpoints checkpoints;
   private final KeptDirectories kept;
   private final Trash trash;
+  private final KeyHistoryFolder keyHistory;
+  private final SpareSpace spareSpace;
   private final Disk volume;
   private final JournaledDisk guarded;
   private final JournalReplay replay;
@@ -71,7 +75,9 @@ public final class DataDirectory implements Closeable {
     this.volume = volume;
     this.guarded = new JournaledDisk(volume);
     this.trash = new Trash(guarded, path);
-    this.disk = new ReclaimingDisk(guarded, trash);
+    this.keyHistory = new KeyHistoryFolder(volume, path, PartitionDirectory::parseId);
+    this.spareSpace = () -> keyHistory.release() || trash.release();
+    this.disk = new ReclaimingDisk(guarded, spareSpace);
     this.path = path;
     this.machine = machine;
     this.lock = lock;
@@ -387,6 +393,15 @@ public final class DataDirectory implements Closeable {
 
   public Optional<Journal> journal() {
     return Optional.ofNullable(journal);
+  }
+
+  public KeyHistoryFolder keyHistory() {
+    return keyHistory;
+  }
+
+  /** The space that a full disk gets back: first that of indexes, then that of the trash. */
+  public SpareSpace spareSpace() {
+    return spareSpace;
   }
 
   public Trash trash() {

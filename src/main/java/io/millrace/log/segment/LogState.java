@@ -6,6 +6,7 @@ import io.millrace.log.segment.LogOpening.Opened;
 import io.millrace.model.TimeSource;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The state of one open log, shared by its appends, flushes, truncations and retention.
@@ -21,7 +22,7 @@ final class LogState {
   private final PendingSync pending;
   private EpochTable epochs;
   private ProducerState producers;
-  private int truncations;
+  private final AtomicInteger truncations = new AtomicInteger();
   private final AbortedIndex aborted;
   private LogConfig config;
   private final Optional<LogRecovered> recovered;
@@ -113,14 +114,14 @@ final class LogState {
 
   /** Sets the state of the producers after a truncation or reset. */
   void setProducers(ProducerState next) {
-    truncations++;
+    truncations.incrementAndGet();
     producers.setCounted(false);
     producers = next;
     next.setCounted(true);
   }
 
   int truncations() {
-    return truncations;
+    return truncations.get();
   }
 
   /** The aborted transactions. */

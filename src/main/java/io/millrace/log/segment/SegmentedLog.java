@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,7 @@ public final class SegmentedLog implements PartitionLog {
   private long bytesAtSnapshot;
   private long stableOffset; // As it was before a truncation, which changes nothing below it.
   private boolean flushWaits;
-  private boolean closed;
+  private volatile boolean closed;
 
   private SegmentedLog(LogState state) {
     this.state = state;
@@ -394,6 +395,32 @@ public final class SegmentedLog implements PartitionLog {
   /** The log as compaction uses it. */
   public CompactableLog compactable() {
     return new CompactableLog(state, () -> closed || truncation.isRunning());
+  }
+
+  /**
+   * Snapshots of the segment at an offset, or of the first, and of its neighbours, oldest first.
+   * There are none while the log cannot be read.
+   */
+  public List<SegmentSnapshot> snapshots(long offset, int earlier, int later) {
+    if (closed || truncation.isRunning() || state.health().failure().isPresent()) {
+      return List.of();
+    }
+    int truncations = state.truncations();
+    BooleanSupplier isUnchanged =
+        () -> !closed && !truncation.isRunning() && state.truncations() == truncations;
+    AbortedLookup aborted = state.aborted().transactions();
+    int middle = state.segments().indexOf(offset);
+    List<SegmentSnapshot> snapshots = new ArrayList<>();
+    for (int i = Math.max(0, middle - earlier);
+        i < state.segments().size() && i - middle <= later;
+        i++) {
+      snapshots.add(
+          new SegmentSnapshot(
+              SegmentView.of(state.segments().get(i), state.epochs(), aborted),
+              truncations,
+              isUnchanged));
+    }
+    return snapshots;
   }
 
   /** The present segments, oldest first. */

@@ -186,6 +186,11 @@ public final class TopicSettings {
               "Whether the latest offset of each key is kept in memory, for lookups, tables and"
                   + " conditional appends.");
 
+  public static final Setting<Boolean> KEY_HISTORY_ENABLE =
+      Setting.bool("key.history.enable", false)
+          .in(RECORDS)
+          .doc("Whether an index on disk lets reads by key or key prefix skip the other records.");
+
   public static final Setting<Boolean> DELETION_PROTECTION =
       Setting.bool("deletion.protection", false)
           .in(SAFETY)
@@ -223,6 +228,7 @@ public final class TopicSettings {
               Stream.of(
                   INTERNAL_SEGMENT_BYTES,
                   DEAD_LETTERS,
+                  KEY_HISTORY_ENABLE,
                   KEY_INDEX_ENABLE,
                   DELETION_PROTECTION,
                   QUEUE_RETENTION_MS),
@@ -334,6 +340,7 @@ public final class TopicSettings {
     return setting == FLUSH_MODE
         || setting == VALIDATE_RECORDS
         || setting == KEY_INDEX_ENABLE
+        || setting == KEY_HISTORY_ENABLE
         || setting == DELETION_PROTECTION
         || setting == QUEUE_RETENTION_MS
         || OF_SCHEMAS.contains(setting);

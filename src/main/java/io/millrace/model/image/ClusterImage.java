@@ -10,6 +10,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.config.OwnGroupSettings;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.quota.QuotaImage;
 import java.util.Collection;
@@ -495,5 +496,12 @@ public final class ClusterImage {
 
   public ClusterImage withStoredSettings(StoredSettings stored) {
     return with(parts -> parts.storedSettings = stored);
+  }
+
+  /** Whether a topic exists and has key.history.enable. */
+  public boolean hasKeyHistory(TopicId id) {
+    return topic(id)
+        .filter(topic -> topic.settings().get(TopicSettings.KEY_HISTORY_ENABLE))
+        .isPresent();
   }
 }

@@ -33,6 +33,7 @@ public record LinkImage(
           TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE,
           TopicSettings.SCHEMA_REGISTRY,
           TopicSettings.DELETION_PROTECTION,
+          TopicSettings.KEY_HISTORY_ENABLE,
           TopicSettings.KEY_INDEX_ENABLE);
 
   /** The names of the topic settings in which a mirror follows its source. */

@@ -2,6 +2,7 @@ package io.millrace.partition.storage;
 
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Journal;
+import io.millrace.log.KeyHistoryFolder;
 import io.millrace.log.LogTask;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.directory.Checkpoints;
@@ -215,6 +216,11 @@ public final class DirectoryLogs implements PartitionLogs {
   @Override
   public Optional<Journal> journal() {
     return directory.journal();
+  }
+
+  @Override
+  public Optional<KeyHistoryFolder> keyHistory() {
+    return Optional.of(directory.keyHistory());
   }
 
   @Override

@@ -76,7 +76,7 @@ public final class Features {
   /** The server knows getLatest and produceIf. */
   public static final String KEYS = "keys";
 
-  /** The server knows getHistory. */
+  /** The server knows getHistory and describeKeyHistory. */
   public static final String KEY_HISTORY = "keyHistory";
 
   /** The server knows locateKeys. */

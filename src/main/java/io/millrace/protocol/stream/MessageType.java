@@ -41,6 +41,7 @@ import io.millrace.protocol.stream.message.DeleteUser;
 import io.millrace.protocol.stream.message.DescribeAccess;
 import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DescribeGroup;
+import io.millrace.protocol.stream.message.DescribeKeyHistory;
 import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeMirror;
@@ -69,6 +70,7 @@ import io.millrace.protocol.stream.message.HandleDeadLetters;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.HistoryReply;
 import io.millrace.protocol.stream.message.InitProducer;
+import io.millrace.protocol.stream.message.KeyHistoryDescribed;
 import io.millrace.protocol.stream.message.KeysLocated;
 import io.millrace.protocol.stream.message.LatestDecoded;
 import io.millrace.protocol.stream.message.LatestReply;
@@ -192,6 +194,8 @@ public enum MessageType {
   LATEST_DECODED(LatestDecoded::new),
   GET_HISTORY(GetHistory::new),
   HISTORY_REPLY(HistoryReply::new),
+  DESCRIBE_KEY_HISTORY(DescribeKeyHistory::new),
+  KEY_HISTORY_DESCRIBED(KeyHistoryDescribed::new),
   RECORDS_ENCODED(RecordsEncoded::new),
   PRODUCE_TRANSACTION(ProduceTransaction::new),
   TRANSACTION_PRODUCED(TransactionProduced::new),

@@ -3,12 +3,14 @@ package io.millrace.verticle.shard;
 import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.Workers;
+import io.millrace.log.history.KeyHistoryIndex;
 import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionLogs;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A partition on this shard with its background tasks: at most one fsync and one maintenance task
@@ -25,6 +27,7 @@ final class HostedPartition {
   private boolean flushing;
   private boolean closing;
   private long meteredSizeBytes;
+  private @Nullable KeyHistoryIndex keyHistory;
 
   HostedPartition(Partition partition, TopicMeters.Meters meters, Tasks tasks) {
     this.partition = partition;
@@ -38,6 +41,15 @@ final class HostedPartition {
 
   TopicMeters.Meters meters() {
     return meters;
+  }
+
+  /** Null unless the topic has key.history.enable. */
+  @Nullable KeyHistoryIndex keyHistory() {
+    return keyHistory;
+  }
+
+  void setKeyHistory(@Nullable KeyHistoryIndex index) {
+    keyHistory = index;
   }
 
   boolean isClosing() {

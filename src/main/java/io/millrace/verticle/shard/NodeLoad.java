@@ -123,7 +123,9 @@ public final class NodeLoad {
         rate(Totals::recordsIn, topics, then, now),
         rate(Totals::bytesIn, topics, then, now),
         rate(Totals::recordsOut, topics, then, now),
-        rate(Totals::bytesOut, topics, then, now));
+        rate(Totals::bytesOut, topics, then, now),
+        topics.stream().mapToLong(topic -> now.of(topic).keyHistoryBytes()).sum(),
+        topics.stream().mapToLong(topic -> now.of(topic).indexedBytes()).sum());
   }
 
   private static double rate(

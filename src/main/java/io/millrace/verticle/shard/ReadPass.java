@@ -15,7 +15,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,9 @@ final class ReadPass {
   private long sizeBytes;
   private boolean failed;
   private boolean readDisk;
+
+  /** The results that key history indexes have found, by entry; null before they were asked. */
+  private @Nullable Map<Integer, ReadResult> indexed;
 
   ReadPass(
       ShardPartitions partitions,
@@ -171,6 +176,15 @@ final class ReadPass {
       add(ReadResult.failed(error.error(), error.reason()));
       return true;
     }
+    if (indexed == null && entry.hint().isPresent() && readIndexes()) {
+      return false;
+    }
+    ReadResult found = indexed == null ? null : indexed.get(results.size());
+    if (found != null) {
+      highWatermarks[results.size()] = found.highWatermark();
+      take(hosted, found);
+      return true;
+    }
     highWatermarks[results.size()] = hosted.partition().highWatermark();
     long left = sizeBytes == 0 ? Math.max(1, maxBytes) : maxBytes - sizeBytes;
     int most = (int) Math.min(entry.maxBytes(), left);
@@ -180,6 +194,39 @@ final class ReadPass {
       return false;
     }
     take(hosted, ((PartitionRead.Ready) read).result());
+    return true;
+  }
+
+  /**
+   * Starts the reads of all remaining entries that have a hint; false if no index can serve one.
+   */
+  private boolean readIndexes() {
+    indexed = Map.of();
+    KeyedReads reads = new KeyedReads(maxBytes);
+    for (int i = results.size(); i < entries.size(); i++) {
+      FetchRequest.Entry entry = entries.get(i);
+      HostedPartition hosted = partitions.get(entry.partition()).orElse(null);
+      if (entry.hint().isPresent()
+          && hosted != null
+          && read(hosted.partition().reader(), entry, 0) instanceof PartitionRead.Ready offsets) {
+        reads.add(i, entry, hosted, offsets.result());
+      }
+    }
+    if (reads.isEmpty() || !tasks.hasRoom(Tasks.Pool.READ)) {
+      return false;
+    }
+    readDisk = true;
+    tasks.run(
+        Tasks.Pool.READ,
+        reads,
+        found -> {
+          indexed = found;
+          run();
+        },
+        failure -> {
+          LOGGER.warn("cannot read by the key history index, scanning instead", failure);
+          run();
+        });
     return true;
   }
 
@@ -259,7 +306,15 @@ final class ReadPass {
       result = read.releaseRecords();
     } else if (slice != null) {
       sizeBytes += slice.sizeBytes();
-      hosted.meters().read(slice.sizeBytes(), slice.nextOffset() - slice.baseOffset());
+      long offsets = slice.nextOffset() - slice.baseOffset();
+      hosted
+          .meters()
+          .read(
+              slice.sizeBytes(),
+              read.indexed().isPresent() ? read.indexed().get().records() : offsets);
+      if (hosted.keyHistory() == null && entries.get(results.size()).hint().isPresent()) {
+        hosted.meters().keyScans().add(hosted.partition().id().partition(), slice);
+      }
     }
     add(result);
   }

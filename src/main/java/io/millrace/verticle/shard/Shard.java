@@ -122,6 +122,9 @@ final class Shard {
     parts.add(new MirrorFetcher(environment, tasks, flushes, replies, handBack));
     parts.add(new ReplicaMoves(environment, tasks, flushes, partitions::latestImage));
     parts.add(shares);
+    logs.keyHistory()
+        .ifPresent(
+            folder -> parts.add(new KeyHistoryScheduler(environment, folder, tasks, partitions)));
     parts.add(new UnconfirmedRetention(environment, partitions));
     if (!environment.isAlone()) {
       parts.add(new CleanStop(environment, partitions::latestImage));

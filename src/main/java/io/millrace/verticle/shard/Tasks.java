@@ -17,7 +17,9 @@ interface Tasks {
     MAINTENANCE,
     RECOVERY,
     UPLOAD,
-    DOWNLOAD
+    DOWNLOAD,
+    /** One thread for the node, which bounds the memory for sorting keys. */
+    KEY_HISTORY
   }
 
   /**

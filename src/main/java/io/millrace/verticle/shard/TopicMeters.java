@@ -3,6 +3,7 @@ package io.millrace.verticle.shard;
 import io.millrace.model.Metrics;
 import io.millrace.model.TopicName;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -42,8 +43,21 @@ public final class TopicMeters {
    * metrics, each topic has its own.
    */
   public record Totals(
-      long sizeBytes, long recordsIn, long bytesIn, long recordsOut, long bytesOut) {
-    static final Totals NOTHING = new Totals(0, 0, 0, 0, 0);
+      long sizeBytes,
+      long recordsIn,
+      long bytesIn,
+      long recordsOut,
+      long bytesOut,
+      long keyHistoryBytes,
+      long indexedBytes) {
+    static final Totals NOTHING = new Totals(0, 0, 0, 0, 0, 0, 0);
+  }
+
+  /** The bytes that reads by key have lately scanned again and again, by topic. */
+  public synchronized Map<TopicName, Long> repeatedKeyScans(long nowNanos) {
+    Map<TopicName, Long> scanned = new HashMap<>();
+    byTopic.forEach((topic, meters) -> scanned.put(topic, meters.keyScans.repeatedBytes(nowNanos)));
+    return scanned;
   }
 
   private synchronized void release(Meters meters) {
@@ -51,6 +65,7 @@ public final class TopicMeters {
     if (meters.users == 0) {
       byTopic.remove(meters.topic);
       meters.size.close();
+      meters.ofKeyHistory.forEach(Metrics.Registration::close);
       metrics.forgetTopic(meters.topic.value());
     }
   }
@@ -65,6 +80,10 @@ public final class TopicMeters {
     private final Total messagesOut;
     private final Metrics.Registration size;
     private final AtomicLong sizeBytes = new AtomicLong();
+    private final AtomicLong keyHistoryBytes = new AtomicLong();
+    private final AtomicLong indexedBytes = new AtomicLong();
+    private final KeyScans keyScans = new KeyScans();
+    private List<Metrics.Registration> ofKeyHistory = List.of(); // Guarded by the owner.
     private int users; // Guarded by the owner.
 
     private Meters(TopicMeters owner, TopicName topic) {
@@ -99,7 +118,13 @@ public final class TopicMeters {
 
     private Totals totals() {
       return new Totals(
-          sizeBytes.get(), messagesIn.sum(), bytesIn.sum(), messagesOut.sum(), bytesOut.sum());
+          sizeBytes.get(),
+          messagesIn.sum(),
+          bytesIn.sum(),
+          messagesOut.sum(),
+          bytesOut.sum(),
+          keyHistoryBytes.get(),
+          indexedBytes.get());
     }
 
     void appended(long bytes, long records) {
@@ -110,6 +135,34 @@ public final class TopicMeters {
     void read(long bytes, long records) {
       bytesOut.add(bytes);
       messagesOut.add(records);
+    }
+
+    KeyScans keyScans() {
+      return keyScans;
+    }
+
+    /** Only a topic that has had an index gets its gauges. */
+    void onKeyHistoryResized(long deltaBytes, long deltaIndexedBytes) {
+      keyHistoryBytes.addAndGet(deltaBytes);
+      indexedBytes.addAndGet(deltaIndexedBytes);
+      synchronized (owner) {
+        if (ofKeyHistory.isEmpty() && users > 0) {
+          ofKeyHistory =
+              List.of(
+                  owner.metrics.gauge(
+                      "millrace.topic.key.history.size.bytes",
+                      "Bytes of the topic's key history index on this node.",
+                      keyHistoryBytes::get,
+                      TOPIC,
+                      topic.value()),
+                  owner.metrics.gauge(
+                      "millrace.topic.key.history.indexed.bytes",
+                      "Bytes of the topic's logs on this node that the index covers.",
+                      indexedBytes::get,
+                      TOPIC,
+                      topic.value()));
+        }
+      }
     }
 
     void resized(long deltaBytes) {

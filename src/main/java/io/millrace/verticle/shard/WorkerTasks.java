@@ -51,6 +51,7 @@ final class WorkerTasks implements Tasks, AutoCloseable {
         Pool.RECOVERY, pool(vertx, "log-recovery", settings.get(ServerSettings.RECOVERY_THREADS)));
     executors.put(Pool.UPLOAD, pool(vertx, "remote-upload", ShardTier.MAX_ROUNDS));
     executors.put(Pool.DOWNLOAD, pool(vertx, "remote-download", RemoteReads.THREADS));
+    executors.put(Pool.KEY_HISTORY, pool(vertx, "key-history", 1));
   }
 
   private static WorkerExecutor pool(Vertx vertx, String name, int threads) {

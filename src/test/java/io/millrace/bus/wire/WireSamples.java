@@ -53,6 +53,8 @@ import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.OpaqueBytes;
+import io.millrace.model.keys.KeyHint;
+import io.millrace.model.keys.KeyRanges;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
@@ -70,6 +72,7 @@ import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionVersion;
 import io.millrace.record.BufferSlice;
 import io.millrace.record.CompressionType;
+import io.millrace.record.IndexedRead;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.TransactionMarker;
@@ -159,12 +162,28 @@ final class WireSamples {
       case DEAD_LETTERS ->
           inspect(new ShareInspection(PARTITION, 5, 90, 0, false, DeadLetterAction.CLAIM, 3, 9));
       case SHARES_INSPECTED -> sharesInspected();
-      case CONDITIONAL_APPEND, FIND_KEYS, KEYS_FOUND -> ofKeys(kind);
+      case CONDITIONAL_APPEND, FIND_KEYS, KEYS_FOUND, KEYED_READ, KEYED_READ_DONE -> ofKeys(kind);
       default -> ofCluster(kind);
     };
   }
 
   private static BusMessage ofKeys(WireKind kind) {
+    if (kind == WireKind.KEYED_READ) {
+      Optional<KeyHint> hint = Optional.of(new KeyHint(KeyRanges.ALL, 90, true, 51));
+      return new ShardRequest.Read(
+          2,
+          LOOP,
+          List.of(new FetchRequest.Entry(PARTITION, 5, 3, 100, Isolation.COMMITTED, hint)),
+          100,
+          ShardRequest.WaitFor.NOTHING,
+          77,
+          DEADLINE_NANOS);
+    } else if (kind == WireKind.KEYED_READ_DONE) {
+      ReadResult found =
+          new ReadResult(ErrorCode.NONE, "", Optional.empty(), 9, 0, 3)
+              .withIndexed(BufferSlice.of(batch()), new IndexedRead(1, 900, true, false));
+      return new ShardReply.ReadDone(2, List.of(found), false);
+    }
     if (kind == WireKind.CONDITIONAL_APPEND) {
       List<ProduceRequest.Entry> entries =
           List.of(

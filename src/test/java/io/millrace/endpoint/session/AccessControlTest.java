@@ -81,6 +81,7 @@ class AccessControlTest {
           "'type':'fetchOffsets','group':'g','partitions':[{'topic':'?','partition':0}]",
           "'type':'getMetadata','topics':['?']",
           "'type':'getLatest','topic':'?','key':'k','select':'..'",
+          "'type':'describeKeyHistory','topic':'?'",
           "'type':'getHistory','topic':'?','key':'k','select':'..'",
           "'type':'getLatestDecoded','topic':'?','key':'k','select':'..'",
           "'type':'encodeRecords','topic':'?','records':[{'value':'1'}]",

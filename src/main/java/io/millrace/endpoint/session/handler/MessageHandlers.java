@@ -62,6 +62,7 @@ import io.millrace.protocol.stream.message.DeleteUser;
 import io.millrace.protocol.stream.message.DescribeAccess;
 import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DescribeGroup;
+import io.millrace.protocol.stream.message.DescribeKeyHistory;
 import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeMirror;
@@ -234,6 +235,7 @@ public final class MessageHandlers implements MessageDispatcher {
   private void addKeys() {
     add(GetLatest.class, Needs.to(READ, TOPIC), KeyHandlers::getLatest);
     add(GetHistory.class, Needs.to(READ, TOPIC), KeyHandlers::getHistory);
+    add(DescribeKeyHistory.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeKeyHistory);
     add(LocateKeys.class, Needs.to(WRITE, TOPIC), keys::locateKeys);
     add(ProduceIf.class, Needs.to(WRITE, TOPIC).and(READ, TOPIC), keys::produceIf);
   }

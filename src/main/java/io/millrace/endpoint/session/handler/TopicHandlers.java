@@ -24,8 +24,10 @@ import io.millrace.protocol.stream.message.CreatePartitions;
 import io.millrace.protocol.stream.message.CreateReplicatedTopic;
 import io.millrace.protocol.stream.message.CreateTopic;
 import io.millrace.protocol.stream.message.DeleteTopic;
+import io.millrace.protocol.stream.message.DescribeKeyHistory;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.GetMetadata;
+import io.millrace.protocol.stream.message.KeyHistoryDescribed;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
@@ -87,6 +89,22 @@ final class TopicHandlers {
                 message.getRequestId(),
                 names.stream().map(name -> entry(name, TopicReport.total(name, reports))).toList(),
                 reports.missing().stream().map(NodeId::value).toList()));
+  }
+
+  /** Reports the size and progress of a topic's key history index. */
+  static Call<?> describeKeyHistory(
+      SessionLoop loop, DescribeKeyHistory message, ClientAccess access) {
+    String name = access.requireTopic(DESCRIBE, message.getTopic()).name().value();
+    return new Call<>(
+        () ->
+            TopicReport.ask(loop.clients().reports(), name)
+                .map(reports -> TopicReport.total(name, reports)),
+        all ->
+            new KeyHistoryDescribed(
+                message.getRequestId(),
+                all.keyHistoryBytes(),
+                all.indexedBytes(),
+                Math.max(0, all.sizeBytes() - all.indexedBytes())));
   }
 
   private static TopicLoadEntry entry(String topic, Traffic load) {

@@ -23,6 +23,9 @@ final class LastMatches {
   /** The most that is scanned in one partition. */
   static final int MAX_SCAN_BYTES = LastRecords.MAX_READS * LastRecords.READ_BYTES;
 
+  /** Long enough that a slow disk or a busy node does not shorten an indexed start. */
+  private static final int MAX_INDEXED_MS = 15_000;
+
   private final MatchSearch search;
   private final Map<SearchedPartition, Long> logStarts = new LinkedHashMap<>();
   private final Map<PartitionId, StartPosition> positions = new HashMap<>();
@@ -61,10 +64,10 @@ final class LastMatches {
     logStarts.keySet().removeIf(partition -> partition.wanted == 0 || partition.isExhausted());
     List<SearchedPartition> open =
         logStarts.keySet().stream()
-            .filter(partition -> partition.scannedBytes < MAX_SCAN_BYTES)
+            .filter(this::hasBudget)
             .sorted(Comparator.comparingLong(partition -> partition.scannedBytes))
             .toList();
-    if (!open.isEmpty() && search.readMs() < StartResolver.COUNT_TIMEOUT_MS) {
+    if (!open.isEmpty()) {
       search.read(open).onComplete(read -> proceed(), found::fail);
       return;
     }
@@ -73,6 +76,13 @@ final class LastMatches {
             positions.computeIfPresent(
                 partition.id, (id, start) -> start.incompleteFrom(logStart)));
     found.complete(positions);
+  }
+
+  private boolean hasBudget(SearchedPartition partition) {
+    return search.isIndexed(partition)
+        ? search.readMs() < MAX_INDEXED_MS
+        : partition.scannedBytes < MAX_SCAN_BYTES
+            && search.readMs() < StartResolver.COUNT_TIMEOUT_MS;
   }
 
   /** A corrupt batch moves the start too, so that the stream reports it. */

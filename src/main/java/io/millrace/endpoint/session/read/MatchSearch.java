@@ -5,6 +5,7 @@ import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.KeyHints;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.filter.Query;
@@ -33,6 +34,7 @@ import java.util.function.Supplier;
  */
 final class MatchSearch {
   private static final int BLOCKS_AT_ONCE = 4;
+  private static final int INDEXED_AT_ONCE = 64;
   private static final int RETRY_MS = 100;
 
   /** A leader that has not answered by then may be gone, and is looked up again. */
@@ -43,6 +45,7 @@ final class MatchSearch {
   private final Query query;
   private final Isolation isolation;
   private final long deadlineNanos;
+  private final KeyHints hints;
   private long readNanos;
 
   MatchSearch(
@@ -50,6 +53,7 @@ final class MatchSearch {
     this.loop = loop;
     this.access = access;
     this.query = query;
+    this.hints = new KeyHints(loop, access, query);
     this.isolation = isolation;
     this.deadlineNanos = deadlineNanos;
   }
@@ -79,10 +83,14 @@ final class MatchSearch {
                     }));
   }
 
+  boolean isIndexed(SearchedPartition partition) {
+    return hints.isIndexed(partition.id);
+  }
+
   /** Reads a block of the first few of these partitions, which all need one. */
   Future<Void> read(List<SearchedPartition> partitions) {
-    List<SearchedPartition> some =
-        partitions.subList(0, Math.min(partitions.size(), BLOCKS_AT_ONCE));
+    int most = isIndexed(partitions.get(0)) ? hints.maxEntries(INDEXED_AT_ONCE) : BLOCKS_AT_ONCE;
+    List<SearchedPartition> some = partitions.subList(0, Math.min(partitions.size(), most));
     return retrying(
         some.get(0).id,
         () ->
@@ -121,7 +129,12 @@ final class MatchSearch {
 
   private FetchRequest.Entry entry(SearchedPartition partition) {
     return new FetchRequest.Entry(
-        partition.id, partition.readOffset(), -1, Scan.BLOCK_BYTES, loop.readIsolation(isolation));
+        partition.id,
+        partition.readOffset(),
+        -1,
+        Scan.BLOCK_BYTES,
+        loop.readIsolation(isolation),
+        hints.of(partition.id, partition.endOffset(), partition.isBackward, partition.wanted));
   }
 
   private Future<Void> takeAll(List<SearchedPartition> partitions, List<ReadResult> results) {
@@ -154,7 +167,13 @@ final class MatchSearch {
     if (slice == null) {
       return Future.succeededFuture(); // Other partitions have filled the reply.
     }
-    SearchedPartition.Block block = partition.blockOf(slice);
+    hints.count(result);
+    SearchedPartition.Block block =
+        result.indexed().isPresent() ? partition.indexedBlockOf(slice) : partition.blockOf(slice);
+    if (block != null && result.isSkipped()) {
+      block.finish();
+      return Future.succeededFuture();
+    }
     try {
       return block == null
           ? Future.succeededFuture()

@@ -144,6 +144,11 @@ final class SearchedPartition {
     return new Block(first, read.nextOffset());
   }
 
+  /** The block of a read through the key history index, which needs no guess. */
+  Block indexedBlockOf(RecordSlice read) {
+    return new Block(read.baseOffset(), read.nextOffset());
+  }
+
   /** The offsets of one read, which may take several scans. It counts only once it is finished. */
   final class Block {
     private final ArrayDeque<Finding> found = new ArrayDeque<>();

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session.read;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.KeyHints;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
@@ -9,11 +10,15 @@ import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
 import io.millrace.model.StreamException;
+import io.millrace.model.keys.KeyHint;
 import io.millrace.protocol.stream.message.Progress;
+import io.millrace.record.IndexedRead;
+import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The filter of one stream. A cursor that is behind is scanned on a worker, one block at a time;
@@ -33,6 +38,7 @@ final class StreamFilter {
   private final Query query;
   private final ClientAccess access;
   private final boolean tellsProgress;
+  private final KeyHints hints;
 
   /** The position at which each cursor began to skip records that the client has not heard of. */
   private final Map<StreamCursor, Long> untold = new LinkedHashMap<>();
@@ -55,6 +61,7 @@ final class StreamFilter {
     this.loop = session.loop();
     this.query = query;
     this.access = access;
+    this.hints = new KeyHints(loop, access, query);
     this.tellsProgress = tellsProgress;
   }
 
@@ -67,11 +74,36 @@ final class StreamFilter {
     return new MatchSearch(loop, access, query, session.isolation(), loop.requestDeadline());
   }
 
-  /** Whether a tailer had better read these records than the stream itself. */
-  boolean shouldShare(StreamCursor cursor, RecordSlice slice, boolean isCrowded) {
+  KeyHints hints() {
+    return hints;
+  }
+
+  /** The hint for a cursor's next read. */
+  Optional<KeyHint> hint(StreamCursor cursor) {
+    long credit = stream.credit().records();
+    if (cursor.table != null && cursor.isInFirstPass()) {
+      return hints.of(
+          cursor.partition, cursor.table.endOffset(), false, Math.max(credit, MIN_TABLE_RECORDS));
+    }
+    // A live view also needs the records that remove a row without matching.
+    return cursor.rows == null
+        ? hints.of(cursor.partition, Long.MAX_VALUE, false, credit)
+        : Optional.empty();
+  }
+
+  /**
+   * Whether a tailer, which uses no index, had better read these records than the stream itself.
+   */
+  boolean shouldShare(
+      StreamCursor cursor, ReadResult result, RecordSlice slice, boolean isCrowded) {
+    IndexedRead indexed = result.indexed().orElse(null);
+    boolean isNearEnd =
+        slice.nextOffset() >= cursor.endOffset
+            && (indexed == null || indexed.readBytes() <= Scan.BLOCK_BYTES);
     return !cursor.scansAlone
         && !cursor.isInFirstPass()
-        && (isCrowded || slice.nextOffset() >= cursor.endOffset);
+        && (indexed == null || indexed.isDense())
+        && (isCrowded || isNearEnd);
   }
 
   /** Lets a tailer read for the cursor. */

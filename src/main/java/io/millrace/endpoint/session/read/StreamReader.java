@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,7 @@ final class StreamReader {
     int maxBytes = maxBytes();
     List<FetchRequest.Entry> entries = new ArrayList<>(cursors.size());
     Isolation isolation = loop.readIsolation(stream.session().isolation());
+    StreamFilter filter = stream.filter();
     for (StreamCursor cursor : cursors) {
       entries.add(
           new FetchRequest.Entry(
@@ -113,7 +115,8 @@ final class StreamReader {
               cursor.position,
               loop.leaderEpoch(cursor.partition),
               maxBytes,
-              isolation));
+              isolation,
+              filter == null ? Optional.empty() : filter.hint(cursor)));
     }
     long deadline = loop.requestDeadline();
     FetchRequest request = new FetchRequest(entries, 0, maxBytes, loop.image().version(), deadline);
@@ -128,7 +131,10 @@ final class StreamReader {
 
   /** Takes the cursors that have waited longest. */
   private List<StreamCursor> takeTurn() {
-    List<StreamCursor> cursors = wanting.stream().limit(MAX_CURSORS_PER_FETCH).toList();
+    StreamFilter filter = stream.filter();
+    int most =
+        filter == null ? MAX_CURSORS_PER_FETCH : filter.hints().maxEntries(MAX_CURSORS_PER_FETCH);
+    List<StreamCursor> cursors = wanting.stream().limit(most).toList();
     cursors.forEach(wanting::remove);
     return cursors;
   }
@@ -207,7 +213,7 @@ final class StreamReader {
     StreamFilter filter = stream.filter();
     RecordSlice slice;
     try {
-      if (cursor.table != null && cursor.table.mayMissTombstone(read, cursor.position)) {
+      if (cursor.table != null && cursor.table.mayMissTombstone(result, read, cursor.position)) {
         cursor.table.onAtEnd(loop.nowNanos());
         stream.gap(cursor, cursor.position, "compaction");
       }
@@ -236,11 +242,18 @@ final class StreamReader {
         stream.gap(cursor, slice.baseOffset(), "compaction");
       }
       deliver(cursor, slice);
-    } else if (filter.shouldShare(cursor, slice, isCrowded)) {
+    } else if (filter.shouldShare(cursor, result, slice, isCrowded)) {
       slice.release();
       filter.share(cursor);
+    } else if (result.isSkipped()) {
+      slice.release();
+      cursor.failures = 0;
+      cursor.scansAlone = false;
+      filter.hints().count(result);
+      filter.onSkipped(cursor, slice.nextOffset(), result.leaderEpoch());
     } else {
       cursor.state = StreamCursor.State.SCANNING;
+      filter.hints().count(result);
       scans++;
       filter
           .scan(cursor, slice)

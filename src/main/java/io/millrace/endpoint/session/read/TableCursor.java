@@ -6,6 +6,7 @@ import io.millrace.model.KeyOffsets;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.record.BatchHeaderIterator;
+import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.millrace.record.StoredRecords;
 import io.vertx.core.Future;
@@ -132,11 +133,14 @@ final class TableCursor {
   }
 
   /** Whether a tombstone that the client needs may be missing from the batches of a read. */
-  boolean mayMissTombstone(RecordSlice read, long position) throws IOException {
+  boolean mayMissTombstone(ReadResult result, RecordSlice read, long position) throws IOException {
     long keptMs = loop.settings().ofTopic(topic.get()).get(TopicSettings.DELETE_RETENTION_MS);
     boolean areAllKept =
         atEndNanos.isPresent()
             && TimeUnit.NANOSECONDS.toMillis(loop.nowNanos() - atEndNanos.getAsLong()) < keptMs;
+    if (result.indexed().isPresent()) {
+      return !areAllKept && read.nextOffset() > endOffset && result.indexed().get().isCompacted();
+    }
     return !areAllKept && lacksRecords(read, Math.max(position, endOffset));
   }
 
