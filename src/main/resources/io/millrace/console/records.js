@@ -231,7 +231,7 @@ export function Records({topic, query, writeLike}) {
     <div class="split ${open ? 'opened' : ''}" onKeyDown=${keys}>
       <div class="rows">
         <table class="records" ref=${table} onMouseEnter=${() => setHeld(true)} onMouseLeave=${() => setHeld(false)} onFocusIn=${() => setHeld(true)} onFocusOut=${() => setHeld(false)}><thead><tr><th class="time">Time</th><th class="num part p2">Part.</th><th class="num offset p2">Offset</th><th class="rkey">Key</th><th>Value</th><th class="num size p3">Size</th></tr></thead>
-          <tbody>${state.records.map((r, i) => html`<${Row} key=${i} record=${r} current=${open?.id === r.id} choose=${setOpen} />`)}</tbody></table>
+          <tbody>${state.records.map((r, i) => html`<${Row} key=${i} topic=${name} record=${r} current=${open?.id === r.id} choose=${setOpen} />`)}</tbody></table>
         ${!state.busy && !state.error && state.records.length === 0 && (state.done || !narrowed) && html`<p class="empty">${nothing()}</p>`}
         ${state.over && !state.busy && !state.done && !state.end && state.records.length < PAGE && way !== 'live' && html`<p class="more">Searched ${short(state.scanned)} records, as far as ${clock(state.reached, true, false)}. <button onClick=${() => turnTo(state.onward)}>Search further</button></p>`}
         ${way !== 'live' && state.records.length > 15 && pager('Pages, below the list')}
@@ -240,9 +240,23 @@ export function Records({topic, query, writeLike}) {
     </div>`;
 }
 
-const Row = ({record: r, current, choose}) => html`<tr class=${current ? 'current' : ''} onClick=${() => choose(r)}>
+/** A longer key does not fit into the address of a request. */
+const MAX_LINKED_KEY_BYTES = 1024;
+
+/**
+ * A link to the timeline of a record's key; the fallback if it has no key, or one that is too long.
+ * @param {{topic: string, record: Record<string, any>, children: unknown, fallback?: unknown, tabindex?: number}} props
+ */
+function KeyLink({topic, record, children, fallback = null, tabindex}) {
+  const key = decode(record, 'key');
+  if (!key.size || key.size > MAX_LINKED_KEY_BYTES || record.keyBytes) return fallback;
+  const address = topicAddress(topic, `/timeline?key=${encodeURIComponent(btoa(String.fromCharCode(...key.bytes)))}`);
+  return html`<a href=${address} tabindex=${tabindex} onClick=${(e) => e.stopPropagation()}>${children}</a>`;
+}
+
+const Row = ({topic, record: r, current, choose}) => html`<tr class=${current ? 'current' : ''} onClick=${() => choose(r)}>
   <td class="time"><button class="open">${clock(r.timestampMs)}<span class="hidden">, partition ${r.partition}, offset ${r.offset}</span></button></td><td class="num part p2">${r.partition}</td><td class="num offset p2">${r.offset}</td>
-  <td class="rkey"><bdi>${r.keyLine ?? html`<i>none</i>`}</bdi></td><td class="value"><bdi>${r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi></td><td class="num size p3">${bytes(r.size)}</td></tr>`;
+  <td class="rkey"><bdi><${KeyLink} topic=${topic} record=${r} tabindex=${-1} fallback=${r.keyLine ?? html`<i>none</i>`}>${r.keyLine}<//></bdi></td><td class="value"><bdi>${r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi></td><td class="num size p3">${bytes(r.size)}</td></tr>`;
 
 /** Longer values are shown so far, until somebody asks for the rest. */
 const SHOWN = 50000;
@@ -283,7 +297,7 @@ function Opened({record, topic, step, close, writeLike}) {
       <button class="quiet" aria-label="Record above" onClick=${() => step(-1)}>↑</button><button class="quiet" aria-label="Record below" onClick=${() => step(1)}>↓</button><button class="quiet" aria-label="Close" onClick=${close}>✕</button></header>
     <p class="soft">${clock(r.timestampMs, true)}</p>
     <p class="actions">${whole && html`<${Copy} label="Copy as JSON" text=${() => asJson(r)} /><${Copy} label="Copy value" text=${() => v.text ?? r.valueBase64 ?? ''} />`}<${Copy} label="Copy link" text=${() => location.href} />${writeLike && html`<button onClick=${() => writeLike(r)}>Write one like it</button>`}</p>
-    <h3>Key</h3><pre class="one">${inFull(r, 'key')}</pre>
+    <div class="value-head"><h3>Key</h3><${KeyLink} topic=${topic} record=${r}>Timeline<//></div><pre class="one">${inFull(r, 'key')}</pre>
     <div class="value-head"><h3>Headers</h3>${trace && traceUrl && html`<a href=${traceUrl.replace('{traceId}', encodeURIComponent(trace))} target="_blank" rel="noreferrer">Open trace</a>`}</div>${r.headers.length === 0 ? html`<p class="soft">none</p>` : html`<dl class="headers">${r.headers.map((h) => html`<div><dt><${Text} of=${h.name} /></dt><dd>${inFull(h, 'value')}</dd></div>`)}</dl>`}
     <div class="value-head"><h3>Value</h3><span class="soft">${v.kind === 'null' ? '' : bytes(r.size ?? v.size)}${r.valueSchemaId ?? r.schemaId ? `, schema ${r.valueSchemaId ?? r.schemaId}` : ''}</span>
       ${v.kind !== 'null' && html`<fieldset class="segments small"><legend class="hidden">Show the value as</legend>${shapes.map(([s, label]) => html`<label key=${s}><input type="radio" name="shape" checked=${s === chosen} onChange=${() => setShape(s)} /><span>${label}</span></label>`)}</fieldset>`}</div>

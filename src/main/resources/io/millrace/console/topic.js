@@ -6,6 +6,7 @@ import {bytes, count, duration, plural, short} from './format.js';
 import {GroupTable} from './groups.js';
 import {Records} from './records.js';
 import {Settings} from './settings.js';
+import {Timeline} from './timeline.js';
 
 /** Topics whose names have the longest part of this one. */
 function Near({name}) {
@@ -26,9 +27,10 @@ export default function Topic({name, tab = 'records', query, turn}) {
     <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>${t.mirror ? html`<p class="soft">A read-only mirror of <${Text} of=${t.mirror.sourceTopic} />${t.mirror.source && html` at <${Text} of=${t.mirror.source} />`}, by the link <a href=${linkAddress(t.mirror.link)}><${Text} of=${t.mirror.link} /></a>: <${Warn} when=${t.mirror.state !== 'copying'}>${t.mirror.state}<//>.</p>`
       : html`<button onClick=${() => setLike({})}>Write a record</button>`}</div>
     <${Facts} facts=${[['Records/s', short(t.recordsInPerSecond)], ['Bytes/s', bytes(t.bytesInPerSecond)], ['Size', bytes(t.sizeBytes)], ['Kept', kept(t)], ['Partitions', `${t.partitionCount} × ${plural(replicas, 'replica')}`]]} />
-    <${Tabs} label="About this topic" current=${tab} tabs=${tabs.map(([id, label, rest]) => [id, label, topicAddress(name, rest)])} />
+    <${Tabs} label="About this topic" current=${tab === 'timeline' ? 'records' : tab} tabs=${tabs.map(([id, label, rest]) => [id, label, topicAddress(name, rest)])} />
     <${Failed} error=${error} again=${again} />
     ${tab === 'records' && html`<${Records} key=${turn} topic=${t} query=${query} writeLike=${!t.mirror && setLike} />`}
+    ${tab === 'timeline' && html`<${Timeline} key=${turn} topic=${t} keyBase64=${query.get('key') ?? ''} />`}
     ${tab === 'partitions' && html`<${Partitions} topic=${t} query=${query} again=${again} />`}
     ${tab === 'groups' && groups && (groups.length ? html`<${GroupTable} groups=${groups} />` : html`<p class="empty">No group reads this topic.</p>`)}
     ${tab === 'settings' && t.settings && html`<${Settings} topic=${t} groups=${groups || []} again=${again} />`}

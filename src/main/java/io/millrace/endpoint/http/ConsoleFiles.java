@@ -64,6 +64,7 @@ final class ConsoleFiles {
           "preview.js",
           "skip.js",
           "store.js",
+          "timeline.js",
           "topic.js",
           "topics.js",
           "transactions.js",

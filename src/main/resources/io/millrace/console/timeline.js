@@ -1,0 +1,109 @@
+// The timeline of one key: its records from all partitions, the newest first. New ones arrive at the top.
+import {html, useEffect, useRef, useState, Failed, Text, recordAddress, topicAddress} from './ui.js';
+import {later, request} from './api.js';
+import {bytes, clock, plural} from './format.js';
+import {decode, toRow} from './value.js';
+
+/**
+ * @typedef {Record<string, any>} Json
+ * @typedef {{rows: Json[], gaps: Json[], older: string}} Page `older` is the cursor below its rows
+ * @typedef {{pages: Page[], isBusy: boolean, hasOlder: boolean, error?: unknown}} State
+ */
+
+const LOOK_MS = 1000;
+/** New records push the oldest pages out beyond this number, or beyond what the user has loaded. */
+const ROWS = 500;
+/** @type {State} */
+const LOADING = {pages: [], isBusy: true, hasOlder: true};
+
+/** @type {(pages: Page[]) => Json[]} */
+const rowsOf = (pages) => pages.flatMap((page) => page.rows);
+
+/**
+ * Reads the newest page, and then follows the key until `stop` is called.
+ * @param {string} url
+ * @param {(state: State) => void} show
+ */
+function follow(url, show) {
+  let state = LOADING;
+  let newer = '';
+  let older = '';
+  let most = ROWS;
+  let isOver = false;
+  let cancel = () => {};
+  const set = (/** @type {Partial<State>} */ change) => {
+    state = {...state, error: null, ...change};
+    if (!isOver) show(state);
+  };
+  const isEmpty = (/** @type {Json} */ page) => page.records.length + page.gaps.length === 0;
+  const rows = (/** @type {Json} */ page) => page.records.map((/** @type {Json} */ record) => toRow(record));
+
+  const loadOlder = async () => {
+    set({isBusy: true});
+    try {
+      let page;
+      do {
+        page = await request('GET', older ? `${url}&before=${older}` : url);
+        newer ||= page.previous;
+        older = page.next;
+      } while (page.more && isEmpty(page) && !isOver);
+      set({isBusy: false, hasOlder: page.more, pages: [...state.pages, {rows: rows(page), gaps: page.gaps, older}]});
+      most = Math.max(most, rowsOf(state.pages).length + ROWS);
+    } catch (error) {
+      set({isBusy: false, error});
+    }
+  };
+
+  const addNewer = (/** @type {Json} */ page) => {
+    const pages = [{rows: rows(page).reverse(), gaps: page.gaps, older: page.previous}, ...state.pages];
+    let {hasOlder} = state;
+    while (!state.isBusy && rowsOf(pages).length > most) {
+      pages.pop();
+      ({older} = pages[pages.length - 1]);
+      hasOlder = true;
+    }
+    set({pages, hasOlder});
+  };
+
+  const look = async () => {
+    try {
+      if (newer) {
+        const page = await request('GET', `${url}&after=${newer}&limit=${ROWS}`);
+        newer = page.next;
+        if (!isEmpty(page)) addNewer(page);
+        else if (state.error) set({});
+      } else {
+        await loadOlder();
+      }
+    } catch (error) {
+      set({error});
+    }
+    if (!isOver) cancel = later(look, state.error ? 2 * LOOK_MS : LOOK_MS);
+  };
+  look();
+  return {loadOlder, stop: () => { isOver = true; cancel(); }};
+}
+
+/** @param {{topic: Json, keyBase64: string}} props */
+export function Timeline({topic: {name}, keyBase64}) {
+  const [state, setState] = useState(LOADING);
+  const reader = useRef();
+  useEffect(() => {
+    reader.current = follow(`v1/topics/${encodeURIComponent(name)}/history/${encodeURIComponent(keyBase64)}?encoding=base64&decode=schema`, setState);
+    return reader.current.stop;
+  }, []);
+  const {pages, isBusy, hasOlder, error} = /** @type {State} */ (state);
+  const rows = rowsOf(pages);
+  const status = isBusy ? 'Searching' : `${plural(rows.length, 'record')}${hasOlder ? ' so far' : ''}. New ones appear at the top.`;
+  return html`
+    <h2 class="timeline">Timeline${rows.length > 0 && html` of <${Text} of=${decode(rows[0], 'key').line} />`}</h2>
+    <div class="status-line"><span role="status">${status}</span><a href=${topicAddress(name)}>All keys</a></div>
+    <${Failed} error=${error} />
+    ${pages.flatMap((page) => page.gaps).map((gap) => html`<p class="note">Partition ${gap.partition} could not be searched from offset ${gap.fromOffset} to ${gap.toOffset} (${gap.cause}).</p>`)}
+    <table class="records"><thead><tr><th class="time">Time</th><th class="num part p2">Part.</th><th class="num offset p2">Offset</th><th>Value</th><th class="num size p3">Size</th></tr></thead>
+      <tbody>${rows.map((r) => html`<tr key=${r.id}>
+        <td class="time"><a href=${recordAddress(name, r.partition, r.offset)}>${clock(r.timestampMs)}<span class="hidden">, partition ${r.partition}, offset ${r.offset}</span></a></td>
+        <td class="num part p2">${r.partition}</td><td class="num offset p2">${r.offset}</td>
+        <td class="value"><bdi>${r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi></td><td class="num size p3">${bytes(r.size)}</td></tr>`)}</tbody></table>
+    ${hasOlder && pages.length > 0 && html`<p class="more"><button disabled=${isBusy} onClick=${() => reader.current.loadOlder()}>Older</button></p>`}`;
+}
