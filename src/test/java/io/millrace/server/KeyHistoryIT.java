@@ -418,6 +418,28 @@ final class KeyHistoryIT {
         "http://" + nodes.address(1, Listener.HTTP));
   }
 
+  @Test
+  void shouldRunTheGuideToEventSourcing() throws Exception {
+    // given
+    String guide = Files.readString(Path.of("docs/event-sourcing.md"));
+    command(guide.replaceFirst("(?s).*?scripts/millrace ([^\n]*).*", "$1"));
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    // when
+    String output =
+        run(
+            java,
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("millrace.jar", "target/millrace.jar"),
+            "docs/examples/Accounts.java",
+            nodes.addresses(Listener.TCP));
+
+    // then
+    assertThat(output)
+        .endsWith(guide.replaceFirst("(?s).*docs/examples/Accounts.java\n(.*?)```.*", "$1"));
+  }
+
   /** The output of a program that must succeed. */
   private static String run(String... words) throws Exception {
     Path output = Files.createTempFile(folder, "output", ".txt");
