@@ -86,6 +86,7 @@ final class DeleteAclsHandler extends ApiHandler<DeleteAclsRequestData> {
         access.acls().stream().filter(acl -> filter.matches(AclBindings.of(acl))).toList();
     deleted.addAll(matching);
     return new DeleteAclsFilterResult()
+        .setErrorMessage(null)
         .setMatchingAcls(
             matching.stream()
                 .map(acl -> DeleteAclsResponse.matchingAcl(AclBindings.of(acl), ApiError.NONE))
