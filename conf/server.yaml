@@ -7,7 +7,7 @@
 
 # ---- The node ----
 
-# The id of this node in its cluster; -1 lets the cluster assign one at the first start. [int, -1 to 2147483647]
+# The id of this node in its cluster; -1 takes that of a lost node with the same cluster.host and cluster.bus.port, or else a free one. [int, -1 to 2147483647]
 #node.id: -1
 
 # The directory of all data on this node. [string, any text]

@@ -72,6 +72,11 @@ public final class BrokerDecisions {
     return controller.decide(BrokerRules.allocateNodeId(controller.latest(), directoryId, wanted));
   }
 
+  /** Allocates a node id for a directory without a configured one; see {@link Succession}. */
+  public Decision<NodeId> allocateNodeId(String directoryId, BrokerEndpoint bus) {
+    return controller.decide(Succession.allocateNodeId(controller.latest(), directoryId, bus));
+  }
+
   /**
    * Registers a starting broker; it is fenced until {@link #unfence}. A duplicate of an accepted
    * registration gets the same answer.

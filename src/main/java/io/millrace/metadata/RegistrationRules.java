@@ -77,6 +77,9 @@ final class RegistrationRules {
     LeaderElection election = LeaderElection.sharing(image);
     records.addAll(
         endFormerLife(image, registration, replaced, isAlone.negate(), election::ensureLeader));
+    if (replaced) {
+      Succession.withoutVote(state.cluster(), broker.id()).ifPresent(records::add);
+    }
     records.add(new BrokerRegistered(broker));
     return new Grant<>(records, next -> next.cluster().broker(broker.id()).orElseThrow());
   }

@@ -1514,6 +1514,8 @@ paths:
       tags: [monitoring]
       summary: Tell whether the node has caught up
       security: []
+      parameters:
+        - {name: current, in: query, description: 'Also fail while the node is out of sync again, and another node is in sync.', schema: {type: boolean, default: false}}
       responses:
         '200':
           description: It has.

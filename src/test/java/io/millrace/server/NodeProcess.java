@@ -451,6 +451,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
             stored.synced()),
         registration,
         joined.isFounder(),
+        directory -> Optional.empty(),
         probed ->
             calls
                 .later(2)

@@ -3,6 +3,7 @@ package io.millrace.endpoint.http;
 import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.ResourceType.CLUSTER;
 
+import io.millrace.diagnosis.Readiness;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.Resources;
@@ -10,7 +11,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.model.NodeId;
-import io.millrace.model.image.ReplicationSummary;
+import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -50,6 +51,7 @@ final class HealthRoutes implements HttpRoutes {
     resources
         .at("/health/caught-up")
         .on(HttpMethod.GET, Needs.NOTHING, (context, access) -> caughtUp(context))
+        .taking("current")
         .end();
     resources.at("/metrics").on(HttpMethod.GET, Needs.to(DESCRIBE, CLUSTER), this::metrics).end();
   }
@@ -70,10 +72,11 @@ final class HealthRoutes implements HttpRoutes {
 
   private void caughtUp(RoutingContext context) {
     NodeId self = new NodeId(services.nodeId().getAsInt());
-    if (state.hasCaughtUp(
-        () ->
-            services.lease().isValid()
-                && ReplicationSummary.isInSync(services.clients().image(), self))) {
+    ClusterImage image = services.clients().image();
+    boolean hasLease = services.lease().isValid();
+    boolean isCurrent = hasLease && "true".equals(context.queryParams().get("current"));
+    if (state.hasCaughtUp(() -> hasLease && Readiness.hasCaughtUp(image, self))
+        && !(isCurrent && Readiness.hasFallenBehind(image, self))) {
       JsonReply.send(context, 200, new JsonObject().put("status", "caught-up"));
     } else {
       JsonReply.send(

@@ -9,8 +9,8 @@ public final class ServerSettings {
   public static final Setting<Integer> NODE_ID =
       Setting.integer("node.id", -1, -1, Integer.MAX_VALUE)
           .doc(
-              "The id of this node in its cluster; -1 lets the cluster assign one at the first"
-                  + " start.");
+              "The id of this node in its cluster; -1 takes that of a lost node with the same"
+                  + " cluster.host and cluster.bus.port, or else a free one.");
   public static final Setting<String> DATA_DIR =
       Setting.text("data.dir", "millrace-data").doc("The directory of all data on this node.");
   public static final Setting<Integer> EVENT_LOOPS =

@@ -89,11 +89,19 @@ public record ReplicationSummary(int offline, int underReplicated, Map<NodeId, N
   public static boolean isInSync(ClusterImage image, NodeId node) {
     return image.topics().stream()
         .flatMap(topic -> topic.partitions().stream())
-        .filter(partition -> partition.leader().isPresent() && partition.replicas().contains(node))
+        .filter(partition -> partition.replicas().contains(node))
+        .filter(partition -> partition.leader().isPresent() || awaitsCopy(image, partition, node))
         .allMatch(
             partition ->
                 partition.inSyncReplicas().contains(node)
                     || partition.addingReplicas().contains(node));
+  }
+
+  /** Whether the node lacks records of a partition that another node is about to lead. */
+  private static boolean awaitsCopy(ClusterImage image, PartitionImage partition, NodeId node) {
+    return !partition.mayLead(node)
+        && image.brokers().stream()
+            .anyMatch(other -> !other.fenced() && partition.mayLead(other.id()));
   }
 
   private static NodeShare share(PartitionImage partition, NodeId node) {

@@ -10,6 +10,7 @@ import io.millrace.model.image.BrokerEndpoint;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -20,6 +21,7 @@ import java.util.function.Function;
  * @param record the durable record of its registrations
  * @param founds whether this node creates the cluster: the metadata log is new and has no other
  *     member
+ * @param busOfDirectory the address at which a data directory is discovered, by its id
  * @param probe tests whether a connection to the address is refused; fails or returns false for any
  *     other outcome
  * @param hints receives the listener to call, on any thread, for every sign that a node may be gone
@@ -31,6 +33,7 @@ public record ClusterEnvironment(
     BrokerRegistration registration,
     RegistrationRecord record,
     boolean founds,
+    Function<String, Optional<BrokerEndpoint>> busOfDirectory,
     Function<BrokerEndpoint, Future<Boolean>> probe,
     Consumer<Consumer<NodeId>> hints,
     Metrics metrics,

@@ -138,6 +138,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     ControllerService service =
         new ControllerService(
             driver, supervisor, environment.time(), tierRemovals(self, opened)::check);
+    service.locateDirectoriesBy(cluster.busOfDirectory());
     ControllerClient controller = controller(self, service, opened);
     BrokerLifecycle broker = createBroker(self, controller, publications);
     cluster.hints().accept(node -> context.runOnContext(now -> supervisor.onHint(node)));

@@ -42,6 +42,7 @@ import io.millrace.model.control.ControllerResult.Done;
 import io.millrace.model.control.ControllerResult.ProducerIdsAllocated;
 import io.millrace.model.control.ControllerResult.TopicChanged;
 import io.millrace.model.control.PartitionResult;
+import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkChange;
 import io.vertx.core.Future;
@@ -49,6 +50,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -63,6 +65,7 @@ final class ControllerService {
   private final Map<Class<?>, Function<ControllerCommand<?>, Future<ControllerResult>>> handlers =
       new HashMap<>();
   private final Function<AlterTopic, Future<?>> replicaCheck;
+  private Function<String, Optional<BrokerEndpoint>> busOfDirectory = any -> Optional.empty();
 
   /** Creates a service that refuses all commands until this node is the controller. */
   ControllerService(ControllerDriver driver, BrokerSupervisor supervisor, TimeSource time) {
@@ -82,6 +85,11 @@ final class ControllerService {
     this.supervisor = supervisor;
     this.time = time;
     addHandlers();
+  }
+
+  /** Sets the source of the addresses of nodes that ask for any id. */
+  void locateDirectoriesBy(Function<String, Optional<BrokerEndpoint>> discovery) {
+    busOfDirectory = discovery;
   }
 
   private void addHandlers() {
@@ -164,7 +172,16 @@ final class ControllerService {
 
   private Future<ControllerResult.NodeIdAllocated> allocateNodeId(AllocateNodeId ask) {
     checkCluster(ask.clusterId());
-    return decide(c -> c.brokers().allocateNodeId(ask.directoryId(), ask.wanted()))
+    Optional<BrokerEndpoint> bus = busOfDirectory.apply(ask.directoryId());
+    if (ask.wanted() < 0 && bus.isEmpty()) {
+      throw new StreamException(
+          ErrorCode.LEADER_NOT_AVAILABLE, "the node is not discovered yet; retry shortly");
+    }
+    return decide(
+            c ->
+                ask.wanted() < 0
+                    ? c.brokers().allocateNodeId(ask.directoryId(), bus.orElseThrow())
+                    : c.brokers().allocateNodeId(ask.directoryId(), ask.wanted()))
         .map(ControllerResult.NodeIdAllocated::new);
   }
 

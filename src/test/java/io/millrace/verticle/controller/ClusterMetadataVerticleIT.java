@@ -126,6 +126,7 @@ class ClusterMetadataVerticleIT {
                     record.own()),
                 record,
                 true,
+                directory -> Optional.empty(),
                 endpoint -> Future.succeededFuture(false),
                 listener -> {},
                 metrics,
