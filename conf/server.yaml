@@ -170,6 +170,12 @@
 # PEM file with the certificate's private key (PKCS 8, not encrypted). [string, any text]
 #tls.key.file: ""
 
+# PEM file with a second certificate chain, for clients that ask for one of its names. [string, any text]
+#tls.sni.certificate.file: ""
+
+# PEM file with the private key of tls.sni.certificate.file. [string, any text]
+#tls.sni.key.file: ""
+
 # PEM file with the certificate authorities for client certificates. [string, any text]
 #tls.client.ca.file: ""
 

@@ -97,6 +97,11 @@ public final class CertificateReload<T> {
     if (options.getKeyCertOptions() instanceof PemKeyCertOptions own) {
       files.put(ListenerSettings.TLS_CERTIFICATE_FILE.name(), own.getCertValue().toString());
     }
+    if (options.getKeyCertOptions() instanceof SniCertificates both) {
+      files.put(
+          ListenerSettings.TLS_SNI_CERTIFICATE_FILE.name(),
+          both.second().getCertValue().toString());
+    }
     if (options.getTrustOptions() instanceof PemTrustOptions trusted) {
       files.put(
           ListenerSettings.TLS_CLIENT_CA_FILE.name(), trusted.getCertValues().get(0).toString());

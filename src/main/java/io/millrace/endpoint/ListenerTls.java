@@ -54,13 +54,18 @@ public final class ListenerTls {
     String authorities = authorities(settings, enable);
     options
         .setSsl(true)
-        .setKeyCertOptions(
-            new PemKeyCertOptions()
-                .setCertValue(bytes(own.certificates()))
-                .setKeyValue(bytes(own.key())))
+        .setKeyCertOptions(optionsOf(own))
         .setEnabledSecureTransportProtocols(protocols(settings))
         .setSslHandshakeTimeout(settings.get(ListenerSettings.HANDSHAKE_TIMEOUT_MS))
         .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS);
+    Setting<String> certificate = ListenerSettings.TLS_SNI_CERTIFICATE_FILE;
+    Setting<String> key = ListenerSettings.TLS_SNI_KEY_FILE;
+    if (!settings.get(certificate).isEmpty() || !settings.get(key).isEmpty()) {
+      PemKeyPair second = keyPair(settings, certificate, key, enable);
+      options
+          .setSni(true)
+          .setKeyCertOptions(new SniCertificates(optionsOf(own), optionsOf(second)));
+    }
     TlsClientAuth clients = settings.get(ListenerSettings.TLS_CLIENT_AUTH);
     if (clients != TlsClientAuth.NONE) {
       options
@@ -85,11 +90,25 @@ public final class ListenerTls {
 
   /** Reads the listeners' certificates and key; throws as {@link #apply}. */
   static PemKeyPair keyPair(SettingValues settings, Setting<Boolean> enable) {
+    return keyPair(
+        settings, ListenerSettings.TLS_CERTIFICATE_FILE, ListenerSettings.TLS_KEY_FILE, enable);
+  }
+
+  private static PemKeyPair keyPair(
+      SettingValues settings,
+      Setting<String> certificate,
+      Setting<String> key,
+      Setting<Boolean> enable) {
     return new PemKeyPair(
-            pem(settings, ListenerSettings.TLS_CERTIFICATE_FILE, "CERTIFICATE", enable),
-            pem(settings, ListenerSettings.TLS_KEY_FILE, "PRIVATE KEY", enable))
-        .checked(
-            ListenerSettings.TLS_CERTIFICATE_FILE.name(), ListenerSettings.TLS_KEY_FILE.name());
+            pem(settings, certificate, "CERTIFICATE", enable),
+            pem(settings, key, "PRIVATE KEY", enable))
+        .checked(certificate.name(), key.name());
+  }
+
+  private static PemKeyCertOptions optionsOf(PemKeyPair pair) {
+    return new PemKeyCertOptions()
+        .setCertValue(bytes(pair.certificates()))
+        .setKeyValue(bytes(pair.key()));
   }
 
   private static Buffer bytes(String pem) {

@@ -40,6 +40,13 @@ public final class ListenerSettings {
   public static final Setting<String> TLS_KEY_FILE =
       Setting.text("tls.key.file", "")
           .doc("PEM file with the certificate's private key (PKCS 8, not encrypted).");
+  public static final Setting<String> TLS_SNI_CERTIFICATE_FILE =
+      Setting.text("tls.sni.certificate.file", "")
+          .doc(
+              "PEM file with a second certificate chain, for clients that ask for one of its names.");
+  public static final Setting<String> TLS_SNI_KEY_FILE =
+      Setting.text("tls.sni.key.file", "")
+          .doc("PEM file with the private key of tls.sni.certificate.file.");
   public static final Setting<String> TLS_CLIENT_CA_FILE =
       Setting.text("tls.client.ca.file", "")
           .doc("PEM file with the certificate authorities for client certificates.");
