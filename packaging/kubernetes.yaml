@@ -33,7 +33,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: millrace-nodes
-  labels: {app: millrace, service: nodes}
+  labels: {"app":"millrace","service":"nodes"}
 spec:
   # The nodes look for each other before they are ready.
   clusterIP: None
@@ -48,7 +48,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: millrace
-  labels: {app: millrace}
+  labels: {"app":"millrace"}
 spec:
   selector: {app: millrace}
   ports:
@@ -70,10 +70,8 @@ spec:
     matchLabels: {app: millrace}
   template:
     metadata:
-      labels: {app: millrace}
-      annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "8080"
+      labels: {"app":"millrace"}
+      annotations: {"prometheus.io/port":"8080","prometheus.io/scrape":"true"}
     spec:
       terminationGracePeriodSeconds: 180
       # The variables of a service named "millrace" or "kafka" would be taken for settings.
@@ -125,9 +123,9 @@ spec:
             httpGet: {path: /health/live, port: http}
             timeoutSeconds: 5
             failureThreshold: 6
-          # A rollout stops the next node when this one is ready, so ready means in sync.
+          # Rollouts and evictions stop a node when the others are ready, so ready means in sync.
           readinessProbe:
-            httpGet: {path: /health/caught-up, port: http}
+            httpGet: {path: "/health/caught-up?current=true", port: http}
             periodSeconds: 2
             timeoutSeconds: 5
           volumeMounts:

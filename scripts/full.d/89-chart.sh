@@ -13,31 +13,9 @@ readonly BASE_PORT=${BASE_PORT:-23790}
 readonly ALL=(--values scripts/full.d/programs/containers/values.yaml --set objectStore.url=s3://backups --set objectStore.secret=store
   --set objectStore.endpoint=http://store:9000 --set storage.className=fast --set image.pullSecret=registry --set nodeSelector.disk=ssd
   --set 'settings.group\.share\.auto\.offset\.reset=earliest,settings.tls\.protocols=TLSv1.3,settings.topic\.defaults\.flush\.mode=ack')
+readonly COMPANY=(--values scripts/full.d/programs/containers/company.yaml)
 export KUBECONFIG=$NODES_DIR/kubeconfig KUBECACHEDIR=$NODES_DIR/cache
 servers=()
-
-start_api_server() {
-  local etcd=http://127.0.0.1:$BASE_PORT token
-  token=$(openssl rand -hex 16)
-  openssl genrsa -out "$NODES_DIR/accounts.key" 2048
-  echo "$token,tester,1,system:masters" >"$NODES_DIR/tokens"
-  etcd --data-dir "$NODES_DIR/etcd" --listen-client-urls "$etcd" --advertise-client-urls "$etcd" \
-    --listen-peer-urls "http://127.0.0.1:$((BASE_PORT + 1))" >"$NODES_DIR/etcd.log" 2>&1 &
-  servers+=($!)
-  kube-apiserver --etcd-servers "$etcd" --bind-address 127.0.0.1 --advertise-address 127.0.0.1 --endpoint-reconciler-type none \
-    --secure-port $((BASE_PORT + 2)) --cert-dir "$NODES_DIR" --token-auth-file "$NODES_DIR/tokens" --authorization-mode RBAC \
-    --service-account-issuer test --service-account-key-file "$NODES_DIR/accounts.key" \
-    --service-account-signing-key-file "$NODES_DIR/accounts.key" --service-cluster-ip-range 10.96.0.0/24 >"$NODES_DIR/api.log" 2>&1 &
-  servers+=($!)
-  disown "${servers[@]}"
-  cat >"$KUBECONFIG" <<CONFIG
-current-context: test
-clusters: [{name: test, cluster: {server: "https://127.0.0.1:$((BASE_PORT + 2))", certificate-authority: apiserver.crt}}]
-users: [{name: test, user: {token: "$token"}}]
-contexts: [{name: test, context: {cluster: test, user: test, namespace: $NAMESPACE}}]
-CONFIG
-  await_that 120 'the API server is ready' curl -sf -o /dev/null --cacert "$NODES_DIR/apiserver.crt" "https://127.0.0.1:$((BASE_PORT + 2))/readyz"
-}
 
 # pods OPTION...: has the server validate the chart's objects, and prints a pod for each of their templates. The ServiceMonitor is left
 # out, since the server does not know that kind.
@@ -55,16 +33,23 @@ trap 'kill -KILL "${servers[@]}" 2>/dev/null || :; end_run' EXIT
 helm lint --strict --quiet "$CHART"
 helm lint --strict --quiet "$CHART" "${ALL[@]}"
 packaging/helm/render.sh | diff packaging/kubernetes.yaml - || fail 'run packaging/helm/render.sh >packaging/kubernetes.yaml'
-for wrong in external.domain=open.test login.secret=mistyped nodes=0 objectStore.url=/tmp/backup; do
+for wrong in external.domain=open.test ingress.host=open.test service.type=NodePort login.secret=mistyped nodes=0 objectStore.url=/tmp/backup; do
   if render --set "$wrong" >/dev/null 2>&1; then fail "the chart takes $wrong"; fi
 done
 say 'the chart passes helm lint, renders the manifest, and refuses wrong values'
+
+[[ $(render "${COMPANY[@]}") == *'HOST),other.example.org,events.example.org"'* ]] || fail "further hosts replace the chart's"
+mkdir -p "$NODES_DIR/shop/charts"
+cp -r "$CHART" "$NODES_DIR/shop/charts"
+echo '{apiVersion: v2, name: shop, version: 1.0.0}' >"$NODES_DIR/shop/Chart.yaml"
+[[ $(helm template shop "$NODES_DIR/shop" --set millrace.nameOverride=millrace | grep -oP '\bshop(?!/)(-millrace)?' | sort -u) == shop-millrace ]] ||
+  fail "a subchart uses its parent's name"
 
 start_api_server
 kubectl create namespace "$NAMESPACE"
 kubectl label namespace "$NAMESPACE" pod-security.kubernetes.io/enforce=restricted
 kubectl create serviceaccount default
-{ pods && pods "${ALL[@]}"; } >"$NODES_DIR/pods.json"
+{ pods && pods "${ALL[@]}" && pods "${COMPANY[@]}"; } >"$NODES_DIR/pods.json"
 admit <"$NODES_DIR/pods.json"
 jq -es 'all(.[].spec | .containers[], .initContainers[]?; .securityContext.readOnlyRootFilesystem)' "$NODES_DIR/pods.json" >/dev/null
 [[ $(jq 'del(.spec.securityContext)' "$NODES_DIR/pods.json" | admit 2>&1) == *'violates PodSecurity'* ]] || fail 'the server admits any pod'
@@ -72,6 +57,7 @@ say 'all pods pass the "restricted" standard, with a read-only root'
 
 helm install millrace "$CHART" --set nodes=4 >/dev/null
 [[ $(helm upgrade millrace "$CHART" --dry-run=server) == *'NODES_BEFORE, value: "4"'* ]] || fail 'the check of an upgrade misses that nodes go'
+[[ $(helm upgrade millrace "$CHART" --set nameOverride=other --no-hooks 2>&1) == *'would start an empty cluster'* ]] || fail 'an upgrade renames the nodes'
 helm upgrade millrace "$CHART" "${ALL[@]}" --set storage.className= --set serviceMonitor.enabled=false --no-hooks >/dev/null
 say "the chart is installed and upgraded on $(kube-apiserver --version)"
 

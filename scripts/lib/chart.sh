@@ -12,6 +12,30 @@ has_chart_tools() {
   hash "${@:2}" 2>/dev/null || { echo "not run: $1 (needs ${*:2}, or micromamba)" && return 1; }
 }
 
+# start_api_server: with etcd, on three ports from BASE_PORT on. It writes KUBECONFIG, and adds the pids to the array "servers".
+start_api_server() {
+  local etcd=http://127.0.0.1:$BASE_PORT token
+  token=$(openssl rand -hex 16)
+  openssl genrsa -out "$NODES_DIR/accounts.key" 2048
+  echo "$token,tester,1,system:masters" >"$NODES_DIR/tokens"
+  etcd --unsafe-no-fsync --data-dir "$NODES_DIR/etcd" --listen-client-urls "$etcd" --advertise-client-urls "$etcd" \
+    --listen-peer-urls "http://127.0.0.1:$((BASE_PORT + 1))" >"$NODES_DIR/etcd.log" 2>&1 &
+  servers+=($!)
+  kube-apiserver --etcd-servers "$etcd" --bind-address 127.0.0.1 --advertise-address 127.0.0.1 --endpoint-reconciler-type none \
+    --secure-port $((BASE_PORT + 2)) --cert-dir "$NODES_DIR" --token-auth-file "$NODES_DIR/tokens" --authorization-mode RBAC \
+    --service-account-issuer test --service-account-key-file "$NODES_DIR/accounts.key" \
+    --service-account-signing-key-file "$NODES_DIR/accounts.key" --service-cluster-ip-range 10.96.0.0/24 >"$NODES_DIR/api.log" 2>&1 &
+  servers+=($!)
+  disown "${servers[@]}"
+  cat >"$KUBECONFIG" <<CONFIG
+current-context: test
+clusters: [{name: test, cluster: {server: "https://127.0.0.1:$((BASE_PORT + 2))", certificate-authority: apiserver.crt}}]
+users: [{name: test, user: {token: "$token"}}]
+contexts: [{name: test, context: {cluster: test, user: test, namespace: $NAMESPACE}}]
+CONFIG
+  await_that 120 'the API server is ready' curl -sf -o /dev/null --cacert "$NODES_DIR/apiserver.crt" "https://127.0.0.1:$((BASE_PORT + 2))/readyz"
+}
+
 # render OPTION...: the chart's objects.
 render() { helm template millrace "$CHART" --namespace "$NAMESPACE" "$@"; }
 

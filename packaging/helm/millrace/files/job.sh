@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# The chart's jobs: "check-nodes" fails if an upgrade would remove a node that is not drained, and "apply OPTION..." applies the file.
-# Environment: RELEASE, DOMAIN, NODES, and NODES_BEFORE, which is 0 where Helm cannot look into the cluster.
+# The chart's jobs: "check-nodes" fails if an upgrade would remove a node that is not drained, "check-health" fails if the cluster
+# cannot spare a node, and "apply OPTION..." applies the file.
+# Environment: RELEASE, DOMAIN, NODES, WAIT_SECONDS, and NODES_BEFORE and READY_BEFORE, which are 0 where Helm cannot look into the cluster.
 set -euo pipefail
 options=(-b "$RELEASE.$DOMAIN:7070")
 if [[ -d /etc/millrace/tls ]]; then options+=(--property tls.enabled=true); fi
@@ -33,6 +34,42 @@ check_nodes() {
   return "$code"
 }
 
+# objections: a line for each reason not to stop a node now. A cluster that serves nothing has none.
+objections() {
+  local status node pod
+  # The upgrade may also change the password or TLS, which the nodes do not have yet.
+  if ! status=$(millrace cluster status --output json "${options[@]}"); then
+    ((READY_BEFORE == 0 || READY_BEFORE >= NODES_BEFORE)) || echo "Only $READY_BEFORE of $NODES_BEFORE pods are ready."
+    return
+  fi
+  [[ $status != *'"controller":-1,'* ]] || return 0
+  while read -r node; do
+    [[ $node =~ \"($RELEASE-[0-9]+)\.$RELEASE-nodes\. ]] || continue
+    pod=${BASH_REMATCH[1]}
+    if [[ $node == *'"replicas":0,'* && $node == *'"role":"observer"'* ]]; then
+      continue
+    elif [[ $node == *'"state":"fenced"'* ]]; then
+      echo "The node of $pod is down."
+    elif [[ $node != *'"outOfSync":0'* && $status != *'"underReplicatedPartitions":0,'* ]]; then
+      echo "$pod has replicas that are not in sync."
+    elif [[ $node == *'"role":"learner"'* && $(grep -o '"state":"alive"' <<<"$status" | wc -l) -gt 2 ]]; then
+      echo "$pod does not vote yet."
+    fi
+  done <<<"${status//'{"nodeId"'/$'\n'}"
+}
+
+check_health() {
+  local reasons
+  while reasons=$(objections); [[ -n $reasons ]]; do
+    echo "$reasons"
+    if ((SECONDS >= WAIT_SECONDS)); then
+      echo 'A rollout would stop another pod. If this upgrade is the repair, add --set upgrade.repair=true.'
+      return 1
+    fi
+    sleep 5
+  done
+}
+
 apply() {
   until [[ $(nodes | grep -c '"state":"\(alive\|draining\)"') -ge $NODES ]]; do
     echo "waiting for $NODES nodes"
@@ -44,5 +81,6 @@ apply() {
 
 case $1 in
   check-nodes) check_nodes ;;
+  check-health) check_health ;;
   apply) apply "${@:2}" ;;
 esac

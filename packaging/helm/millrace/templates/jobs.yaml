@@ -1,12 +1,18 @@
-{{- $name := .Release.Name }}
+{{- $name := include "millrace.name" . }}
 {{- $secrets := dict "tls" .Values.tls.secret "logins" .Values.logins.secret }}
 {{- $jobs := dict "check-nodes" "pre-upgrade,pre-rollback" }}
+{{- $before := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- if not (.Values.upgrade).repair }}
+{{- /* Not before a rollback, which repairs a failed upgrade. */}}
+{{- $_ := set $jobs "check-health" "pre-upgrade" }}
+{{- end }}
 {{- if .Values.apply }}
 {{- $_ := set $jobs "apply" "post-install,post-upgrade" }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}-apply
+  {{- include "millrace.metadata" (list $ dict dict) }}
 data:
   cluster.yaml: {{ toJson .Values.apply }}
 {{- end }}
@@ -16,14 +22,14 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   name: {{ $name }}-{{ $task }}
-  annotations:
-    helm.sh/hook: {{ $hooks }}
-    helm.sh/hook-delete-policy: before-hook-creation
+  {{- include "millrace.metadata" (list $ dict (dict "helm.sh/hook" $hooks "helm.sh/hook-delete-policy" "before-hook-creation")) }}
 spec:
   backoffLimit: 0
   activeDeadlineSeconds: 1800
   ttlSecondsAfterFinished: 86400
   template:
+    metadata:
+      {{- include "millrace.metadata" (list $ (merge (dict "app" (print $name "-jobs")) (($.Values.jobs).podLabels | default dict) ($.Values.podLabels | default dict)) ($.Values.jobs).podAnnotations) | indent 4 | trimAll " " }}
     spec:
       restartPolicy: Never
       {{- include "millrace.pod" $ | nindent 6 }}
@@ -44,10 +50,16 @@ spec:
             - {name: RELEASE, value: {{ quote $name }}}
             - {name: DOMAIN, value: "{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}"}
             - {name: NODES, value: {{ quote $.Values.nodes }}}
-            - {name: NODES_BEFORE, value: {{ lookup "apps/v1" "StatefulSet" $.Release.Namespace $name | dig "spec" "replicas" 0 | quote }}}
+            - {name: NODES_BEFORE, value: {{ $before | dig "spec" "replicas" 0 | quote }}}
+            - {name: READY_BEFORE, value: {{ $before | dig "status" "readyReplicas" 0 | quote }}}
+            - {name: WAIT_SECONDS, value: {{ $.Values.upgrade | default dict | dig "waitSeconds" 120 | quote }}}
+          {{- with ($.Values.jobs).resources }}
+          resources: {{ toJson . }}
+          {{- else }}
           resources:
             requests: {cpu: 100m, memory: 512Mi}
             limits: {memory: 512Mi}
+          {{- end }}
           volumeMounts:
             {{- include "millrace.mounts" $secrets | nindent 12 }}
             {{- if eq $task "apply" }}

@@ -1,10 +1,22 @@
 {{- /* A check, without objects. Helm resets each value that an upgrade does not repeat, which would open the cluster or delete records. */}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- $name := include "millrace.name" . }}
+{{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- if and .Release.IsUpgrade (not $present) (not (has "name" .Values.remove)) }}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- if and (eq (dig "annotations" "meta.helm.sh/release-name" "" .metadata) $.Release.Name) (eq (first .spec.template.spec.containers).name "millrace") }}
+{{- fail (printf "the nodes of this release are named %s, and the name %s would start an empty cluster; keep nameOverride and fullnameOverride as they were, or confirm with --set 'remove={name}'" .metadata.name $name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- with $present }}
 {{- $dropped := list }}
 {{- $node := first .spec.template.spec.containers }}
 {{- $variables := list }}
 {{- range $node.env }}
 {{- $variables = append $variables .name }}
+{{- end }}
+{{- range $.Values.extraEnv }}
+{{- $variables = without $variables .name }}
 {{- end }}
 {{- /* Values, each with a variable that only it gives to the nodes. */}}
 {{- range $value, $variable := dict
@@ -12,6 +24,7 @@
   "objectStore.endpoint" "MILLRACE_REMOTE_STORAGE_S3_ENDPOINT"
   "objectStore.url" "MILLRACE_REMOTE_STORAGE_URL"
   "racksFromZones" "MILLRACE_BROKER_RACK"
+  "tls.externalSecret" "MILLRACE_TLS_SNI_KEY_FILE"
   "tls.nodesSecret" "MILLRACE_CLUSTER_TLS_KEY"
   "tls.secret" "MILLRACE_TLS_KEY_FILE" }}
 {{- $given := $.Values }}

@@ -1,5 +1,5 @@
 {{- if .Values.serviceMonitor.enabled }}
-{{- $name := .Release.Name }}
+{{- $name := include "millrace.name" . }}
 {{- if and .Values.logins.secret (not (and .Values.tls.secret .Values.serviceMonitor.secret)) }}
 {{- fail "with logins.secret, Prometheus must log in over TLS: set serviceMonitor.secret and tls.secret" }}
 {{- end -}}
@@ -7,7 +7,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ $name }}
-  labels: {{ toJson .Values.serviceMonitor.labels }}
+  {{- include "millrace.metadata" (list $ .Values.serviceMonitor.labels dict) }}
 spec:
   jobLabel: app
   selector:

@@ -1,7 +1,23 @@
-{{- $name := .Release.Name }}
+{{- $name := include "millrace.name" . }}
 {{- $tls := not (empty .Values.tls.secret) }}
 {{- $scheme := ternary ", scheme: HTTPS" "" $tls }}
-{{- $secrets := dict "tls" .Values.tls.secret "nodes" .Values.tls.nodesSecret "logins" .Values.logins.secret "store" .Values.objectStore.secret }}
+{{- $secrets := dict "tls" .Values.tls.secret "nodes" .Values.tls.nodesSecret "logins" .Values.logins.secret "store" .Values.objectStore.secret "external" .Values.tls.externalSecret "links" (.Values.links).secret }}
+{{- if and .Values.tls.externalSecret (not $tls) }}
+{{- fail "tls.externalSecret is a second certificate: set tls.secret too" }}
+{{- end }}
+{{- $settings := deepCopy (.Values.settings | default dict) }}
+{{- $hosts := list (get $settings "http.allowed.hosts") }}
+{{- $_ := unset $settings "http.allowed.hosts" }}
+{{- if (.Values.ingress).host }}
+{{- $hosts = append $hosts .Values.ingress.host }}
+{{- end }}
+{{- with (.Values.ingress).trustedProxies }}
+{{- $_ := set $settings "http.trusted.proxies" (append . (get $settings "http.trusted.proxies") | compact | join ",") }}
+{{- end }}
+{{- $annotations := deepCopy (.Values.podAnnotations | default dict) }}
+{{- if not .Values.serviceMonitor.enabled }}
+{{- $_ := merge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "8080") (ternary (dict "prometheus.io/scheme" "https") dict $tls) }}
+{{- end }}
 {{- $seeds := list }}
 {{- range until (int (min 3 .Values.nodes)) }}
 {{- $seeds = append $seeds (printf "%s-%d.%s-nodes.$(DOMAIN):7800" $name . $name) }}
@@ -10,6 +26,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
+  {{- include "millrace.metadata" (list $ dict dict) }}
 spec:
   serviceName: {{ $name }}-nodes
   # Drain the last nodes before you lower this. Their volumes stay in any case.
@@ -20,21 +37,16 @@ spec:
     matchLabels: {app: {{ $name }}}
   template:
     metadata:
-      labels: {app: {{ $name }}}
-      {{- if not .Values.serviceMonitor.enabled }}
-      annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "8080"
-        {{- if $tls }}
-        prometheus.io/scheme: https
-        {{- end }}
-      {{- end }}
+      {{- include "millrace.metadata" (list $ (merge (dict "app" $name) (.Values.podLabels | default dict)) $annotations) | indent 4 | trimAll " " }}
     spec:
       terminationGracePeriodSeconds: 180
       {{- include "millrace.pod" . | nindent 6 }}
       {{- with .Values.serviceAccountName }}
       serviceAccountName: {{ quote . }}
       {{- end }}
+      {{- with .Values.affinity }}
+      affinity: {{ toJson . }}
+      {{- else }}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -43,14 +55,23 @@ spec:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
                   matchLabels: {app: {{ $name }}}
-      {{- if .Values.racksFromZones }}
+      {{- end }}
+      {{- if or .Values.racksFromZones .Values.topologySpreadConstraints }}
       topologySpreadConstraints:
+        {{- include "millrace.items" .Values.topologySpreadConstraints | indent 8 | trimAll " " }}
+      {{- end }}
+      {{- if .Values.racksFromZones }}
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: DoNotSchedule
           labelSelector:
             matchLabels: {app: {{ $name }}}
+      {{- end }}
+      {{- if or .Values.racksFromZones .Values.initContainers }}
       initContainers:
+        {{- include "millrace.items" .Values.initContainers | indent 8 | trimAll " " }}
+      {{- end }}
+      {{- if .Values.racksFromZones }}
         # Without the label, a node would start without a rack, in silence.
         - name: zone
           {{- include "millrace.container" . | nindent 10 }}
@@ -63,12 +84,15 @@ spec:
       containers:
         - name: millrace
           {{- include "millrace.container" . | nindent 10 }}
-          {{- with .Values.settings }}
+          {{- with $settings }}
           args:
             {{- range $setting, $value := . }}
             {{- /* toString would write a large number with an exponent. */}}
             - {{ printf "--set=%s=%s" $setting (ternary $value (toJson $value) (kindIs "string" $value)) | quote }}
             {{- end }}
+          {{- end }}
+          {{- with .Values.extraEnvFrom }}
+          envFrom: {{ toJson . }}
           {{- end }}
           env:
             - name: POD_NAME
@@ -82,7 +106,7 @@ spec:
               value: {{ join "," $seeds | quote }}
             - {name: MILLRACE_CLUSTER_PRIVATE_NETWORK, value: "true"}
             - name: MILLRACE_HTTP_ALLOWED_HOSTS
-              value: "{{ $name }},{{ $name }}.$(POD_NAMESPACE),{{ $name }}.$(POD_NAMESPACE).svc,{{ $name }}.$(DOMAIN),$(POD_NAME).{{ $name }}-nodes,$(MILLRACE_CLUSTER_HOST)"
+              value: "{{ $name }},{{ $name }}.$(POD_NAMESPACE),{{ $name }}.$(POD_NAMESPACE).svc,{{ $name }}.$(DOMAIN),$(POD_NAME).{{ $name }}-nodes,$(MILLRACE_CLUSTER_HOST){{ range compact $hosts }},{{ . }}{{ end }}"
             {{- if $tls }}
             - {name: MILLRACE_TCP_TLS_ENABLE, value: "true"}
             - {name: MILLRACE_HTTP_TLS_ENABLE, value: "true"}
@@ -91,6 +115,10 @@ spec:
             - {name: MILLRACE_TLS_KEY_FILE, value: /etc/millrace/tls/tls.key}
             # For commands in the pod: a name that the certificate has.
             - {name: MILLRACE_BOOTSTRAP_SERVER, value: "$(MILLRACE_CLUSTER_HOST):7070"}
+            {{- end }}
+            {{- if .Values.tls.externalSecret }}
+            - {name: MILLRACE_TLS_SNI_CERTIFICATE_FILE, value: /etc/millrace/external/tls.crt}
+            - {name: MILLRACE_TLS_SNI_KEY_FILE, value: /etc/millrace/external/tls.key}
             {{- end }}
             {{- if .Values.tls.nodesSecret }}
             - name: MILLRACE_NODE_ID
@@ -105,13 +133,23 @@ spec:
             {{- end }}
             {{- with .Values.external.domain }}
             {{- $protocol := print (ternary "" "SASL_" (empty $.Values.logins.secret)) (ternary "SSL" "PLAINTEXT" $tls) }}
+            {{- $port := "9094" }}
+            {{- with $.Values.external.firstNodePort }}
+            {{- /* Variables cannot add, so the pod's number is the last digit. */}}
+            {{- $port = printf "%d$(POD_INDEX)" (div . 10) }}
+            - name: POD_INDEX
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
+            {{- end }}
             - {name: MILLRACE_LISTENERS, value: "{{ $protocol }}://:9092,OUTSIDE://:9094"}
-            - {name: MILLRACE_ADVERTISED_LISTENERS, value: "{{ $protocol }}://$(MILLRACE_CLUSTER_HOST):9092,OUTSIDE://$(POD_NAME).{{ . }}:9094"}
+            - {name: MILLRACE_ADVERTISED_LISTENERS, value: "{{ $protocol }}://$(MILLRACE_CLUSTER_HOST):9092,OUTSIDE://$(POD_NAME).{{ . }}:{{ $port }}"}
             - {name: MILLRACE_LISTENER_SECURITY_PROTOCOL_MAP, value: "{{ $protocol }}:{{ $protocol }},OUTSIDE:{{ $protocol }}"}
             {{- end }}
             {{- if .Values.racksFromZones }}
             - name: MILLRACE_BROKER_RACK
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+            {{- end }}
+            {{- if (.Values.links).secret }}
+            - {name: MILLRACE_LINK_CONFIG_DIR, value: /etc/millrace/links}
             {{- end }}
             {{- with .Values.objectStore }}
             {{- if .url }}
@@ -128,6 +166,7 @@ spec:
             {{- end }}
             {{- end }}
             {{- end }}
+            {{- include "millrace.items" .Values.extraEnv | indent 12 | trimAll " " }}
           ports:
             - {name: kafka, containerPort: 9092}
             - {name: tcp, containerPort: 7070}
@@ -148,16 +187,19 @@ spec:
             httpGet: {path: /health/live, port: http{{ $scheme }}}
             timeoutSeconds: 5
             failureThreshold: 6
-          # A rollout stops the next node when this one is ready, so ready means in sync.
+          # Rollouts and evictions stop a node when the others are ready, so ready means in sync.
           readinessProbe:
-            httpGet: {path: /health/caught-up, port: http{{ $scheme }}}
+            httpGet: {path: "/health/caught-up?current=true", port: http{{ $scheme }}}
             periodSeconds: 2
             timeoutSeconds: 5
           volumeMounts:
             - {name: data, mountPath: /var/lib/millrace}
             {{- include "millrace.mounts" $secrets | nindent 12 }}
+            {{- include "millrace.items" .Values.extraVolumeMounts | indent 12 | trimAll " " }}
+        {{- include "millrace.items" .Values.sidecars | indent 8 | trimAll " " }}
       volumes:
         {{- include "millrace.volumes" $secrets | nindent 8 }}
+        {{- include "millrace.items" .Values.extraVolumes | indent 8 | trimAll " " }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -105,7 +105,8 @@ class DeploymentFilesTest {
     // then
     assertThat(manifest)
         .contains("runAsUser: " + user + ",", "enableServiceLinks: false")
-        .containsPattern("readinessProbe:\\s+httpGet: \\{path: /health/caught-up,");
+        .containsPattern(
+            "readinessProbe:\\s+httpGet: \\{path: \"/health/caught-up\\?current=true\",");
   }
 
   @Test
