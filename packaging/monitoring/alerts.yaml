@@ -19,14 +19,14 @@ groups:
           summary: No node of the cluster reports metrics
           description: All nodes are down, or Prometheus does not find them. The other alerts cannot fire meanwhile.
       - alert: MillraceNodesFenced
-        expr: sum(millrace_controller_fenced_brokers) > 0
+        expr: sum by (job, namespace) (millrace_controller_fenced_brokers) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} nodes are down"
           description: "The controller gets no heartbeats from them. 'millrace cluster nodes' shows which."
       - alert: MillraceNoController
-        expr: sum(millrace_controller_active) < 1
+        expr: sum by (job, namespace) (millrace_controller_active) < 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -39,69 +39,69 @@ groups:
           summary: "{{ $labels.instance }} has had no controller for {{ $value | humanizeDuration }}"
           description: "It serves no partition, and its other figures of the cluster are old. 'millrace why' on that node names the silent voters."
       - alert: MillraceOfflinePartitions
-        expr: sum(millrace_controller_offline_partitions) > 0
+        expr: sum by (job, namespace) (millrace_controller_offline_partitions) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} partitions have no leader"
           description: "They can be neither read nor written. 'millrace cluster status' names them; bring back a node that has their records."
       - alert: MillraceUncleanElection
-        expr: sum(increase(millrace_controller_unclean_elections_total[10m])) > 0
+        expr: sum by (job, namespace) (increase(millrace_controller_unclean_elections_total[10m])) > 0
         labels: {severity: critical}
         annotations:
           summary: A partition is led by a replica that lacked acknowledged records
           description: Records were lost. The controller's log names the partition.
       - alert: MillraceOfflineReplicas
-        expr: sum by (instance) (millrace_replica_offline_replicas) > 0
+        expr: sum by (job, namespace, instance) (millrace_replica_offline_replicas) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot open {{ $value }} logs"
           description: Its disk failed or files are damaged. The node's log names them.
       - alert: MillraceUnderReplicatedPartitions
-        expr: sum(millrace_replica_under_replicated_partitions) > 0
+        expr: sum by (job, namespace) (millrace_replica_under_replicated_partitions) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} partitions lack a replica that is in sync"
           description: "A node is away, or too slow to follow: 'millrace cluster nodes' shows which."
       - alert: MillraceSlowDisk
-        expr: histogram_quantile(0.99, sum by (instance, le) (rate(millrace_log_flush_delay_seconds_bucket[5m]))) > 5
+        expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(millrace_log_flush_delay_seconds_bucket[5m]))) > 5
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to sync its logs"
           description: Its disk is slow or overloaded. After a loss of power, records of that time would be missing on this node.
       - alert: MillraceUncleanablePartitions
-        expr: sum by (instance) (millrace_log_cleaner_uncleanable_partitions) > 0
+        expr: sum by (job, namespace, instance) (millrace_log_cleaner_uncleanable_partitions) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} compacted partitions on {{ $labels.instance }} cannot be compacted"
           description: Their logs only grow. The node's log names them and the cause.
       - alert: MillraceStateNearBudget
-        expr: max(millrace_state_memory_used_bytes / millrace_state_memory_limit_bytes) > 0.8
+        expr: max by (job, namespace) (millrace_state_memory_used_bytes / millrace_state_memory_limit_bytes) > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The cluster's state takes {{ $value | humanizePercentage }} of state.memory.bytes"
           description: "At the limit, new topics, groups, transactional ids and schemas are refused. 'millrace why' lists what takes it."
       - alert: MillraceFewFilesLeft
-        expr: process_files_open_files{job="millrace"} / process_files_max_files{job="millrace"} > 0.8
+        expr: process_files_open_files / process_files_max_files > 0.8 and on (job, instance) millrace_controller_lease_lapsed_seconds
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its files open"
           description: "Beyond the limit it accepts no connections. Raise LimitNOFILE of the service, or 'ulimit -n'."
       - alert: MillraceGroupBehind
-        expr: max by (group, topic) (millrace_group_lag_seconds) > 900
+        expr: max by (job, namespace, group, topic) (millrace_group_lag_seconds) > 900
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
           description: "'millrace why' names the cause. Delete groups that nobody uses, and exempt those that read only from time to time."
       - alert: MillraceGroupWaitsForTransaction
-        expr: max by (group, topic) (millrace_group_behind_transaction_records > 0 and resets(millrace_group_behind_transaction_records[5m]) == 0)
+        expr: max by (job, namespace, group, topic) (millrace_group_behind_transaction_records > 0 and resets(millrace_group_behind_transaction_records[5m]) == 0)
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -115,7 +115,7 @@ groups:
           summary: "{{ $labels.instance }} does not report the lag of some groups"
           description: "No alert covers them. Either their partitions do not answer, or there are more than metrics.max.group.lags."
       - alert: MillraceLinkBehind
-        expr: max by (link) (millrace_link_lag_seconds) > 300 or sum by (link) (millrace_link_partitions{cause="stopped"}) > 0 or max by (link) (millrace_link_failing) > 0
+        expr: max by (job, namespace, link) (millrace_link_lag_seconds) > 300 or sum by (job, namespace, link) (millrace_link_partitions{cause="stopped"}) > 0 or max by (job, namespace, link) (millrace_link_failing) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -142,7 +142,7 @@ groups:
           summary: "The disk of {{ $labels.instance }} is full in about {{ $value | humanizeDuration }}"
           description: "Its uploads are late, and nothing is deleted before its upload. 'millrace why' names the cause."
       - alert: MillraceBackupBehind
-        expr: max(millrace_remote_backup_age_seconds) > 1200 or max(millrace_remote_backup_late_partitions) > 0
+        expr: max by (job, namespace) (millrace_remote_backup_age_seconds) > 1200 or max by (job, namespace) (millrace_remote_backup_late_partitions) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -169,28 +169,28 @@ groups:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
           description: "On a full disk the node takes no more records. 'millrace why' says what fills it."
       - alert: MillraceSlowWrites
-        expr: histogram_quantile(0.99, sum by (instance, listener, le) (rate(millrace_request_duration_seconds_bucket{api=~"Produce.*"}[5m]))) > 2
+        expr: histogram_quantile(0.99, sum by (job, namespace, instance, listener, le) (rate(millrace_request_duration_seconds_bucket{api=~"Produce.*"}[5m]))) > 2
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "Writes to {{ $labels.instance }} over {{ $labels.listener }} take {{ $value | humanizeDuration }}"
           description: "That is the 99th percentile. With acks=all it includes the slowest replica in sync."
       - alert: MillraceRequestErrors
-        expr: sum by (instance, listener, api) (rate(millrace_request_errors_total{api=~"Produce.*|Fetch|OffsetCommit|Commit"}[5m])) / sum by (instance, listener, api) (rate(millrace_request_duration_seconds_count[5m])) > 0.05
+        expr: sum by (job, namespace, instance, listener, api) (rate(millrace_request_errors_total{api=~"Produce.*|Fetch|OffsetCommit|Commit"}[5m])) / sum by (job, namespace, instance, listener, api) (rate(millrace_request_duration_seconds_count[5m])) > 0.05
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value | humanizePercentage }} of {{ $labels.api }} requests to {{ $labels.instance }} over {{ $labels.listener }} fail"
           description: "millrace_request_errors_total has the errors, and 'millrace why' names refused clients."
       - alert: MillraceCertificateExpiresSoon
-        expr: min by (instance, setting, subject) (millrace_certificate_expiry_days) < 21
+        expr: min by (job, namespace, instance, setting, subject) (millrace_certificate_expiry_days) < 21
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.subject }} on {{ $labels.instance }} expires in {{ $value | printf \"%.0f\" }} days"
           description: "Replace the file in {{ $labels.setting }}; the node needs no restart."
       - alert: MillraceCertificateExpires
-        expr: min by (instance, setting, subject) (millrace_certificate_expiry_days) < 3
+        expr: min by (job, namespace, instance, setting, subject) (millrace_certificate_expiry_days) < 3
         for: 1m
         labels: {severity: critical}
         annotations:

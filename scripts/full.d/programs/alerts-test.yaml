@@ -32,6 +32,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="MillraceGroupWaitsForTransaction", group="held"}', value: 1}
 
+  - name: one of two clusters has no controller
+    interval: 1m
+    input_series:
+      - *running
+      - {series: 'millrace_controller_active{job="events", namespace="shop", instance="1"}', values: 0x5}
+      - {series: 'millrace_controller_active{job="events", namespace="test", instance="2"}', values: 1x5}
+    promql_expr_test:
+      - eval_time: 3m
+        expr: count by (alertname, namespace) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="MillraceNoController", namespace="shop"}', value: 1}
+
   - name: lags are left out
     interval: 1m
     input_series:
