@@ -183,6 +183,24 @@ public final class MirrorTopics {
         behindSinceMs);
   }
 
+  /**
+   * The reason why a mirror would refuse batches that its source takes, unless the link chooses its
+   * limit.
+   */
+  Optional<String> whySmallerLimit(Source.Topic topic) {
+    String name = TopicSettings.MAX_MESSAGE_BYTES.name();
+    return Optional.ofNullable(topic.settings().get(name))
+        .filter(
+            text ->
+                text.matches("[0-9]{1,18}")
+                    && Long.parseLong(text) > maxRequestBytes
+                    && !link.overrides().containsKey(name))
+        .map(
+            text ->
+                "its %s is %s at the source, and %s here; raise socket.request.max.bytes, or give the link an override of %s"
+                    .formatted(name, text, maxRequestBytes, name));
+  }
+
   private String accepted(Setting<?> setting, String text) {
     String value = setting.normalized(text.isEmpty() && setting.hasNone() ? Setting.NONE : text);
     if (setting == TopicSettings.MAX_MESSAGE_BYTES && Integer.parseInt(value) > maxRequestBytes) {

@@ -11,17 +11,32 @@ public final class SourceException extends RuntimeException {
   private static final int MAX_LENGTH = 500;
 
   private final LagCause lagCause;
+  private final boolean isTooLarge;
 
   /**
    * @param sentence may quote the source, so it is cut if it is long
    */
   public SourceException(LagCause lagCause, String sentence) {
+    this(lagCause, sentence, false);
+  }
+
+  private SourceException(LagCause lagCause, String sentence, boolean isTooLarge) {
     super(
         sentence.length() > MAX_LENGTH ? sentence.substring(0, MAX_LENGTH) + "..." : sentence,
         null,
         false,
         false);
     this.lagCause = lagCause;
+    this.isTooLarge = isTooLarge;
+  }
+
+  /** The failure for a reply beyond this node's limit. */
+  public static SourceException tooLarge(String sentence) {
+    return new SourceException(LagCause.INVALID_REPLY, sentence, true);
+  }
+
+  public boolean isTooLarge() {
+    return isTooLarge;
   }
 
   /** Any failure of a stage; one of another kind comes from a reply that made no sense. */

@@ -150,6 +150,8 @@ public final class TopicComparison {
               .formatted(topic.leaderEpochs().size(), mirror.partitions().size()));
     } else if (!due.isEmpty()) {
       behind(name, "it differs in " + String.join(", ", new TreeSet<>(due.keySet())));
+    } else if (choice.whySmallerLimit(topic).isPresent()) {
+      add(name, Verdict.DIFFERENT, choice.whySmallerLimit(topic).orElseThrow());
     } else if (!refused.isEmpty()) {
       add(
           name,

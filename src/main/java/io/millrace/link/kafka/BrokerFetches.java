@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +62,7 @@ final class BrokerFetches {
   /** The last news of each partition in the session, which a reply leaves out if they stand. */
   private final Map<TopicPartition, Range> ranges = new HashMap<>();
 
+  private final OversizedBatches oversized = new OversizedBatches();
   private MemoryBudget.@Nullable Reservation memory;
   private volatile boolean hasMemory;
   private boolean isBusy;
@@ -96,11 +98,14 @@ final class BrokerFetches {
 
   void add(Ask ask) {
     SourceRequest request = ask.request();
-    Ask former =
-        asks.put(
-            new TopicPartition(
-                request.partition().topic().value(), request.partition().partition()),
-            ask);
+    TopicPartition partition =
+        new TopicPartition(request.partition().topic().value(), request.partition().partition());
+    Optional<SourceException> refusal = oversized.refusal(partition, now());
+    if (refusal.isPresent()) {
+      ask.fail(refusal.get());
+      return;
+    }
+    Ask former = asks.put(partition, ask);
     if (former != null) {
       former.fail(new SourceException(LagCause.REPLICAS, "another mirror asks for the partition"));
     }
@@ -141,7 +146,9 @@ final class BrokerFetches {
   private void send() {
     isBusy = true;
     Map<TopicPartition, Ask> sent = new LinkedHashMap<>(asks);
-    asks.clear();
+    Optional<TopicPartition> suspect = oversized.suspectAmong(sent.keySet());
+    suspect.ifPresent(alone -> sent.keySet().retainAll(Set.of(alone)));
+    asks.keySet().removeAll(sent.keySet());
     FetchSessionHandler.Builder next = session.newBuilder(sent.size(), false);
     sent.forEach((partition, ask) -> next.add(partition, entry(ask.request())));
     FetchSessionHandler.FetchRequestData data = next.build();
@@ -170,7 +177,12 @@ final class BrokerFetches {
                 reply -> onReply((FetchResponse) reply.body(), reply.version(), sent, replies))
             .whenComplete(
                 (done, failure) -> {
-                  if (failure != null) {
+                  if (failure == null) {
+                    suspect.ifPresent(oversized::onFetched);
+                  } else {
+                    if (SourceException.of(failure).isTooLarge()) {
+                      oversized.onTooLarge(sent.keySet(), SourceException.of(failure), now());
+                    }
                     session.handleError(failure);
                     sent.values().forEach(ask -> owner.fail(ask, SourceException.of(failure)));
                   }

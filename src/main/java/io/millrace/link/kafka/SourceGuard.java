@@ -45,8 +45,7 @@ final class SourceGuard implements HostResolver, MemoryPool {
   /** The failure of a connection that could not be made, or has just ended. */
   SourceException lost(SourceAddress address) {
     if (refusedBytes > 0) {
-      return new SourceException(
-          LagCause.INVALID_REPLY,
+      return SourceException.tooLarge(
           "%s announced a reply of %s bytes, more than %s (half of link.memory.bytes, or the node's largest batch: see socket.request.max.bytes); if it has no batch of that size, it speaks TLS or is no Kafka listener"
               .formatted(address, refusedBytes, maxReplyBytes));
     }
