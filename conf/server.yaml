@@ -322,6 +322,9 @@
 # Writes log-ins, refusals, changes, and who reads and writes what, to audit/audit.log in data.dir. [boolean, true or false]
 #audit.enable: false
 
+# With audit.enable, writes the audit log to standard output in place of files. [boolean, true or false]
+#audit.stdout: false
+
 # Size at which another file of the audit log is begun. [long, bytes, 1024 or more]
 #audit.file.bytes: 10485760
 

@@ -8,6 +8,8 @@ import io.millrace.model.config.SettingValues;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;
@@ -22,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The audit log: files of JSON lines in the data directory, {@code audit.log} and numbered older
  * ones, which only the owner of the process can read: failed log-ins may have a password in place
- * of a name. Events that do not fit into the queue, or that the disk does not take, are counted,
- * and the next line that is written says how many.
+ * of a name. Standard output can take their place. Events that do not fit into the queue, or that
+ * the disk does not take, are counted, and the next line that is written says how many.
  *
  * <p>Threading: thread-safe; one thread of its own writes.
  */
@@ -39,6 +41,7 @@ final class AuditLog implements AuditTrail, AutoCloseable {
   private final int nodeId;
   private final TimeSource time;
   private final RotatingFile file;
+  private final boolean usesStandardOutput;
   private final BlockingQueue<JsonObject> queue;
   private final AtomicLong lost = new AtomicLong();
   private final Metrics.Counter lostEvents;
@@ -50,6 +53,7 @@ final class AuditLog implements AuditTrail, AutoCloseable {
     this.directory = dataDirectory.resolve("audit");
     this.nodeId = nodeId;
     this.time = time;
+    this.usesStandardOutput = settings.get(SecuritySettings.AUDIT_STDOUT);
     this.file =
         new RotatingFile(
             directory,
@@ -116,7 +120,7 @@ final class AuditLog implements AuditTrail, AutoCloseable {
       try {
         if (next != null) {
           writeLost();
-          file.write(next);
+          write(next);
         } else {
           file.flush();
         }
@@ -137,10 +141,20 @@ final class AuditLog implements AuditTrail, AutoCloseable {
     }
   }
 
+  private void write(JsonObject line) throws IOException {
+    if (!usesStandardOutput) {
+      file.write(line);
+      return;
+    }
+    OutputStream out = ConsoleLogging.standardOutput();
+    out.write((line.encode() + "\n").getBytes(StandardCharsets.UTF_8));
+    out.flush();
+  }
+
   private void writeLost() throws IOException {
     long missing = lost.get();
     if (missing > 0) {
-      file.write(line("lost").put("events", missing));
+      write(line("lost").put("events", missing));
       lost.addAndGet(-missing);
     }
   }

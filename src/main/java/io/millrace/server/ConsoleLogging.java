@@ -10,8 +10,10 @@ import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -144,5 +146,10 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
       context.getLogger(CONNECTIONS).setLevel(Level.OFF);
       context.getLogger(STOPPED_LOOPS).setLevel(Level.OFF);
     }
+  }
+
+  /** Standard output, for the audit log; the node's own log goes to standard error. */
+  static OutputStream standardOutput() {
+    return ConsoleTarget.SystemOut.getStream();
   }
 }

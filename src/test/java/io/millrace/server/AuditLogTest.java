@@ -9,7 +9,10 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.TestLoop;
 import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -103,5 +106,24 @@ class AuditLogTest {
     assertThat(lines("audit.log"))
         .extracting(line -> line.getString("event") + line.getValue("events", ""))
         .containsExactly("lost1", "access");
+  }
+
+  @Test
+  void shouldWriteToStandardOutputInPlaceOfFiles() {
+    // given
+    PrintStream before = System.out;
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
+
+    // when
+    try (AuditLog log = start(Map.of("audit.stdout", "true"))) {
+      log.add(event(1));
+    } finally {
+      System.setOut(before);
+    }
+
+    // then
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"resource\":\"topic:1\"");
+    assertThat(data.resolve("audit")).doesNotExist();
   }
 }

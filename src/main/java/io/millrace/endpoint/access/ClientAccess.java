@@ -25,6 +25,7 @@ import io.millrace.model.group.Reader;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.quota.ClientQuotas;
+import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -247,6 +248,33 @@ public final class ClientAccess {
 
   void auditChange(Object change, boolean allowed) {
     client.audit().onChange(request, change, allowed);
+  }
+
+  /**
+   * Writes a change to the audit log once it is made, or may have been.
+   *
+   * @param resource such as {@code topic:flights}
+   */
+  public <T> Future<T> audited(String resource, String change, Future<T> outcome) {
+    return outcome.andThen(
+        done -> {
+          ErrorCode code =
+              done.succeeded() ? ErrorCode.NONE : StreamException.of(done.cause()).code();
+          if (done.succeeded()
+              || code == ErrorCode.REQUEST_TIMED_OUT
+              || code == ErrorCode.UNKNOWN_OUTCOME) {
+            client.audit().onChange(request, change, resource, done.succeeded() ? "" : code.name());
+          }
+        });
+  }
+
+  /**
+   * Whether a commit from outside a group is audited. In Kafka's protocol, a reset looks like each
+   * commit of a consumer that assigns its own partitions, so only the first counts.
+   */
+  boolean auditsCommit(String group) {
+    return control.journal().isAudited()
+        && (!request.equals("OffsetCommit") || client.audit().isFirstCommit(group));
   }
 
   private Decisions decisions() {

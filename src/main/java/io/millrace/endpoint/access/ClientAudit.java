@@ -68,6 +68,20 @@ final class ClientAudit {
     add(Kind.CHANGE, request, change.toString(), "", allowed, "");
   }
 
+  /** A request has changed a resource, or may have. */
+  void onChange(String request, String change, String resource, String doubt) {
+    add(Kind.CHANGE, request, change, resource, true, doubt);
+  }
+
+  /** Whether this is the first commit for a group in the connection. */
+  boolean isFirstCommit(String group) {
+    return decisions.add(
+        new Decision(
+            Operation.ALTER,
+            "group:" + group.substring(0, Math.min(group.length(), MAX_NAME_LENGTH)),
+            true));
+  }
+
   private void add(
       Kind kind,
       String request,

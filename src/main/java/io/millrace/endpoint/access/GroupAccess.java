@@ -46,6 +46,14 @@ public final class GroupAccess {
           Map.entry(GroupRequest.DeleteOffsets.class, Operation.DELETE),
           Map.entry(GroupRequest.DeleteGroup.class, Operation.DELETE));
 
+  /** The requests of operators that the audit log records, beside resets of committed offsets. */
+  private static final Set<Class<?>> CHANGES =
+      Set.of(
+          GroupRequest.ResetShareOffsets.class,
+          GroupRequest.DeleteShareOffsets.class,
+          GroupRequest.DeleteOffsets.class,
+          GroupRequest.DeleteGroup.class);
+
   private final ClientAccess access;
   private final GroupClient groups;
 
@@ -66,9 +74,27 @@ public final class GroupAccess {
       GroupRequest<R> request, long deadlineNanos) {
     try {
       access.require(operation(request), ResourceType.GROUP, request.groupId());
-      return groups.ask(access.reader().map(request::by).orElse(request), deadlineNanos);
+      GroupClient.Asked<R> asked =
+          groups.ask(access.reader().map(request::by).orElse(request), deadlineNanos);
+      if (CHANGES.contains(request.getClass())
+          || (request instanceof GroupRequest.CommitOffsets commit && !commit.identifiesMember())) {
+        asked.answer().onSuccess(reply -> audit(request, reply));
+      }
+      return asked;
     } catch (StreamException e) {
       return new Refused<>(Future.failedFuture(e));
+    }
+  }
+
+  private void audit(GroupRequest<?> request, GroupReply reply) {
+    boolean isMade = !reply.error().isError();
+    if (isMade && reply instanceof GroupReply.OffsetsCommitted committed) {
+      isMade =
+          committed.partitions().stream().anyMatch(each -> !each.error().isError())
+              && access.auditsCommit(request.groupId());
+    }
+    if (isMade) {
+      access.auditChange(request, true);
     }
   }
 

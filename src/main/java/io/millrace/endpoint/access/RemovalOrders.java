@@ -24,11 +24,13 @@ public final class RemovalOrders {
           "(topic\\.defaults\\.)?((local\\.)?retention\\.(ms|bytes)|cleanup\\.policy|remote\\.storage\\.enable|file\\.delete\\.delay\\.ms)|log\\.trash\\..*");
   private static final int MAX_WORDS_LENGTH = 500;
 
+  private final ClientAccess access;
   private final AccessControl control;
   private final String client;
   private final long givenMs;
 
   RemovalOrders(ClientAccess access, AccessControl control) {
+    this.access = access;
     this.control = control;
     this.client = access.identity().principal() + " at " + access.address();
     this.givenMs = control.time().wallClockMs();
@@ -40,18 +42,28 @@ public final class RemovalOrders {
    * @param start completes with the new log start offset
    */
   public Future<Long> noteDeletion(TopicName topic, int partition, Future<Long> start) {
-    return start.andThen(
-        done -> {
-          if (done.succeeded()) {
-            JournalEntry.Event event =
-                JournalEntry.order(givenMs, topic.value(), "deleted the records", client).event();
-            control
-                .journal()
-                .onOrder(new JournalEntry(givenMs, givenMs, event, partition, 0, done.result()));
-          } else {
-            note(topic.value(), "deleted records", done);
-          }
-        });
+    return start
+        .transform(
+            done ->
+                access.audited(
+                    "topic:" + topic,
+                    "DeleteRecords[partition=%s, beforeOffset=%s]"
+                        .formatted(partition, done.succeeded() ? done.result() : "unknown"),
+                    start))
+        .andThen(
+            done -> {
+              if (done.succeeded()) {
+                JournalEntry.Event event =
+                    JournalEntry.order(givenMs, topic.value(), "deleted the records", client)
+                        .event();
+                control
+                    .journal()
+                    .onOrder(
+                        new JournalEntry(givenMs, givenMs, event, partition, 0, done.result()));
+              } else {
+                note(topic.value(), "deleted records", done);
+              }
+            });
   }
 
   /** Notes a command for the controller, if it can remove records. */

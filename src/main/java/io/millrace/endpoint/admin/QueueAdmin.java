@@ -166,25 +166,29 @@ public final class QueueAdmin {
           ErrorCode.INVALID_REQUEST,
           "a claim needs a range of at most %s offsets".formatted(ShareInspection.MAX_RECORDS));
     }
-    return (claims ? claimed(range) : chosen(group, range, READ))
-        .compose(
-            chosen ->
-                finder.find(
-                    group,
-                    chosen,
-                    id ->
-                        new ShareInspection(
-                            id,
-                            range.firstOffset(),
-                            range.lastOffset(),
-                            0,
-                            false,
-                            action,
-                            deliveryCount,
-                            claim),
-                    0,
-                    services.requestDeadline()))
-        .map(all -> claims ? all.stream().map(QueueAdmin::withoutFigures).toList() : all);
+    Future<List<QueuePartition>> changed =
+        (claims ? claimed(range) : chosen(group, range, READ))
+            .compose(
+                chosen ->
+                    finder.find(
+                        group,
+                        chosen,
+                        id ->
+                            new ShareInspection(
+                                id,
+                                range.firstOffset(),
+                                range.lastOffset(),
+                                0,
+                                false,
+                                action,
+                                deliveryCount,
+                                claim),
+                        0,
+                        services.requestDeadline()))
+            .map(all -> claims ? all.stream().map(QueueAdmin::withoutFigures).toList() : all);
+    return claims
+        ? changed
+        : access.audited("group:" + group, "DeadLetters[%s, %s]".formatted(action, range), changed);
   }
 
   /** The partition of a claim, whose client may have no right to describe the queue. */
@@ -285,15 +289,19 @@ public final class QueueAdmin {
   /** Finishes the records that no worker has; each partition has its own result. */
   public Future<List<QueuePartition>> purge(String group, QueueRange range) {
     access.require(READ, GROUP, group);
-    return chosen(group, range, READ)
-        .compose(
-            chosen ->
-                finder.find(
-                    group,
-                    chosen,
-                    id -> new ShareInspection(id, range.firstOffset(), range.lastOffset(), 0, true),
-                    0,
-                    services.requestDeadline()));
+    Future<List<QueuePartition>> purged =
+        chosen(group, range, READ)
+            .compose(
+                chosen ->
+                    finder.find(
+                        group,
+                        chosen,
+                        id ->
+                            new ShareInspection(
+                                id, range.firstOffset(), range.lastOffset(), 0, true),
+                        0,
+                        services.requestDeadline()));
+    return access.audited("group:" + group, "PurgeQueue[" + range + "]", purged);
   }
 
   /**

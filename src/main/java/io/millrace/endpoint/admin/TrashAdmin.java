@@ -67,7 +67,9 @@ public final class TrashAdmin {
           ErrorCode.INVALID_REQUEST, "a purge needs either a topic or all=true");
     }
     RemovalOrders orders = access.orders();
-    return ask(topic, true).andThen(done -> orders.note(topic, "purged the trash", done));
+    return access
+        .audited("topic:" + (isAll ? "*" : topic), "PurgeTrash", ask(topic, true))
+        .andThen(done -> orders.note(topic, "purged the trash", done));
   }
 
   private Future<TrashListing> ask(String topic, boolean purges) {

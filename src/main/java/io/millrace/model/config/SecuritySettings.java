@@ -97,6 +97,9 @@ public final class SecuritySettings {
           .doc(
               "Writes log-ins, refusals, changes, and who reads and writes what, to audit/audit.log"
                   + " in data.dir.");
+  public static final Setting<Boolean> AUDIT_STDOUT =
+      Setting.bool("audit.stdout", false)
+          .doc("With audit.enable, writes the audit log to standard output in place of files.");
   public static final Setting<Long> AUDIT_FILE_BYTES =
       Setting.longInteger("audit.file.bytes", 10_485_760, 1_024, Long.MAX_VALUE)
           .doc("Size at which another file of the audit log is begun.");
