@@ -6,6 +6,7 @@ import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.model.NodeId;
 import io.millrace.model.ShellCommand;
+import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -21,14 +22,14 @@ import java.util.TreeMap;
  * @param path of the directory, absolute
  * @param totalBytes the size of its file system; 0 if unknown
  * @param usableBytes what can still be written
- * @param recordBytes the size of all logs in it
+ * @param topicBytes the size of the logs in it, by topic
  * @param offline the replicas whose log cannot be opened or whose disk failed, each with the reason
  */
 public record DiskStatus(
     String path,
     long totalBytes,
     long usableBytes,
-    long recordBytes,
+    Map<TopicName, Long> topicBytes,
     Map<TopicPartition, String> offline) {
   private static final int NEARLY_FULL_PERCENT = 90;
 
@@ -84,7 +85,20 @@ public record DiskStatus(
   }
 
   private Problem full(NodeId node, long usedPercent) {
+    long recordBytes = topicBytes.values().stream().mapToLong(Long::longValue).sum();
+    List<Map.Entry<TopicName, Long>> largest =
+        topicBytes.entrySet().stream()
+            .filter(each -> !each.getKey().isInternal() && each.getValue() > 0)
+            .sorted(Map.Entry.<TopicName, Long>comparingByValue().reversed())
+            .limit(MAX_SHOWN)
+            .toList();
     long otherBytes = Math.max(0, totalBytes - usableBytes - recordBytes);
+    List<Evidence> evidence = new ArrayList<>();
+    evidence.add(new Evidence("free", bytes(usableBytes) + " of " + bytes(totalBytes)));
+    evidence.add(new Evidence("records", bytes(recordBytes)));
+    evidence.add(new Evidence("other files", bytes(otherBytes)));
+    largest.forEach(
+        each -> evidence.add(new Evidence("topic " + each.getKey(), bytes(each.getValue()))));
     return new Problem(
         Kind.DISK_FULL,
         List.of("node " + node),
@@ -96,12 +110,16 @@ public record DiskStatus(
             ? "Most of what is on it, %s, is not Millrace's, or is in offline or set-aside replicas."
                 .formatted(bytes(otherBytes))
             : "Its topics keep %s of records.".formatted(bytes(recordBytes)),
-        List.of(
-            new Evidence("free", bytes(usableBytes) + " of " + bytes(totalBytes)),
-            new Evidence("records", bytes(recordBytes)),
-            new Evidence("other files", bytes(otherBytes))),
-        "Free some space on that machine, or keep records for a shorter time (retention.ms,"
-            + " retention.bytes of the largest topics). The node goes on by itself within seconds.",
+        evidence,
+        "Enlarge the disk, or delete records. Writes resume within seconds. A lower retention.ms or retention.bytes frees only whole segments"
+            + " (segment.bytes, 1 GiB by default), and retention.bytes never frees a partition's newest one."
+            + largest.stream()
+                .findFirst()
+                .map(
+                    top ->
+                        " Deleting topic %s, or all its records with 'millrace topic delete-records', frees %s."
+                            .formatted(top.getKey(), bytes(top.getValue())))
+                .orElse(""),
         otherBytes > recordBytes ? ShellCommand.of("df -h", path) : "millrace topic list",
         List.of(Resource.CLUSTER));
   }

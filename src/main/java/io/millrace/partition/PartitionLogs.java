@@ -182,6 +182,11 @@ public interface PartitionLogs {
   /** Notes the present size of an open log, for the limits of the trash. Does not block. */
   default void onSize(PartitionId id, long sizeBytes) {}
 
+  /** Whether at most a tenth of the disk is free. */
+  default boolean isNearlyFull() {
+    return false;
+  }
+
   /** The task that applies the limits of the node's trash, if needed; one shard runs it. */
   default Optional<LogTask<Boolean>> maintainTrash() {
     return Optional.empty();

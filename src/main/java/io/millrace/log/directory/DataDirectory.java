@@ -77,7 +77,8 @@ public final class DataDirectory implements Closeable {
     this.trash = new Trash(guarded, path);
     this.keyHistory = new KeyHistoryFolder(volume, path, PartitionDirectory::parseId);
     this.spareSpace = () -> keyHistory.release() || trash.release();
-    this.disk = new ReclaimingDisk(guarded, spareSpace);
+    ReclaimingDisk reclaiming = new ReclaimingDisk(guarded, spareSpace, path);
+    this.disk = reclaiming;
     this.path = path;
     this.machine = machine;
     this.lock = lock;
@@ -87,7 +88,7 @@ public final class DataDirectory implements Closeable {
       throw new IOException(
           "it has partitions but no " + DirectoryIdentity.FILE + "; restore that file");
     }
-    this.reserve = new ReserveFile(disk, path);
+    this.reserve = reclaiming.reserve();
     this.checkpoints = new Checkpoints(disk, path, partitions, reserve, identity.isPresent());
     this.kept = new KeptDirectories(disk, path, partitions, checkpoints);
     Optional<PreviousStop> marked = RunningMarker.read(disk, path, machine.bootId());

@@ -8,18 +8,43 @@ import io.millrace.model.SpareSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** A disk on which a write fails for lack of space only when no spare space is left. */
 final class ReclaimingDisk extends ForwardingDisk {
-  private final SpareSpace spare;
+  /** The small files that must be synced before retention can delete a log's newest segment. */
+  private static final Pattern NEEDED_BY_RETENTION =
+      Pattern.compile("(leader-epoch|\\d+\\.(producers|index|timeindex|txnindex))(\\.tmp)?");
 
-  ReclaimingDisk(Disk disk, SpareSpace spare) {
+  private final SpareSpace spare;
+  private final ReserveFile reserve;
+
+  ReclaimingDisk(Disk disk, SpareSpace spare, Path directory) {
     super(disk);
     this.spare = spare;
+    this.reserve = new ReserveFile(this, directory);
+  }
+
+  ReserveFile reserve() {
+    return reserve;
   }
 
   private void retry(SpareSpace.Write write) throws IOException {
     spare.retry(write, DiskFullException.class::isInstance);
+  }
+
+  private void retry(Path file, SpareSpace.Write write) throws IOException {
+    while (true) {
+      try {
+        retry(write);
+        return;
+      } catch (DiskFullException e) {
+        if (!NEEDED_BY_RETENTION.matcher(String.valueOf(file.getFileName())).matches()
+            || !reserve.lendBlock()) {
+          throw e;
+        }
+      }
+    }
   }
 
   @Override
@@ -28,10 +53,10 @@ final class ReclaimingDisk extends ForwardingDisk {
       return super.open(file, false);
     }
     try {
-      return new WritableFile(super.open(file, true));
+      return new WritableFile(file, super.open(file, true));
     } catch (DiskFullException e) {
-      retry(() -> super.open(file, true).close());
-      return new WritableFile(super.open(file, true));
+      retry(file, () -> super.open(file, true).close());
+      return new WritableFile(file, super.open(file, true));
     }
   }
 
@@ -54,8 +79,11 @@ final class ReclaimingDisk extends ForwardingDisk {
   }
 
   private final class WritableFile extends ForwardingFile {
-    WritableFile(DiskFile file) {
+    private final Path path;
+
+    WritableFile(Path path, DiskFile file) {
       super(file);
+      this.path = path;
     }
 
     @Override
@@ -64,7 +92,7 @@ final class ReclaimingDisk extends ForwardingDisk {
       try {
         super.write(source, position);
       } catch (DiskFullException e) {
-        retry(() -> super.write(source.position(start), position));
+        retry(path, () -> super.write(source.position(start), position));
       }
     }
   }

@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 
 /**
  * The file {@code reserve}, which holds some space for the writes that must succeed on a full disk:
- * checkpoints, and those of a start. Its content means nothing, and is synced only so that a power
- * loss does not free the space.
+ * checkpoints, those of a start, and those that retention waits for. Its content means nothing, and
+ * is synced only so that a power loss does not free the space.
  *
  * <p>Threading: safe from any thread; blocking.
  */
@@ -21,6 +21,7 @@ public final class ReserveFile {
   public static final String NAME = "reserve";
 
   private static final int STEP_BYTES = 64 * 1024;
+  private static final int BLOCK_BYTES = 4 * 1024;
 
   /** A disk with less room counts as full at a start. */
   private static final int START_BYTES = 4 * STEP_BYTES;
@@ -65,6 +66,22 @@ public final class ReserveFile {
       }
       isShort = wantedBytes > 0;
     }
+  }
+
+  /** Frees one block, unless only the half for checkpoints is left; returns whether it did. */
+  synchronized boolean lendBlock() throws IOException {
+    if (wantedBytes == 0 || !disk.exists(path)) {
+      return false;
+    }
+    try (DiskFile file = disk.open(path, true)) {
+      long rest = file.size() - BLOCK_BYTES;
+      if (rest < wantedBytes / 2) {
+        return false;
+      }
+      file.truncate(rest);
+    }
+    isShort = true;
+    return true;
   }
 
   /** Takes back the space that was released, as far as there is room. */

@@ -1,6 +1,7 @@
 package io.millrace.partition.storage;
 
 import io.millrace.log.AtomicFile;
+import io.millrace.log.Disk;
 import io.millrace.log.Journal;
 import io.millrace.log.KeyHistoryFolder;
 import io.millrace.log.LogTask;
@@ -231,6 +232,12 @@ public final class DirectoryLogs implements PartitionLogs {
   @Override
   public void onSize(PartitionId id, long sizeBytes) {
     directory.trash().onLogSize(id, sizeBytes);
+  }
+
+  @Override
+  public boolean isNearlyFull() {
+    Disk.Space space = directory.disk().space(directory.path());
+    return space.usableBytes() <= space.totalBytes() / 10;
   }
 
   @Override

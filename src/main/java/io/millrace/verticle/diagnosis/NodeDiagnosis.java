@@ -22,13 +22,13 @@ import io.millrace.diagnosis.TrafficHistory.Counts;
 import io.millrace.diagnosis.TransactionRules;
 import io.millrace.model.Lease;
 import io.millrace.model.Metrics;
+import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.verticle.NodeReportVerticle.Source;
 import io.millrace.verticle.diagnosis.GroupExaminer.Examined;
-import io.millrace.verticle.shard.TopicMeters.Totals;
 import io.vertx.core.Future;
 import java.io.File;
 import java.io.IOException;
@@ -356,7 +356,8 @@ public final class NodeDiagnosis {
 
   private DiskStatus disk() throws IOException {
     FileStore store = Files.getFileStore(node.data());
-    long recordBytes = node.topics().totals().values().stream().mapToLong(Totals::sizeBytes).sum();
+    Map<TopicName, Long> topicBytes = new HashMap<>();
+    node.topics().totals().forEach((topic, totals) -> topicBytes.put(topic, totals.sizeBytes()));
     ClusterImage image = node.clients().image();
     Map<TopicPartition, String> offline = new HashMap<>();
     node.offline()
@@ -372,7 +373,7 @@ public final class NodeDiagnosis {
         node.data().toAbsolutePath().toString(),
         store.getTotalSpace(),
         store.getUsableSpace(),
-        recordBytes,
+        topicBytes,
         offline);
   }
 

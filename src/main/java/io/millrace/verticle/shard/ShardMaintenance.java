@@ -181,8 +181,9 @@ final class ShardMaintenance implements ShardListener {
       lastCheckpointNanos = now;
       checkpoint();
     }
-    if (now - lastRetentionNanos
-        >= nanos(broker.get(LogSettings.LOG_RETENTION_CHECK_INTERVAL_MS))) {
+    // On a full disk, writes wait for the space that a shorter retention or a deletion frees.
+    if (now - lastRetentionNanos >= nanos(broker.get(LogSettings.LOG_RETENTION_CHECK_INTERVAL_MS))
+        || logs.isNearlyFull()) {
       lastRetentionNanos = now;
       retention.due(time.wallClockMs()).forEach(this::retain);
       afterRetention.accept(hosted.values());
