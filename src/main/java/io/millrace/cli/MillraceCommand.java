@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.kafka.KafkaTopicsCommand;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.BearerToken;
@@ -151,6 +152,7 @@ public final class MillraceCommand {
     commands.put("bench", BenchCommand::new);
     commands.put("log", LogCommand::new);
     commands.put("verify", VerifyCommand::new);
+    commands.put("kafka-topics", KafkaTopicsCommand::new);
     commands.put("version", VersionCommand::new);
     commands.put("completion", () -> new CompletionCommand(() -> commandLine(starter)));
     commands.put(HELP, HelpCommand::new);

@@ -221,6 +221,7 @@ final class PackagePlan {
                   "restores a cluster or a topic from the object store or the trash")
               .importing(
                   "bus.*",
+                  "share",
                   "verticle",
                   "partition.storage",
                   "tier",
@@ -229,7 +230,7 @@ final class PackagePlan {
                   "model.*")
               .using(VERTX_CORE),
           row("verticle.backup", "writes the backup, sweeps the store, and reports on both")
-              .importing("bus.*", "diagnosis", "tier", "tier.backup", "record", "model.*")
+              .importing("bus.*", "share", "diagnosis", "tier", "tier.backup", "record", "model.*")
               .using(VERTX_CORE),
           // Knows no type of coordinator, so neither group nor model.group.
           row("verticle.coordinator", "the runtime that loads and drives coordinators of any type")
@@ -469,12 +470,16 @@ final class PackagePlan {
           row("cli.input", "records out of files as people save them")
               .importing("model")
               .using(JSON, CSV, ZSTD),
+          row("cli.kafka", "Kafka's tools, for the image")
+              .importing("model.*")
+              .using(TERMINAL, KAFKA_CLIENTS),
           row("cli.apply", "a cluster as one file: export, plan and apply")
               .importing("client", "schema.format", "model.*")
               .using(YAML, VERTX_CORE),
           row("cli", "the commands")
               .importing(
                   "cli.apply",
+                  "cli.kafka",
                   "cli.input",
                   "workload",
                   "checker",

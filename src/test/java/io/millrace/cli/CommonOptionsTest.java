@@ -36,9 +36,9 @@ class CommonOptionsTest {
           "--validate-only",
           "--dry-run");
 
-  /** The commands that talk to no cluster. */
+  /** The commands that talk to no cluster, or only to Kafka's port. */
   private static final String LOCAL =
-      "millrace (serve|version|completion|help|log .*|node (backup|rejoin)|profile .*|cluster recover|verify check)";
+      "millrace (serve|kafka-topics|version|completion|help|log .*|node (backup|rejoin)|profile .*|cluster recover|verify check)";
 
   private static Stream<CommandSpec> leaves(CommandLine command) {
     return command.getSubcommands().isEmpty()
