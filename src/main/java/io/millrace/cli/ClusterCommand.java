@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
       ClusterMovesCommand.class,
       ClusterAcceptLossCommand.class,
       ClusterRecoverCommand.class,
+      ClusterBackupCommand.class,
       RestoreCommand.OfCluster.class,
       ClaimStoreCommand.class
     },
@@ -36,7 +37,7 @@ import picocli.CommandLine.Parameters;
 final class ClusterCommand extends CommandGroup {
   ClusterCommand() {
     super(
-        "status, nodes, can-stop, drain, moves, forget, rebalance, accept-loss, recover, restore, require-login or"
+        "status, nodes, can-stop, drain, moves, forget, rebalance, accept-loss, recover, backup, restore, require-login or"
             + " renew-ticket-key");
   }
 
@@ -58,10 +59,12 @@ final class ClusterCommand extends CommandGroup {
     if (output.isJson()) {
       JsonObject json = json(health.cluster());
       health.warning().ifPresent(warning -> json.put("warning", warning));
+      health.backupMs().ifPresent(ms -> json.put("backupMs", ms));
       print((check ? json.put("faults", new JsonArray(faults)) : json).encode());
     } else {
       health.warning().ifPresent(this::print);
       lines(health.cluster()).forEach(this::print);
+      health.backupMs().ifPresent(ms -> print("last backup: " + ClusterBackupCommand.time(ms)));
       if (health.cluster().controller() >= 0 && health.cluster().nodes().size() > 1) {
         ClusterMovesCommand.status(client).forEach(this::print);
       }

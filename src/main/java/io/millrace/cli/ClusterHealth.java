@@ -11,8 +11,13 @@ import java.util.Optional;
 /**
  * The health of a cluster's nodes and partitions. Groups, clients and transactions do not count.
  */
-record ClusterHealth(ClusterDetails cluster, List<ProblemDetails> problems) {
+record ClusterHealth(
+    ClusterDetails cluster, List<ProblemDetails> problems, Optional<Long> backupMs) {
   private static final String NO_CONTROLLER = "no-controller:";
+
+  ClusterHealth(ClusterDetails cluster, List<ProblemDetails> problems) {
+    this(cluster, problems, Optional.empty());
+  }
 
   /**
    * Asks a broker.
@@ -23,7 +28,11 @@ record ClusterHealth(ClusterDetails cluster, List<ProblemDetails> problems) {
     try (AdminSession session = new AdminSession(client)) {
       ClusterDetails cluster = AdminSession.await(session.admin().describeCluster());
       return new ClusterHealth(
-          cluster, withProblems || cluster.controller() < 0 ? problems(session) : List.of());
+          cluster,
+          withProblems || cluster.controller() < 0 ? problems(session) : List.of(),
+          AdminSession.unless(
+                  ErrorCode.UNSUPPORTED_VERSION, session.admin().cluster().lastBackupMs())
+              .filter(ms -> ms >= 0));
     }
   }
 

@@ -175,7 +175,7 @@ final class ConfigCommand extends CommandGroup {
       boolean dryRun = deletion.isDryRun();
       if (id == SettingsAdmin.CLUSTER
           && changes.keySet().stream().anyMatch(DELETING.asPredicate())) {
-        deletion.confirm(session.admin().previews().ofClusterSettings(changes));
+        deletion.confirm(session.admin(), session.admin().previews().ofClusterSettings(changes));
       }
       int changed = AdminSession.await(settings.alter(id, changes, dryRun));
       deletion.onChanged();

@@ -41,7 +41,7 @@ final class DeletionOptions {
    *
    * @throws StreamException if the user declines
    */
-  boolean confirm(Future<List<DeletionPreview>> preview) throws InterruptedException {
+  boolean confirm(Admin admin, Future<List<DeletionPreview>> preview) throws InterruptedException {
     List<String> lines;
     try {
       lines = lines(dryRun ? "would delete" : "deletes", AdminSession.await(preview));
@@ -50,6 +50,13 @@ final class DeletionOptions {
         throw e;
       }
       lines = List.of("what this deletes is not known: " + e.getMessage());
+    }
+    if (preview.succeeded()) {
+      for (DeletionPreview each : preview.result()) {
+        if (!each.topic().isEmpty()) {
+          warnOfNoUndo(admin, new TopicName(each.topic()));
+        }
+      }
     }
     if (dryRun) {
       (lines.isEmpty() ? List.of("would delete no records now") : lines)
@@ -67,11 +74,24 @@ final class DeletionOptions {
     return true;
   }
 
-  /** As {@link #confirm}, for a command whose purpose is to delete: it tells a script nothing. */
+  /** As {@link #confirm}, for a command whose purpose is to delete: it only warns a script. */
   boolean confirmRecords(Admin admin, TopicName topic, Map<Integer, Long> beforeOffsets)
       throws InterruptedException {
-    boolean isShown = dryRun || asks();
-    return !isShown || confirm(admin.previews().ofRecords(topic, beforeOffsets));
+    if (dryRun || asks()) {
+      return confirm(admin, admin.previews().ofRecords(topic, beforeOffsets));
+    }
+    warnOfNoUndo(admin, topic);
+    return true;
+  }
+
+  /**
+   * A failure is left to the change itself, which may need other rights, or meet an earlier
+   * release.
+   */
+  private void warnOfNoUndo(Admin admin, TopicName topic) throws InterruptedException {
+    List<String> warnings =
+        AdminSession.await(admin.previews().undoWarnings(topic).otherwise(List.of()));
+    tell(warnings.stream().map(warning -> "warning: " + warning).toList());
   }
 
   /** Tells those who were not asked what goes, now that the broker has accepted the change. */

@@ -271,6 +271,7 @@ final class TopicCommand extends CommandGroup {
     try (AdminSession session = new AdminSession(client)) {
       TopicName name = new TopicName(topic);
       if (!deletion.confirm(
+          session.admin(),
           changes.isEmpty()
               ? Future.succeededFuture(List.of())
               : session.admin().previews().ofTopicSettings(name, changes))) {

@@ -1,5 +1,7 @@
 package io.millrace.client;
 
+import io.millrace.model.BackupProgress;
+import io.millrace.model.ClusterOutline;
 import io.millrace.model.LossReport;
 import io.millrace.model.MoveProgress;
 import io.millrace.model.RemovalReport;
@@ -11,17 +13,23 @@ import io.millrace.model.TopicRestoreReport;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
+import io.millrace.protocol.stream.message.BackupDescribed;
+import io.millrace.protocol.stream.message.BackupRequested;
 import io.millrace.protocol.stream.message.CheckNodeStop;
 import io.millrace.protocol.stream.message.ClaimStore;
+import io.millrace.protocol.stream.message.DescribeBackup;
 import io.millrace.protocol.stream.message.DescribeMoves;
+import io.millrace.protocol.stream.message.DescribeOutline;
 import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MoveDescription;
 import io.millrace.protocol.stream.message.MovesDescribed;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
 import io.millrace.protocol.stream.message.NodeStopChecked;
+import io.millrace.protocol.stream.message.OutlineDescribed;
 import io.millrace.protocol.stream.message.RecordsRestored;
 import io.millrace.protocol.stream.message.RemoveNode;
+import io.millrace.protocol.stream.message.RequestBackup;
 import io.millrace.protocol.stream.message.RestoreCluster;
 import io.millrace.protocol.stream.message.RestoreRecords;
 import io.millrace.protocol.stream.message.RestoreTopic;
@@ -31,6 +39,7 @@ import io.millrace.protocol.stream.message.StoreClaimed;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The requests of an {@link Admin} that change which nodes hold the data, or restore it. They fail
@@ -43,12 +52,16 @@ public final class ClusterAdmin {
   private final AdminRequests.OfFeature maintenance;
   private final AdminRequests.OfFeature restores;
   private final AdminRequests.OfFeature claims;
+  private final AdminRequests.OfFeature backups;
+  private final AdminRequests.OfFeature outlines;
   private final AdminRequests.OfFeature recordRestores;
 
   ClusterAdmin(AdminRequests requests) {
     this.maintenance = requests.requiring(Features.MAINTENANCE, "this request");
     this.requests = requests.requiring(Features.SAFE_OPERATIONS, "this request");
     this.restores = requests.requiring(Features.RESTORE, "restores");
+    this.backups = requests.requiring(Features.BACKUPS, "requests about backups");
+    this.outlines = requests.requiring(Features.OUTLINE, "outlines of the cluster");
     this.claims = requests.requiring(Features.STORE_CLAIMS, "claims of an object store");
     this.recordRestores =
         requests.requiring(Features.RESTORE_RECORDS, "restores with a time or a source");
@@ -273,5 +286,47 @@ public final class ClusterAdmin {
         true,
         NodeStopChecked.class,
         reply -> List.copyOf(reply.getReasons()));
+  }
+
+  /**
+   * Requests a backup of all that is acknowledged now. Repeat the call about once a second until it
+   * is done.
+   *
+   * @param backupId new for each backup, such as a UUID, and the same in each repetition
+   * @return fails with POLICY_VIOLATION if the cluster writes no backups
+   */
+  public Future<BackupProgress> backUp(String backupId) {
+    return backups.ask(
+        id -> new RequestBackup(id, backupId),
+        true,
+        BackupRequested.class,
+        reply ->
+            new BackupProgress(
+                reply.getDone(),
+                reply.getBackupMs(),
+                reply.getWaitsFor(),
+                List.copyOf(reply.getUncovered()),
+                reply.getUncoveredCount()));
+  }
+
+  /** Finds the time of the newest backup; -1 if none is known. */
+  public Future<Long> lastBackupMs() {
+    return backups.ask(
+        DescribeBackup::new, true, BackupDescribed.class, BackupDescribed::getBackupMs);
+  }
+
+  /** Finds the facts that an export needs beside the list of topics. */
+  public Future<ClusterOutline> outline() {
+    return outlines.ask(
+        DescribeOutline::new,
+        true,
+        OutlineDescribed.class,
+        reply ->
+            new ClusterOutline(
+                reply.getNodes(),
+                reply.getRegistry(),
+                reply.getPartial(),
+                Set.copyOf(reply.getAutomaticFactors()),
+                Set.copyOf(reply.getHiddenSettings())));
   }
 }

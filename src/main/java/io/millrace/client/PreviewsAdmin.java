@@ -3,10 +3,12 @@ package io.millrace.client;
 import io.millrace.model.DeletionPreview;
 import io.millrace.model.TopicName;
 import io.millrace.protocol.stream.Features;
+import io.millrace.protocol.stream.message.CheckUndo;
 import io.millrace.protocol.stream.message.NewStart;
 import io.millrace.protocol.stream.message.PreviewDeletion;
 import io.millrace.protocol.stream.message.PreviewSettings;
 import io.millrace.protocol.stream.message.Previewed;
+import io.millrace.protocol.stream.message.UndoChecked;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +22,10 @@ import java.util.Map;
  */
 public final class PreviewsAdmin {
   private final AdminRequests.OfFeature requests;
+  private final AdminRequests.OfFeature undo;
 
   PreviewsAdmin(AdminRequests requests) {
+    this.undo = requests.requiring(Features.UNDO_CHECKS, "checks of the trash");
     this.requests = requests.requiring(Features.PREVIEWS, "previews of deletions");
   }
 
@@ -41,6 +45,17 @@ public final class PreviewsAdmin {
         true,
         Previewed.class,
         PreviewsAdmin::previews);
+  }
+
+  /**
+   * Finds the reasons why a deletion from a topic could not be undone from the trash, as sentences.
+   */
+  public Future<List<String>> undoWarnings(TopicName topic) {
+    return undo.ask(
+        id -> new CheckUndo(id, topic.value()),
+        true,
+        UndoChecked.class,
+        reply -> List.copyOf(reply.getWarnings()));
   }
 
   /** Previews {@link Admin#alterTopic}. */

@@ -96,6 +96,7 @@ public record Problem(
         "nodes keep records that no leader has confirmed"),
     UNNAMED_FOLDERS("the object store has unnamed folders", "nodes find unnamed folders"),
     NO_BACKUP("there is no backup", "nodes find no backup"),
+    UNRESTORED_BACKUP("the object store has a backup to restore", "nodes find a backup to restore"),
     NODE_UNKNOWN("a node was not examined", "nodes were not examined"),
     OPEN_TRANSACTION("a transaction hangs", "transactions hang"),
     REBALANCES_OFTEN("a group rebalances again and again", "groups rebalance again and again"),
@@ -156,6 +157,7 @@ public record Problem(
               || this == UNNAMED_FOLDERS
               || this == UNCONFIRMED_RECORDS
               || this == NO_BACKUP
+              || this == UNRESTORED_BACKUP
               || this == ADVERTISED_ADDRESS
               || this == KEY_SCANS
               || this == DRAINING

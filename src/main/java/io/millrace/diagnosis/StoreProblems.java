@@ -17,11 +17,14 @@ import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TierOwner;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -32,13 +35,19 @@ public final class StoreProblems implements ProblemSource {
   private final NodeId self;
   private final SettingValues settings;
   private final Supplier<StoreStatus> statuses;
+  private final Function<ClusterImage, OptionalLong> foreignBackupMs;
   private final TimeSource time;
 
   public StoreProblems(
-      NodeId self, SettingValues settings, Supplier<StoreStatus> statuses, TimeSource time) {
+      NodeId self,
+      SettingValues settings,
+      Supplier<StoreStatus> statuses,
+      Function<ClusterImage, OptionalLong> foreignBackupMs,
+      TimeSource time) {
     this.self = self;
     this.settings = settings;
     this.statuses = statuses;
+    this.foreignBackupMs = foreignBackupMs;
     this.time = time;
   }
 
@@ -231,6 +240,18 @@ public final class StoreProblems implements ProblemSource {
     } else if (owner.isReadOnly()) {
       return noBackup("it was restored with --read-only", "Use it only to rehearse or to read.");
     } else if (hasUrl && status.backup().isEmpty()) {
+      OptionalLong foundMs = foreignBackupMs.apply(image);
+      if (foundMs.isPresent()) {
+        return Optional.of(
+            problem(
+                Kind.UNRESTORED_BACKUP,
+                List.of(),
+                "The object store has a backup of %s, which is not restored."
+                    .formatted(Instant.ofEpochSecond(foundMs.getAsLong() / 1_000)),
+                "another cluster has written it, or this one before it lost its disks",
+                List.of(),
+                "To continue from it, run 'millrace cluster restore' before any topic is created. For a new cluster, choose another remote.storage.url."));
+      }
       return noBackup(
           "no topic is tiered, so nothing is written to the object store",
           "Set remote.storage.enable=true for the topics that a restore must bring back.");

@@ -72,6 +72,9 @@ public enum Feature {
 
   /** Topics may have a key history index, and reads may name the keys that they want. */
   KEY_HISTORY(9),
+
+  /** Backups can be requested, and have the finished jobs of queues. */
+  REQUESTED_BACKUPS(9),
   /**
    * Checkpoints mark synced replicas and unacknowledged tails; fetches and registrations name the
    * former.

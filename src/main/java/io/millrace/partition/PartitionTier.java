@@ -6,6 +6,7 @@ import io.millrace.log.PartitionLog.TimestampOffset;
 import io.millrace.log.ReadOutcome;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.StoreStall;
 import io.millrace.model.config.Setting;
@@ -405,6 +406,23 @@ public final class PartitionTier {
       current.onNeededByQueues(offset);
       partition.changed();
     }
+  }
+
+  /**
+   * Makes all records due for their upload, and returns the log's end: with acks=1, those above the
+   * high watermark are acknowledged too.
+   */
+  public OffsetResult uploadToEnd() {
+    OffsetResult latest = partition.reader().latest(Isolation.UNCOMMITTED);
+    if (latest.error() != ErrorCode.NONE) {
+      return latest;
+    }
+    PartitionUploads current = attached == null ? null : uploads();
+    if (current != null) {
+      current.wantEnd(log.endOffset());
+      partition.changed();
+    }
+    return new OffsetResult(ErrorCode.NONE, "", log.endOffset(), -1, -1, startOffset(), -1);
   }
 
   /** Raises it soon, and tries again for as long as this replica leads. */

@@ -66,6 +66,9 @@ final class PartitionUploads {
   private boolean isRaisingStart;
   private long wantedStart;
 
+  /** The offset below which records do not wait for the interval. */
+  private long wantedEnd;
+
   /** The first offset that a queue may need. It serves one check, since a reset can lower it. */
   private long neededOffset;
 
@@ -190,6 +193,10 @@ final class PartitionUploads {
     neededOffset = offset > wantedStart() ? offset : 0;
   }
 
+  void wantEnd(long offset) {
+    wantedEnd = offset;
+  }
+
   void wantStart(long offset) {
     wantedStart = Math.max(wantedStart, offset);
   }
@@ -243,6 +250,7 @@ final class PartitionUploads {
   private boolean isRoundDue() {
     return mustReplace()
         || firstLostOffset().isPresent()
+        || (hasNewRecords() && firstNewOffset() < wantedEnd)
         || (waitingSinceNanos.isPresent()
             && (now() - waitingSinceNanos.getAsLong() >= shard.uploadIntervalNanos()
                 || log.sizeBytesFrom(firstNewOffset()) >= ObjectDraft.MAX_BYTES));

@@ -221,7 +221,8 @@ final class Endpoints {
         own.clients(),
         own.blockingTransactions(),
         sourceAcls,
-        restores.clientOf(loops.vertx().getOrCreateContext(), own.clients(), own.reports()),
+        restores.clientOf(
+            loops.vertx().getOrCreateContext(), own.clients(), own.reports(), own.backups()),
         own.transactionWriter(),
         new ConsumerProtocolCodec(),
         recordSchemas,

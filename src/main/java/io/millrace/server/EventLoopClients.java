@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.bus.Admission;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.LoopBus;
+import io.millrace.bus.client.BackupClient;
 import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.BusGroupClient;
 import io.millrace.bus.client.BusMetadataClient;
@@ -114,7 +115,8 @@ final class EventLoopClients {
         clients,
         new ProducerPool(producers, idPrefix() + producerPools.getAndIncrement() + "-"),
         new AbandonedTransactions(producers, this::isAbandoned),
-        reports);
+        reports,
+        new BackupClient(loop, identity.self()));
   }
 
   /** Begins the transactional ids of this node's own transactions. */
@@ -138,7 +140,8 @@ final class EventLoopClients {
       NodeClients clients,
       ProducerPool transactionWriter,
       AbandonedTransactions abandoned,
-      BusNodeReportClient reports) {
+      BusNodeReportClient reports,
+      BackupClient backups) {
 
     /** Finds the transactions that hold readers back. */
     BlockingTransactionFinder blockingTransactions() {

@@ -11,6 +11,7 @@ import io.millrace.bus.report.MoveReport;
 import io.millrace.bus.report.StartReport;
 import io.millrace.bus.report.StoreReport;
 import io.millrace.bus.report.TrashReport;
+import io.millrace.bus.report.UndoReport;
 import io.millrace.cli.ServerStarter;
 import io.millrace.diagnosis.ControllerProblems;
 import io.millrace.diagnosis.EventLog;
@@ -326,6 +327,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         .problems(image())
         .forEach(problem -> LOG.warn("{} {}", problem.text(), problem.todo()));
     journal.onReady();
+    var unused = backup.foreignBackupMs(image()); // So that the first "why" knows it.
   }
 
   @Override
@@ -395,6 +397,14 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     reports.put(
         JournalReport.NAME,
         topic -> loops.vertx().executeBlocking(() -> journal.report(topic), false));
+    reports.put(
+        UndoReport.NAME,
+        any ->
+            loops
+                .vertx()
+                .executeBlocking(
+                    () -> new UndoReport(data.directory().trash().whyKeepsNothing()).toJson(),
+                    false));
     reports.put(LinkReport.NAME, links::report);
     reports.put(ComparisonReport.NAME, links::compare);
     reports.put(
@@ -438,7 +448,13 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         new KeyScanProblems(
             () -> shards.topicMeters().repeatedKeyScans(TimeSource.SYSTEM.monotonicNanos())));
     sources.add(links.problems());
-    sources.add(new StoreProblems(metadataLog.self(), settings, stores::status, TimeSource.SYSTEM));
+    sources.add(
+        new StoreProblems(
+            metadataLog.self(),
+            settings,
+            stores::status,
+            backup::foreignBackupMs,
+            TimeSource.SYSTEM));
     return sources;
   }
 

@@ -5,7 +5,7 @@ import {bytes, plural} from './format.js';
 
 /**
  * @typedef {{topic: string, records: string, localBytes: string, storedBytes: string, compacts: boolean, uncountedPartitions: number}} Loss
- * @typedef {{deletes?: Loss[], error?: {message: string}}} Preview
+ * @typedef {{deletes?: Loss[], warnings?: string[], error?: {message: string}}} Preview
  */
 
 const MAX_NAMED = 5;
@@ -40,9 +40,9 @@ export function usePreview(path, settings) {
 }
 
 /** @param {{of: Preview}} props */
-export function Deletes({of: {deletes, error}}) {
+export function Deletes({of: {deletes, error, warnings = []}}) {
   const said = error ? error.message : deletes ? sentences(deletes) || 'Deletes nothing now.' : ' ';
-  return html`<p class="effect ${error || deletes?.length ? 'warn' : ''}" role="status">${said}</p>`;
+  return html`<p class="effect ${error || deletes?.length ? 'warn' : ''}" role="status">${said}${warnings.map((text) => ` Warning: ${text}.`).join('')}</p>`;
 }
 
 /**

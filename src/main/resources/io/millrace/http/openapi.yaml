@@ -2182,6 +2182,7 @@ components:
       properties:
         deletesBytes: {$ref: '#/components/schemas/Long', description: 'Local and stored bytes, or -1 if their sum is unknown.'}
         deletes: {type: array, items: {$ref: '#/components/schemas/TopicPreview'}}
+        warnings: {type: array, items: {type: string}, description: 'The reasons why the deletion could not be undone, if any.'}
     Problem:
       type: object
       required: [id, level, sinceMs, subject, text, cause, evidence, todo, command]

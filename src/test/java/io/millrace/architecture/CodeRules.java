@@ -101,6 +101,7 @@ final class CodeRules {
           "endpoint.access.AccessAdministration",
           "endpoint.access.AccessControl",
           "endpoint.access.ClientAccess",
+          "endpoint.access.ClusterOutlines",
           "endpoint.access.ControllerAccess",
           "endpoint.access.GroupAccess",
           "endpoint.access.TransactionAccess",

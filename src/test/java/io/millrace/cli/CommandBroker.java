@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -30,6 +31,10 @@ final class CommandBroker implements AutoCloseable {
 
   String kafka() {
     return "127.0.0.1:" + server.port(Listener.KAFKA);
+  }
+
+  Http web() {
+    return Http.at(http());
   }
 
   String http() {

@@ -96,9 +96,11 @@ class UnwantedEffectsIT {
     run("topic alter private --config file.delete.delay.ms=0");
 
     // when
-    run("topic delete-records private --before 4");
+    CommandResult deletion = broker.talk("topic", "delete-records", "private", "--before", "4");
 
     // then
+    assertThat(deletion.exitCode()).isZero();
+    assertThat(deletion.err()).contains("cannot be undone", "file.delete.delay.ms");
     assertNothingToRestore("private");
   }
 

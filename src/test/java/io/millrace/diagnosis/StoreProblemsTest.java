@@ -27,7 +27,11 @@ class StoreProblemsTest {
 
   private static List<Problem> problems(StoreStatus status, ClusterImage image) {
     return new StoreProblems(
-            new NodeId(1), BrokerSettings.of(Map.of()), () -> status, TimeSource.SYSTEM)
+            new NodeId(1),
+            BrokerSettings.of(Map.of()),
+            () -> status,
+            any -> OptionalLong.empty(),
+            TimeSource.SYSTEM)
         .problems(image);
   }
 

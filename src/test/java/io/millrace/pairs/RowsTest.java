@@ -59,7 +59,8 @@ class RowsTest {
           "it only concerns a producer that a partition has forgotten",
           List.of(Feature.ANY_FIRST_SEQUENCE),
           "it only refuses or undoes an operator's orders",
-          List.of(TopicSettings.DELETION_PROTECTION, Feature.SAFE_REMOVAL),
+          List.of(
+              TopicSettings.DELETION_PROTECTION, Feature.SAFE_REMOVAL, Feature.REQUESTED_BACKUPS),
           "it replaces the timestamps by which the cases steer retention",
           List.of(TopicSettings.MESSAGE_TIMESTAMP_TYPE),
           "it has no effect on the records of users' topics",

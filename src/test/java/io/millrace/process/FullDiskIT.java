@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.cli.CommandResult;
+import io.millrace.testing.Await;
 import io.millrace.testing.Http;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -99,6 +101,44 @@ final class FullDiskIT {
       assertThat(accepted.exitCode()).as(accepted.err()).isZero();
       assertThat(last.out()).isEqualTo("after\n");
       assertThat(broker.terminate()).as(broker.output()).isZero();
+    }
+  }
+
+  @Test
+  void shouldFreeSpaceWithoutWaitingForTheNextRetentionCheck() throws Exception {
+    try (BrokerProcess broker = BrokerProcess.start(disk.resolve("data"))) {
+      post(broker, "/v1/topics/big", "{\"partitions\":1}");
+      for (String remedy : List.of("DELETE", "PATCH")) {
+        // given
+        Files.deleteIfExists(disk.resolve("filler"));
+        write(broker, "big", 8);
+        fillTheDisk();
+        Await.until(
+            () -> {
+              String why = send(broker, "GET", "/v1/problems", "");
+              Await.require(why.contains("Deleting topic big"), why);
+              return why;
+            });
+        assertThat(send(broker, "GET", "/v1/topics/big/deletion-preview", ""))
+            .contains("cannot be undone");
+
+        // when
+        if (remedy.equals("PATCH")) {
+          send(broker, remedy, "/v1/topics/big", "{\"settings\":{\"retention.ms\":\"1\"}}");
+        } else {
+          send(broker, remedy, "/v1/topics/big/records", "");
+        }
+
+        // then
+        Await.until(
+            () -> {
+              Await.require(
+                  Files.getFileStore(disk).getUsableSpace() > 1_000_000,
+                  remedy + " frees nothing: " + broker.output());
+              return remedy;
+            });
+      }
+      write(broker, "big", 1);
     }
   }
 

@@ -211,7 +211,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         new ReplicationRules(image(), unserved.all(), new NodeSettings(settings, this::image), 50)
             .examine(""));
     problems.addAll(
-        new StoreProblems(node.id(), settings, this::storeStatus, node).problems(image()));
+        new StoreProblems(node.id(), settings, this::storeStatus, any -> OptionalLong.empty(), node)
+            .problems(image()));
     return problems;
   }
 

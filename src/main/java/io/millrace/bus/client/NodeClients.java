@@ -6,12 +6,16 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.share.ShareStateReply;
+import io.millrace.model.share.ShareStateRequest;
 import io.millrace.record.ReadResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -90,5 +94,17 @@ public record NodeClients(
         .findCoordinator(request.groupId())
         .compose(found -> groups.ask(request, deadlineNanos.getAsLong()).answer())
         .map(GroupReply::requireSuccess);
+  }
+
+  /** Asks the coordinator of a queue's state; an error in the reply fails the future. */
+  public <R extends ShareStateReply> Future<R> askQueueState(
+      ShareStateRequest<R> request, long deadlineNanos) {
+    return shareStates
+        .ask(request, deadlineNanos)
+        .compose(
+            reply ->
+                reply.error() == ErrorCode.NONE
+                    ? Future.succeededFuture(reply)
+                    : Future.failedFuture(new StreamException(reply.error(), reply.reason())));
   }
 }

@@ -1,14 +1,16 @@
 package io.millrace.bus.client;
 
+import io.millrace.bus.request.BackupReply;
+import io.millrace.model.NodeId;
 import io.millrace.model.RestoreReport;
 import io.millrace.model.RestoreRequest;
 import io.millrace.model.TopicRestoreReport;
 import io.vertx.core.Future;
 
 /**
- * The interface of endpoints to restores, from the object store or the trash. It checks no rights.
- * A restore has no time limit, goes on without its client, and continues if it is repeated after a
- * failure.
+ * The interface of endpoints to backups, and to restores from the object store or the trash. It
+ * checks no rights. A restore has no time limit, goes on without its client, and continues if it is
+ * repeated after a failure.
  *
  * <p>Threading: one client per event loop; called and completing on that loop.
  */
@@ -30,4 +32,7 @@ public interface RestoreClient {
 
   /** Brings a deleted topic back, or the deleted records of a topic into a new one. */
   Future<TopicRestoreReport> restoreTopic(RestoreRequest request);
+
+  /** See {@link BackupClient#request}. */
+  Future<BackupReply> backUp(NodeId controller, String backupId);
 }

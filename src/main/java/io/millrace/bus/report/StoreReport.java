@@ -43,6 +43,18 @@ public record StoreReport(Map<String, Long> figures) {
                 json.fieldNames().stream().collect(Collectors.toMap(name -> name, json::getLong))));
   }
 
+  /** Asks anew for the time of the newest backup; -1 if no node tells it. */
+  public static Future<Long> newestBackupMs(NodeReportClient nodes) {
+    return nodes
+        .askAnew(NAME, "", 1_000)
+        .map(
+            all ->
+                all.byNode().values().stream()
+                    .mapToLong(json -> json.getLong("backupMs", -1L))
+                    .max()
+                    .orElse(-1));
+  }
+
   public JsonObject toJson() {
     return new JsonObject(new LinkedHashMap<>(figures));
   }

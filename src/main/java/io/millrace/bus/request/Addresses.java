@@ -88,6 +88,16 @@ public final class Addresses {
     return node(keyOf(node), "reports", NodeReportRequest.class);
   }
 
+  /** Requests for backups; consumed by the node's BackupRequestVerticle. */
+  public static Address<BackupRequest> backups() {
+    return new Address<>("backups.requests", Scope.LOCAL, BackupRequest.class);
+  }
+
+  /** The same from other nodes; consumed by its BackupRequestVerticle. */
+  public static Address<BackupRequest> nodeBackups(NodeId node) {
+    return node(keyOf(node), "backups", BackupRequest.class);
+  }
+
   /** Requests for a node's identity; consumed by its HelloVerticle. */
   public static Address<HelloRequest> hello(String key) {
     return node(key, "hello", HelloRequest.class);

@@ -15,6 +15,7 @@ public sealed interface BusMessage
         ReplyBatch,
         HelloRequest,
         NodeReportRequest,
+        BackupRequest,
         RaftEnvelope,
         MetadataFetchRequest,
         OutboundMessage {

@@ -8,6 +8,7 @@ public sealed interface BusReply extends BusMessage
         ReplicaFetchReply,
         HelloReply,
         NodeReportReply,
+        BackupReply,
         ControllerReply,
         MetadataFetchReply {
   long correlationId();

@@ -33,6 +33,9 @@ public record OffsetsRequest(List<Entry> entries, long imageVersion, long deadli
   /** The leader epoch that marks the question of {@link Entry#startOfReplica}. */
   public static final int ANY_REPLICA = -3;
 
+  /** The leader epoch that marks the request of {@link Entry#uploadToEnd}. */
+  public static final int UPLOAD_TO_END = -4;
+
   /**
    * One partition.
    *
@@ -60,6 +63,11 @@ public record OffsetsRequest(List<Entry> entries, long imageVersion, long deadli
      */
     public static Entry startOfReplica(PartitionId partition) {
       return new Entry(partition, EARLIEST_LOCAL, ANY_REPLICA);
+    }
+
+    /** Has a leader upload its whole log now, and asks for the end of that log. */
+    public static Entry uploadToEnd(PartitionId partition) {
+      return new Entry(partition, LATEST, UPLOAD_TO_END);
     }
 
     /**

@@ -19,7 +19,8 @@ final class ShareShapes {
               ShareStateRequest.Describe.class,
               ShareStateRequest.Reset.class,
               ShareStateRequest.Delete.class,
-              ShareStateRequest.FindNeeded.class));
+              ShareStateRequest.FindNeeded.class,
+              ShareStateRequest.Read.class));
 
   static final RecordShape REPLIES =
       ShapeFactory.body(

@@ -43,6 +43,8 @@ import io.millrace.bus.message.ShareAnswer;
 import io.millrace.bus.message.ShareQuestion;
 import io.millrace.bus.message.TransactionalAppendRequest;
 import io.millrace.bus.message.TransactionalLogsReply;
+import io.millrace.bus.request.BackupReply;
+import io.millrace.bus.request.BackupRequest;
 import io.millrace.bus.request.ControllerReply;
 import io.millrace.bus.request.ControllerRequest;
 import io.millrace.bus.request.HelloReply;
@@ -143,6 +145,10 @@ enum WireKind {
   // Reads of some keys; earlier releases do not know them.
   KEYED_READ(120, KeyedReadRequest.class, ShardRequest.Read.class),
   KEYED_READ_DONE(121, KeyedReadReply.class, ShardReply.ReadDone.class),
+
+  // Requested backups; earlier releases do not know them.
+  BACKUP_REQUEST(122, io.millrace.bus.message.BackupRequest.class, BackupRequest.class),
+  BACKUP_REPLY(123, io.millrace.bus.message.BackupReply.class, BackupReply.class),
 
   /** Replaces a message that its sender could not encode. */
   VOID(127);

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.admin;
 
+import io.millrace.bus.report.UndoReport;
 import io.millrace.bus.request.LogsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
@@ -7,6 +8,7 @@ import io.millrace.endpoint.admin.PartitionExtent.Span;
 import io.millrace.model.DeletionPreview;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.LogDescription;
+import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.access.Operation;
@@ -14,6 +16,7 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.LiveSettings;
 import io.millrace.model.config.RetentionChange;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicHints;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
@@ -21,6 +24,7 @@ import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +97,33 @@ public final class PreviewAdmin {
                 .flatMap(topic -> shortening(topic, next.ofTopic(topic)))
                 .toList())
         .map(this::withoutHiddenNames);
+  }
+
+  /** Finds the reasons why the trash would not keep records of a topic that are deleted now. */
+  public Future<List<String>> undoWarnings(String name, Operation right) {
+    return undoWarnings(access.requireTopic(right, name));
+  }
+
+  /** One replica's trash is enough for a restore. */
+  private Future<List<String>> undoWarnings(TopicImage topic) {
+    String start = "a deletion from %s cannot be undone from the trash: ".formatted(topic.name());
+    if (TopicHints.ownDeleteDelayMs(topic.settings().given()) <= 0) {
+      return Future.succeededFuture(List.of(start + "its file.delete.delay.ms is 0"));
+    }
+    return UndoReport.ask(services.clients().reports())
+        .map(
+            reports -> {
+              Map<NodeId, String> obstacles = new HashMap<>();
+              reports.byNode().forEach((node, report) -> obstacles.put(node, report.obstacle()));
+              obstacles.values().removeIf(String::isEmpty);
+              return topic.partitions().stream()
+                  .map(PartitionImage::inSyncReplicas)
+                  .filter(obstacles.keySet()::containsAll)
+                  .flatMap(List::stream)
+                  .map(node -> start + obstacles.get(node))
+                  .distinct()
+                  .toList();
+            });
   }
 
   private List<DeletionPreview> withoutHiddenNames(List<DeletionPreview> previews) {

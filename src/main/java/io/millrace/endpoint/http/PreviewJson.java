@@ -1,6 +1,9 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.endpoint.admin.PreviewAdmin;
 import io.millrace.model.DeletionPreview;
+import io.millrace.model.access.Operation;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -19,6 +22,23 @@ final class PreviewJson {
     return new JsonObject()
         .put("deletesBytes", JsonReply.number(bytes))
         .put("deletes", new JsonArray(previews.stream().map(PreviewJson::topic).toList()));
+  }
+
+  /**
+   * The preview of a change of one topic, with warnings if it could not be undone.
+   *
+   * @param right the one that the change needs
+   */
+  static Future<JsonObject> ofTopic(
+      List<DeletionPreview> previews, PreviewAdmin admin, Operation right) {
+    JsonObject json = of(previews);
+    return previews.isEmpty()
+        ? Future.succeededFuture(json)
+        : admin
+            .undoWarnings(previews.get(0).topic(), right)
+            .map(
+                warnings ->
+                    warnings.isEmpty() ? json : json.put("warnings", new JsonArray(warnings)));
   }
 
   private static JsonObject topic(DeletionPreview preview) {

@@ -241,7 +241,11 @@ final class TopicRoutes implements HttpRoutes {
             ? Future.succeededFuture(List.of())
             : new PreviewAdmin(admin, broker, access)
                 .ofTopicSettings(topic.name().value(), settings);
-    JsonReply.answer(context, previews.map(PreviewJson::of));
+    JsonReply.answer(
+        context,
+        previews.compose(
+            all ->
+                PreviewJson.ofTopic(all, new PreviewAdmin(admin, broker, access), ALTER_CONFIGS)));
   }
 
   private void previewDeletion(RoutingContext context, ClientAccess access) {
@@ -249,7 +253,8 @@ final class TopicRoutes implements HttpRoutes {
         context,
         new PreviewAdmin(admin, broker, access)
             .ofRecords(topicName(context).value(), Map.of())
-            .map(PreviewJson::of));
+            .compose(
+                all -> PreviewJson.ofTopic(all, new PreviewAdmin(admin, broker, access), DELETE)));
   }
 
   private void delete(RoutingContext context, ClientAccess access) {

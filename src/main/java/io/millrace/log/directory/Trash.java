@@ -13,6 +13,7 @@ import io.millrace.model.RemovalListener.Records;
 import io.millrace.model.SpareSpace;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
+import io.millrace.model.config.LogSettings;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -201,6 +202,18 @@ public final class Trash implements SpareSpace {
   public long keepMs() {
     Rules known = rules;
     return known == null ? 0 : known.limits().keepMs();
+  }
+
+  /** The reason why records that are removed now would be evicted at once; else empty. */
+  public String whyKeepsNothing() {
+    Rules known = rules;
+    if (known == null || known.limits().keepMs() <= 0) {
+      return "log.trash.ms is 0";
+    }
+    return known.limits().lackingBytes(disk.space(root)) > 0
+        ? "less than %s %% of the disk is free (%s)"
+            .formatted(known.limits().minFreePercent(), LogSettings.LOG_TRASH_MIN_FREE_PERCENT)
+        : "";
   }
 
   /** Notes the present settings of a topic that has a replica here. */

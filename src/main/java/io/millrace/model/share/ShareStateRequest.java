@@ -80,6 +80,15 @@ public sealed interface ShareStateRequest<R extends ShareStateReply> {
     }
   }
 
+  /** Returns the pages from this number on, and leaves the state with its leader. */
+  record Read(String groupId, PartitionId partition, long fromPage)
+      implements ShareStateRequest<ShareStateReply.Loaded> {
+    @Override
+    public ShareStateReply.Loaded failed(ErrorCode error, String reason) {
+      return ShareStateReply.Loaded.failed(error, reason);
+    }
+  }
+
   /** Returns the progress in all partitions that have state. */
   record Describe(String groupId) implements ShareStateRequest<ShareStateReply.Offsets> {
     @Override

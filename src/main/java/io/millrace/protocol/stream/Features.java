@@ -43,6 +43,15 @@ public final class Features {
   /** The server tells the progress of moves, and whether a node may be stopped. */
   public static final String MAINTENANCE = "maintenance";
 
+  /** The server writes a backup on request, and tells the time of the newest. */
+  public static final String BACKUPS = "backups";
+
+  /** The server tells what an export needs beside the list of topics. */
+  public static final String OUTLINE = "outline";
+
+  /** The server tells whether a deletion could be undone. */
+  public static final String UNDO_CHECKS = "undoChecks";
+
   /** The server describes and changes broker settings. */
   public static final String SETTINGS = "settings";
 

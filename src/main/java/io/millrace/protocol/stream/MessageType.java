@@ -14,11 +14,14 @@ import io.millrace.protocol.stream.message.AlterTopic;
 import io.millrace.protocol.stream.message.Assigned;
 import io.millrace.protocol.stream.message.Authenticate;
 import io.millrace.protocol.stream.message.Authentication;
+import io.millrace.protocol.stream.message.BackupDescribed;
+import io.millrace.protocol.stream.message.BackupRequested;
 import io.millrace.protocol.stream.message.BlockingTransactionsListed;
 import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.ChangeAcls;
 import io.millrace.protocol.stream.message.ChangeQuotas;
 import io.millrace.protocol.stream.message.CheckNodeStop;
+import io.millrace.protocol.stream.message.CheckUndo;
 import io.millrace.protocol.stream.message.ClaimStore;
 import io.millrace.protocol.stream.message.ClusterDescribed;
 import io.millrace.protocol.stream.message.ClusterRebalanced;
@@ -39,6 +42,7 @@ import io.millrace.protocol.stream.message.DeleteRecords;
 import io.millrace.protocol.stream.message.DeleteTopic;
 import io.millrace.protocol.stream.message.DeleteUser;
 import io.millrace.protocol.stream.message.DescribeAccess;
+import io.millrace.protocol.stream.message.DescribeBackup;
 import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.DescribeKeyHistory;
@@ -46,6 +50,7 @@ import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeMirror;
 import io.millrace.protocol.stream.message.DescribeMoves;
+import io.millrace.protocol.stream.message.DescribeOutline;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeQueue;
 import io.millrace.protocol.stream.message.DescribeQuotas;
@@ -96,6 +101,7 @@ import io.millrace.protocol.stream.message.OffsetsDeleted;
 import io.millrace.protocol.stream.message.OffsetsFetched;
 import io.millrace.protocol.stream.message.OffsetsListed;
 import io.millrace.protocol.stream.message.OffsetsReset;
+import io.millrace.protocol.stream.message.OutlineDescribed;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
@@ -128,6 +134,7 @@ import io.millrace.protocol.stream.message.RecordsRestored;
 import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RenewTicketKey;
+import io.millrace.protocol.stream.message.RequestBackup;
 import io.millrace.protocol.stream.message.ResetOffsets;
 import io.millrace.protocol.stream.message.RestoreCluster;
 import io.millrace.protocol.stream.message.RestoreRecords;
@@ -152,6 +159,7 @@ import io.millrace.protocol.stream.message.TopicChanged;
 import io.millrace.protocol.stream.message.TopicLoadsDescribed;
 import io.millrace.protocol.stream.message.TransactionProduced;
 import io.millrace.protocol.stream.message.TrashListed;
+import io.millrace.protocol.stream.message.UndoChecked;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.protocol.stream.message.Welcome;
@@ -275,6 +283,14 @@ public enum MessageType {
   MOVES_DESCRIBED(MovesDescribed::new),
   CHECK_NODE_STOP(CheckNodeStop::new),
   NODE_STOP_CHECKED(NodeStopChecked::new),
+  REQUEST_BACKUP(RequestBackup::new),
+  BACKUP_REQUESTED(BackupRequested::new),
+  DESCRIBE_BACKUP(DescribeBackup::new),
+  BACKUP_DESCRIBED(BackupDescribed::new),
+  DESCRIBE_OUTLINE(DescribeOutline::new),
+  OUTLINE_DESCRIBED(OutlineDescribed::new),
+  CHECK_UNDO(CheckUndo::new),
+  UNDO_CHECKED(UndoChecked::new),
   PREVIEW_DELETION(PreviewDeletion::new),
   PREVIEW_SETTINGS(PreviewSettings::new),
   PREVIEWED(Previewed::new),

@@ -64,6 +64,8 @@ public final class ShareStateCoordinator implements Coordinator<ShareStateRecord
       reply = load(load, nowMs, records);
     } else if (request instanceof ShareStateRequest.LoadMore more) {
       reply = loadMore(more);
+    } else if (request instanceof ShareStateRequest.Read read) {
+      reply = read(read);
     } else if (request instanceof ShareStateRequest.Reset reset) {
       reply = reset(reset, nowMs, records);
     } else if (request instanceof ShareStateRequest.FindNeeded find) {
@@ -177,6 +179,14 @@ public final class ShareStateCoordinator implements Coordinator<ShareStateRecord
         ? queue.loaded(head, more.fromPage())
         : ShareStateReply.Loaded.failed(
             ErrorCode.FENCED_STATE_EPOCH, ErrorCode.FENCED_STATE_EPOCH.sentence());
+  }
+
+  private ShareStateReply read(ShareStateRequest.Read read) {
+    StoredQueue queue = queue(read.groupId(), read.partition());
+    Head head = queue.head();
+    return head == null
+        ? read.failed(ErrorCode.FENCED_STATE_EPOCH, "the queue's state was deleted")
+        : queue.loaded(head, read.fromPage());
   }
 
   private ShareStateReply reset(

@@ -20,6 +20,7 @@ import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog.Position;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +38,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Backup {
   private static final long MAX_POLL_MS = 1_000;
+  private static final int NAMED_PARTITIONS = 5;
 
   private final ObjectStore store;
   private final ClusterPort cluster;
@@ -45,6 +47,7 @@ public final class Backup {
   private final NodeSettings inForce;
   private final long stateBudgetBytes;
   private final TimeSource time;
+  private final BackupRequests requests;
 
   /**
    * @param settings those that this node was started with
@@ -63,20 +66,30 @@ public final class Backup {
     this.inForce = new NodeSettings(settings, cluster::image);
     this.stateBudgetBytes = stateBudgetBytes;
     this.time = time;
+    this.requests = new BackupRequests(time);
+  }
+
+  public BackupRequests requests() {
+    return requests;
   }
 
   /**
-   * Claims the store if need be, and writes one catalog; takes about an upload interval.
+   * Claims the store if need be, and writes one catalog; takes about an upload interval unless it
+   * is requested.
    *
    * @throws NotOwnerException after it has stopped this cluster's uploads
    */
   public Catalog write() throws IOException {
+    boolean isRequested = requests.onRound();
+    requests.onWaiting("the object store");
     Ownership.confirm(store, cluster);
+    requests.onWaiting("the offsets of groups and queues");
     ClusterImage before = cluster.image();
     List<Position> positions = cluster.positions();
     Set<PartitionId> late = awaitUploads();
 
     int owner = Ownership.confirm(store, cluster);
+    requests.onWaiting("the object store");
     long index = cluster.image().version();
     cluster.change(new TierChange.BeginBackup(index));
     ClusterImage image = cluster.image();
@@ -103,6 +116,9 @@ public final class Backup {
       cluster.schemas(schemas::add);
       Catalogs.write(store, catalog, schemas, scratch);
     }
+    if (isRequested && late.isEmpty()) {
+      requests.onComplete(catalog.id().timeMs());
+    }
     return catalog;
   }
 
@@ -119,6 +135,14 @@ public final class Backup {
         time.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(RemoteSettings.lateAfterMs(settings));
     while (true) {
       List<PartitionId> open = waiting.stream().filter(id -> !ends.containsKey(id)).toList();
+      Set<PartitionId> answering = waiting;
+      if (requests.isUrgent() && !waiting.isEmpty()) {
+        Map<PartitionId, Long> logEnds = cluster.upload(List.copyOf(waiting));
+        // A new leader's log may be shorter.
+        logEnds.forEach((id, end) -> firstEnds.merge(id, end, Math::min));
+        answering = logEnds.keySet();
+        open = open.stream().filter(answering::contains).toList();
+      }
       if (!open.isEmpty()) {
         Map<PartitionId, Long> stable = cluster.ends(open, Isolation.COMMITTED);
         cluster
@@ -140,8 +164,31 @@ public final class Backup {
       } else if (image.tierOwner().isEmpty()) {
         throw new IOException("this cluster's uploads were suspended");
       }
+      requests.onWaiting(describe(waiting, answering, ends, image));
       cluster.pause(Math.min(MAX_POLL_MS, settings.get(RemoteSettings.UPLOAD_INTERVAL_MS) / 2));
     }
+  }
+
+  private static String describe(
+      Set<PartitionId> waiting,
+      Set<PartitionId> answering,
+      Map<PartitionId, Long> ends,
+      ClusterImage image) {
+    List<String> some = new ArrayList<>();
+    for (PartitionId id : waiting.stream().limit(NAMED_PARTITIONS).toList()) {
+      Long end = ends.get(id);
+      String cause =
+          !answering.contains(id)
+              ? "no leader answers"
+              : end == null
+                  ? "a transaction is open, or a replica lags"
+                  : "records to upload: " + (end - uploadedEnd(image, id));
+      some.add(
+          "%s-%s (%s)"
+              .formatted(image.topic(id.topicId()).orElseThrow().name(), id.partition(), cause));
+    }
+    int more = waiting.size() - some.size();
+    return String.join(", ", some) + (more > 0 ? " and " + more + " more" : "");
   }
 
   private List<PartitionId> uploading(ClusterImage image) {

@@ -3,6 +3,7 @@ package io.millrace.tier.backup;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TierImage;
+import io.millrace.model.share.ShareSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
@@ -71,6 +72,7 @@ public record Catalog(
    * The committed offset of a group, or the first unfinished record of a queue.
    *
    * @param leaderEpoch -1 if unknown
+   * @param queue the state of a queue whose offset does not tell all
    */
   public record Position(
       String group,
@@ -78,7 +80,24 @@ public record Catalog(
       TopicPartition partition,
       long offset,
       int leaderEpoch,
-      String metadata) {}
+      String metadata,
+      Optional<ShareSnapshot> queue) {
+    public Position(
+        String group,
+        boolean isQueue,
+        TopicPartition partition,
+        long offset,
+        int leaderEpoch,
+        String metadata) {
+      this(group, isQueue, partition, offset, leaderEpoch, metadata, Optional.empty());
+    }
+
+    /** A copy with a queue's state. */
+    public Position with(ShareSnapshot state) {
+      return new Position(
+          group, isQueue, partition, offset, leaderEpoch, metadata, Optional.of(state));
+    }
+  }
 
   /**
    * A record of {@code _schemas}; its buffers are read through duplicates.

@@ -11,7 +11,11 @@ import io.millrace.metadata.file.ProposalBytes;
 import io.millrace.model.Buffers;
 import io.millrace.model.Feature;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.group.OpaqueBytes;
+import io.millrace.model.group.ShareProgress;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.share.SharePage;
+import io.millrace.model.share.ShareSnapshot;
 import io.millrace.tier.backup.Catalog.Position;
 import io.millrace.tier.backup.Catalog.SchemaEntry;
 import java.io.DataInputStream;
@@ -28,9 +32,11 @@ import java.util.function.Consumer;
  * (4), and lists their count (4).
  *
  * <pre>
- *   magic MRTC (4) | version, 1 (2) | image as bytes, see {@link ProposalBytes}
+ *   magic MRTC (4) | version, 1 or 2 (2) | image as bytes, see {@link ProposalBytes}
  *   positions: group | is a queue (1) | topic | partition (4) | offset (8) | leader epoch (4)
- *              | metadata
+ *              | metadata | in version 2: has a queue's state (1) | that state, if so
+ *   a state:   start (8) | end (8) | log epoch (4) | longest lock (4) | unfinished (8)
+ *              | dead letters (8) | pages: number (8) | runs
  *   schemas:   key | has a value (1) | value, if so
  *   late:      topic | partition (4)
  * </pre>
@@ -38,6 +44,7 @@ import java.util.function.Consumer;
 final class CatalogCodec {
   private static final int MAGIC = 0x4d525443;
   private static final int VERSION = 1;
+  private static final int VERSION_WITH_QUEUES = 2;
   private static final ProposalBytes RECORDS = new ProposalBytes(new MetadataRecordCodec());
 
   private interface Reader<T> {
@@ -49,7 +56,8 @@ final class CatalogCodec {
   static void encode(Catalog catalog, LastRecords schemas, DataOutputStream out)
       throws IOException {
     out.writeInt(MAGIC);
-    out.writeShort(VERSION);
+    boolean hasQueues = catalog.positions().stream().anyMatch(each -> each.queue().isPresent());
+    out.writeShort(hasQueues ? VERSION_WITH_QUEUES : VERSION);
     writeBytes(ByteBuffer.wrap(bytesOf(catalog.image())), out);
     out.writeInt(catalog.positions().size());
     for (Position position : catalog.positions()) {
@@ -59,12 +67,33 @@ final class CatalogCodec {
       out.writeLong(position.offset());
       out.writeInt(position.leaderEpoch());
       writeBytes(UTF_8.encode(position.metadata()), out);
+      if (hasQueues) {
+        out.writeBoolean(position.queue().isPresent());
+      }
+      if (position.queue().isPresent()) {
+        writeQueue(position.queue().get(), out);
+      }
     }
     out.writeInt(schemas.count());
     schemas.forEach(entry -> writeSchema(entry, out));
     out.writeInt(catalog.late().size());
     for (TopicPartition partition : catalog.late()) {
       writePartition(partition, out);
+    }
+  }
+
+  private static void writeQueue(ShareSnapshot queue, DataOutputStream out) throws IOException {
+    ShareProgress progress = queue.progress();
+    out.writeLong(progress.startOffset());
+    out.writeLong(progress.endOffset());
+    out.writeInt(progress.logEpoch());
+    out.writeInt(progress.longestLockMs());
+    out.writeLong(progress.unfinished());
+    out.writeLong(progress.deadLetters());
+    out.writeInt(queue.pages().size());
+    for (SharePage page : queue.pages()) {
+      out.writeLong(page.number());
+      writeBytes(ByteBuffer.wrap(page.runs().array()), out);
     }
   }
 
@@ -108,7 +137,8 @@ final class CatalogCodec {
   static Catalog decode(
       Catalog.Id id, DataInputStream in, boolean keepsPositions, Consumer<SchemaEntry> schemas)
       throws IOException {
-    if (in.readInt() != MAGIC || in.readShort() != VERSION) {
+    int version = in.readInt() == MAGIC ? in.readShort() : 0;
+    if (version != VERSION && version != VERSION_WITH_QUEUES) {
       throw new IOException("it has another magic or version");
     }
     ClusterImage image =
@@ -118,7 +148,10 @@ final class CatalogCodec {
                 ImageApplier.restore(id.index(), RECORDS.decodeRecords(readBytes(from))).cluster());
     List<Position> positions = new ArrayList<>();
     List<TopicPartition> late = new ArrayList<>();
-    readList(in, CatalogCodec::readPosition, keepsPositions ? positions::add : unwanted -> {});
+    readList(
+        in,
+        version == VERSION ? CatalogCodec::readPosition : CatalogCodec::readWithQueue,
+        keepsPositions ? positions::add : unwanted -> {});
     readList(in, CatalogCodec::readSchema, schemas);
     readList(in, CatalogCodec::readPartition, late::add);
     if (in.read() >= 0) {
@@ -146,6 +179,22 @@ final class CatalogCodec {
         in.readLong(),
         in.readInt(),
         readText(in));
+  }
+
+  private static Position readWithQueue(DataInputStream in) throws IOException {
+    Position position = readPosition(in);
+    if (!in.readBoolean()) {
+      return position;
+    }
+    ShareProgress progress =
+        new ShareProgress(
+            in.readLong(), in.readLong(), in.readInt(), in.readInt(), in.readLong(), in.readLong());
+    List<SharePage> pages = new ArrayList<>();
+    readList(
+        in,
+        from -> new SharePage(from.readLong(), OpaqueBytes.of(Buffers.toArray(readBytes(from)))),
+        pages::add);
+    return position.with(new ShareSnapshot(progress, pages));
   }
 
   static SchemaEntry readSchema(DataInputStream in) throws IOException {

@@ -36,6 +36,12 @@ public interface ClusterPort {
   /** The ends that a reader would see, without the partitions that do not answer. */
   Map<PartitionId, Long> ends(List<PartitionId> partitions, Isolation isolation) throws IOException;
 
+  /**
+   * Has the leaders upload now; returns the ends of their logs, without the partitions that do not
+   * answer.
+   */
+  Map<PartitionId, Long> upload(List<PartitionId> partitions) throws IOException;
+
   /** Reads all records of {@code _schemas}; their buffers are valid only during a visit. */
   void schemas(Catalog.SchemaVisitor visitor) throws IOException;
 

@@ -1,5 +1,7 @@
 package io.millrace.verticle.backup;
 
+import io.millrace.bus.request.BackupReply;
+import io.millrace.bus.request.BackupRequest;
 import io.millrace.diagnosis.BackupStatus;
 import io.millrace.model.Backoff;
 import io.millrace.model.StreamException;
@@ -7,6 +9,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.tier.Manifests;
 import io.millrace.tier.backup.Backup;
+import io.millrace.tier.backup.BackupRequests;
 import io.millrace.tier.backup.Catalog;
 import io.millrace.tier.backup.Catalogs;
 import io.millrace.tier.backup.NotOwnerException;
@@ -18,8 +21,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,16 +77,29 @@ final class BackupTerm {
         .start(
             "backup",
             () ->
-                repeat(1, this::backUp, Math.min(intervalMs, MAX_RETRY_MS), this::onBackupFailed));
+                repeat(
+                    1,
+                    backup.requests()::interrupting,
+                    this::backUp,
+                    Math.min(intervalMs, MAX_RETRY_MS),
+                    this::onBackupFailed));
     node.threads()
         .start(
-            "sweep", () -> repeat(intervalMs, this::sweep, sweepIntervalMs(), this::onSweepFailed));
+            "sweep",
+            () ->
+                repeat(
+                    intervalMs,
+                    UnaryOperator.identity(),
+                    this::sweep,
+                    sweepIntervalMs(),
+                    this::onSweepFailed));
     node.threads()
         .start(
             "probes",
             () ->
                 repeat(
                     1,
+                    UnaryOperator.identity(),
                     this::answerProbes,
                     probeIntervalMs(),
                     // The backup meets the same store, and reports what is wrong with it.
@@ -100,13 +118,17 @@ final class BackupTerm {
   }
 
   private void repeat(
-      long firstPauseMs, Round round, long maxRetryMs, Consumer<IOException> whenFailed) {
+      long firstPauseMs,
+      UnaryOperator<CompletableFuture<Long>> pauses,
+      Round round,
+      long maxRetryMs,
+      Consumer<IOException> whenFailed) {
     long pauseMs = firstPauseMs;
     Backoff backoff = new Backoff(Math.max(FIRST_RETRY_MS, firstPauseMs), maxRetryMs);
     long retryMs = 0;
     while (!cluster.isClosed()) {
       try {
-        cluster.pause(pauseMs);
+        cluster.await("wait", pauses.apply(node.threads().timer(pauseMs)));
         pauseMs = round.run();
         retryMs = 0;
       } catch (IOException | RuntimeException e) {
@@ -175,6 +197,18 @@ final class BackupTerm {
   private long sweepIntervalMs() {
     return Math.min(
         MAX_SWEEP_INTERVAL_MS, Math.max(intervalMs, retentionMs() / SWEEPS_PER_RETENTION));
+  }
+
+  BackupReply request(BackupRequest request) {
+    BackupRequests requests = backup.requests();
+    OptionalLong servedMs = requests.request(request.backupId());
+    String failure =
+        backupFailure.map(last -> "; the last attempt failed: " + last.getMessage()).orElse("");
+    return new BackupReply(
+        request.correlationId(),
+        servedMs.isPresent(),
+        servedMs.orElse(lastMs.orElse(-1)),
+        servedMs.isPresent() ? "" : requests.waitsFor() + failure);
   }
 
   BackupStatus status() {

@@ -1,6 +1,8 @@
 package io.millrace.verticle.backup;
 
 import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.request.BackupReply;
+import io.millrace.bus.request.BackupRequest;
 import io.millrace.diagnosis.BackupStatus;
 import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
@@ -136,6 +138,14 @@ public final class BackupVerticle extends VerticleBase {
   /** Empty unless this node writes the backup; any thread. */
   public Optional<BackupStatus> status() {
     return Optional.ofNullable(term).map(BackupTerm::status);
+  }
+
+  /** Makes or repeats an operator's request; any thread. */
+  public BackupReply request(BackupRequest request) {
+    BackupTerm current = term;
+    return current == null
+        ? new BackupReply(request.correlationId(), false, -1, "a controller")
+        : current.request(request);
   }
 
   private Future<?> endTerm() {

@@ -1,5 +1,6 @@
 package io.millrace.verticle.backup;
 
+import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
@@ -9,6 +10,7 @@ import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.PartitionResult;
@@ -20,13 +22,18 @@ import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
 import io.millrace.model.group.ShareOffset;
+import io.millrace.model.group.ShareProgress;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.share.ShareSnapshot;
+import io.millrace.model.share.ShareStateRequest;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordReader;
 import io.millrace.record.RecordSlice;
+import io.millrace.share.QueueSnapshots;
 import io.millrace.tier.backup.Catalog.Position;
 import io.millrace.tier.backup.Catalog.SchemaEntry;
 import io.millrace.tier.backup.Catalog.SchemaVisitor;
@@ -60,6 +67,7 @@ final class BusClusterPort implements ClusterPort {
 
   private final Context context;
   private final BackupEnvironment node;
+  private final NodeSettings settings;
   private final Queue<Runnable> cancellations = new ConcurrentLinkedQueue<>();
   private volatile boolean isClosed;
   private Future<?> underWay = Future.succeededFuture();
@@ -70,6 +78,7 @@ final class BusClusterPort implements ClusterPort {
   BusClusterPort(Context context, BackupEnvironment node) {
     this.context = context;
     this.node = node;
+    this.settings = new NodeSettings(node.settings(), node.clients()::image);
   }
 
   @Override
@@ -133,7 +142,29 @@ final class BusClusterPort implements ClusterPort {
     if (!epochs.equals(coordinatorEpochs())) {
       throw new IOException("cannot " + action + ": a coordinator has moved");
     }
-    return positionsOf(action, groups);
+    List<Position> positions = new ArrayList<>();
+    for (Position position : positionsOf(action, groups)) {
+      positions.add(position.queue().isPresent() ? withPages(position) : position);
+    }
+    return positions;
+  }
+
+  private Position withPages(Position position) throws IOException {
+    PartitionId id =
+        image()
+            .topic(position.partition().topic())
+            .orElseThrow(() -> new IOException("a queue's topic was deleted meanwhile"))
+            .partitionId(position.partition().partition());
+    return position.with(
+        QueueSnapshots.read(
+            page ->
+                call(
+                    "read the state of a queue",
+                    () ->
+                        node.clients()
+                            .askQueueState(
+                                new ShareStateRequest.Read(position.group(), id, page),
+                                deadlineNanos()))));
   }
 
   private List<Integer> coordinatorEpochs() {
@@ -178,13 +209,23 @@ final class BusClusterPort implements ClusterPort {
                     .toList());
   }
 
+  /**
+   * The position of a queue. If a restore needs more, it has a state that still lacks its pages.
+   */
   private Optional<Position> ofQueue(String group, ShareOffset stored) {
+    ShareProgress progress = stored.progress();
+    boolean needsState =
+        image().supports(Feature.REQUESTED_BACKUPS)
+            && (progress.endOffset() > progress.startOffset() || progress.deadLetters() > 0)
+            && image()
+                .topic(stored.partition().topicId())
+                .filter(topic -> settings.ofTopic(topic).get(TopicSettings.REMOTE_STORAGE_ENABLE))
+                .isPresent();
     return image()
         .topic(stored.partition().topicId())
         .map(topic -> new TopicPartition(topic.name(), stored.partition().partition()))
-        .map(
-            partition ->
-                new Position(group, true, partition, stored.progress().startOffset(), -1, ""));
+        .map(partition -> new Position(group, true, partition, progress.startOffset(), -1, ""))
+        .map(start -> needsState ? start.with(new ShareSnapshot(progress, List.of())) : start);
   }
 
   /** A group that was deleted meanwhile has no offsets. */
@@ -209,6 +250,20 @@ final class BusClusterPort implements ClusterPort {
         call(
             "read the partitions' ends",
             () -> node.clients().endOffsets(partitions, isolation, deadlineNanos()));
+    return answered(partitions, results);
+  }
+
+  @Override
+  public Map<PartitionId, Long> upload(List<PartitionId> partitions) throws IOException {
+    List<OffsetsRequest.Entry> entries =
+        partitions.stream().map(OffsetsRequest.Entry::uploadToEnd).toList();
+    return answered(
+        partitions,
+        call("ask for uploads", () -> node.clients().offsets(entries, deadlineNanos())).results());
+  }
+
+  private static Map<PartitionId, Long> answered(
+      List<PartitionId> partitions, List<OffsetResult> results) {
     Map<PartitionId, Long> ends = new HashMap<>();
     for (int i = 0; i < partitions.size(); i++) {
       if (results.get(i).error() == ErrorCode.NONE) {
@@ -300,7 +355,7 @@ final class BusClusterPort implements ClusterPort {
   }
 
   /** Waits for a result, or for {@link #close}. */
-  private <T> T await(String action, CompletableFuture<T> result) throws IOException {
+  <T> T await(String action, CompletableFuture<T> result) throws IOException {
     Runnable cancel = () -> result.cancel(false);
     cancellations.add(cancel);
     try {

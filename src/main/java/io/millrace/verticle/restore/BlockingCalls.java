@@ -16,7 +16,11 @@ import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.share.ShareSnapshot;
+import io.millrace.model.share.ShareStateReply;
+import io.millrace.model.share.ShareStateRequest;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.tier.backup.Catalog;
@@ -45,6 +49,7 @@ final class BlockingCalls {
   private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final long RETRY_MS = 100;
+  private static final int QUEUE_ATTEMPTS = 10;
   private static final GroupRequest.Member NOBODY = new GroupRequest.Member("", Optional.empty());
 
   private final Context context;
@@ -143,6 +148,37 @@ final class BlockingCalls {
     call(() -> ask(new GroupRequest.ResetShareOffsets(group, starts)));
   }
 
+  /**
+   * Gives a queue that was reset its state, as a leader would. It begins again if the real leader
+   * takes the state over meanwhile.
+   */
+  void restoreQueue(String group, PartitionId id, long start, List<ShareSnapshot> writes) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        long epoch = call(() -> takeQueue(group, id, start)).stateEpoch();
+        long sequence = 0;
+        for (ShareSnapshot part : writes) {
+          ShareStateRequest.Write write =
+              new ShareStateRequest.Write(
+                  group, id, epoch, ++sequence, part.progress(), part.pages());
+          call(() -> clients.askQueueState(write, deadlineNanos()));
+        }
+        return;
+      } catch (StreamException e) {
+        if (e.code() != ErrorCode.FENCED_STATE_EPOCH || attempt == QUEUE_ATTEMPTS) {
+          throw e;
+        }
+        resetQueue(group, Map.of(id, start));
+      }
+    }
+  }
+
+  private Future<ShareStateReply.Loaded> takeQueue(String group, PartitionId id, long start) {
+    int leaderEpoch = image().partition(id).map(PartitionImage::leaderEpoch).orElse(-1);
+    return clients.askQueueState(
+        new ShareStateRequest.Load(group, id, leaderEpoch, start), deadlineNanos());
+  }
+
   private <R extends GroupReply> Future<R> ask(GroupRequest<R> request) {
     return clients.askGroup(request, this::deadlineNanos);
   }
@@ -180,6 +216,7 @@ final class BlockingCalls {
 
   private static boolean isRetriable(ErrorCode code) {
     return (code.retriable() || code == ErrorCode.UNKNOWN_OUTCOME)
-        && code != ErrorCode.SHUTTING_DOWN;
+        && code != ErrorCode.SHUTTING_DOWN
+        && code != ErrorCode.FENCED_STATE_EPOCH;
   }
 }

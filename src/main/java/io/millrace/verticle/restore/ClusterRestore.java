@@ -74,7 +74,11 @@ final class ClusterRestore {
       } else if (!topic.isInternal()) {
         restore.topic(catalog, topic, topic.name(), topic.settings());
         if (!old.tiers().hasPointers(topic)) {
-          restore.warn("topics that were not tiered, and are empty", topic.name());
+          restore.warn(
+              topic.settings().get(TopicSettings.REMOTE_STORAGE_ENABLE)
+                  ? "tiered topics that had no upload yet, and are empty"
+                  : "topics that were not tiered, and are empty",
+              topic.name());
         } else if (topic.settings().get(TopicSettings.REMOTE_LOG_COPY_DISABLE)) {
           restore.warn("topics whose uploads were stopped, and lack what came later", topic.name());
         }

@@ -1,10 +1,13 @@
 package io.millrace.verticle.restore;
 
+import io.millrace.bus.client.BackupClient;
 import io.millrace.bus.client.BusNodeReportClient;
 import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.RestoreClient;
+import io.millrace.bus.request.BackupReply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.NodeId;
 import io.millrace.model.RestoreReport;
 import io.millrace.model.RestoreRequest;
 import io.millrace.model.StreamException;
@@ -56,10 +59,16 @@ public final class NodeRestores {
   }
 
   /** The client for a context, which the given clients belong to. */
-  public RestoreClient clientOf(Context context, NodeClients clients, BusNodeReportClient reports) {
+  public RestoreClient clientOf(
+      Context context, NodeClients clients, BusNodeReportClient reports, BackupClient backups) {
     BlockingCalls calls = new BlockingCalls(context, clients, time);
     NodeCalls nodes = new NodeCalls(context, calls, reports, clients, time);
     return new RestoreClient() {
+      @Override
+      public Future<BackupReply> backUp(NodeId controller, String backupId) {
+        return backups.request(controller, backupId);
+      }
+
       @Override
       public Future<RestoreReport> restoreCluster(boolean isReadOnly, boolean isForced) {
         return start(

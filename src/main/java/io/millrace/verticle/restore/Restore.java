@@ -1,6 +1,7 @@
 package io.millrace.verticle.restore;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.Lists;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RestoreReport;
@@ -14,6 +15,7 @@ import io.millrace.model.control.TierChange.RestoredPartition;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
+import io.millrace.share.QueueSnapshots;
 import io.millrace.tier.ObjectAudit;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog;
@@ -152,6 +154,7 @@ final class Restore {
   private void positions(Catalog catalog, String group, List<Position> positions) {
     List<OffsetCommit> offsets = new ArrayList<>();
     Map<PartitionId, Long> starts = new HashMap<>();
+    List<Runnable> states = new ArrayList<>();
     for (Position position : positions) {
       TopicName old = position.partition().topic();
       TopicName name = Objects.requireNonNull(names.get(old));
@@ -162,7 +165,21 @@ final class Restore {
               .orElse(0L);
       long offset = Math.min(position.offset(), end);
       if (position.isQueue()) {
-        starts.put(calls.topic(name).partitionId(number), offset);
+        PartitionId id = calls.topic(name).partitionId(number);
+        starts.put(id, offset);
+        position
+            .queue()
+            .ifPresent(
+                saved ->
+                    states.add(
+                        () ->
+                            calls.restoreQueue(
+                                group, id, offset, QueueSnapshots.toWrites(saved, end))));
+        if (offset < end && !catalog.image().supports(Feature.REQUESTED_BACKUPS)) {
+          warn(
+              "queues that may repeat finished jobs, since the backup is of an earlier release",
+              "%s (up to %s in %s)".formatted(group, end - offset, position.partition()));
+        }
       } else {
         offsets.add(
             new OffsetCommit(new TopicPartition(name, number), offset, -1, position.metadata()));
@@ -173,6 +190,7 @@ final class Restore {
     }
     if (!starts.isEmpty()) {
       calls.resetQueue(group, starts);
+      states.forEach(Runnable::run);
     }
   }
 

@@ -75,7 +75,10 @@ final class OffsetsHandler {
               ? partition.tier().startOfReplica()
               : partition.reader().earliestLocal());
     } else if (timestampMs == OffsetsRequest.LATEST) {
-      return new OffsetLookup.Found(partition.reader().latest(entry.isolation()));
+      return new OffsetLookup.Found(
+          entry.leaderEpoch() == OffsetsRequest.UPLOAD_TO_END
+              ? partition.tier().uploadToEnd()
+              : partition.reader().latest(entry.isolation()));
     } else if (timestampMs == OffsetsRequest.MAX_TIMESTAMP) {
       return partition.reader().byNewestTimestamp();
     } else if (timestampMs == OffsetsRequest.END_OF_EPOCH) {

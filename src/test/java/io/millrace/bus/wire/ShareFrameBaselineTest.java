@@ -52,7 +52,8 @@ class ShareFrameBaselineTest {
         answer(ShareStateReply.Loaded.failed(ErrorCode.FENCED_STATE_EPOCH, "why")),
         answer(new ShareStateReply.Written(ErrorCode.NONE, "", true)),
         answer(new ShareStateReply.Offsets(ErrorCode.NONE, "", List.of(OFFSET))),
-        ask(new ShareStateRequest.FindNeeded(17, Set.of(partition))));
+        ask(new ShareStateRequest.FindNeeded(17, Set.of(partition))),
+        ask(new ShareStateRequest.Read("g", partition, 3)));
   }
 
   private static BusMessage ask(ShareStateRequest<?> request) {

@@ -1,6 +1,8 @@
 package io.millrace.bus.wire;
 
 import io.millrace.bus.request.Address;
+import io.millrace.bus.request.BackupReply;
+import io.millrace.bus.request.BackupRequest;
 import io.millrace.bus.request.BusMessage;
 import io.millrace.bus.request.BusReply;
 import io.millrace.bus.request.ControllerReply;
@@ -278,6 +280,8 @@ final class WireSamples {
   private static BusMessage ofCluster(WireKind kind) {
     return switch (kind) {
       case NODE_REPORT_REQUEST -> new NodeReportRequest(13, LOOP, "disks", "");
+      case BACKUP_REQUEST -> new BackupRequest(14, LOOP, "move");
+      case BACKUP_REPLY -> new BackupReply(14, false, 5, "the object store");
       case NODE_REPORT_REPLY -> new NodeReportReply(13, "{\"usedBytes\":\"1\"}");
       case HELLO -> new HelloRequest(11, LOOP);
       case HELLO_ANSWER ->

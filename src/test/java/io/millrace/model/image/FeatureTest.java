@@ -33,6 +33,7 @@ class FeatureTest {
     "DELETED_KEYS, 8",
     "LINK_SAFEGUARDS, 8",
     "SAFE_REMOVAL, 8",
+    "REQUESTED_BACKUPS, 9",
     "REPLICA_MARKS, 9"
   })
   void shouldBeginWithTheVersionThatOtherReleasesExpect(Feature feature, int version) {

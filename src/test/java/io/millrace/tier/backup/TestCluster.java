@@ -230,4 +230,9 @@ class TestCluster implements ClusterPort, TimeSource {
   public long monotonicNanos() {
     return TimeUnit.MILLISECONDS.toNanos(nowMs);
   }
+
+  @Override
+  public Map<PartitionId, Long> upload(List<PartitionId> partitions) throws IOException {
+    return ends(partitions, Isolation.UNCOMMITTED);
+  }
 }

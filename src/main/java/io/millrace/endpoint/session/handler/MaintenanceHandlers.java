@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.ClusterOutlines;
 import io.millrace.endpoint.admin.MaintenanceAdmin;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.handler.AdminHandler.Call;
@@ -8,9 +9,13 @@ import io.millrace.model.MoveProgress;
 import io.millrace.model.NodeId;
 import io.millrace.protocol.stream.message.CheckNodeStop;
 import io.millrace.protocol.stream.message.DescribeMoves;
+import io.millrace.protocol.stream.message.DescribeOutline;
 import io.millrace.protocol.stream.message.MoveDescription;
 import io.millrace.protocol.stream.message.MovesDescribed;
 import io.millrace.protocol.stream.message.NodeStopChecked;
+import io.millrace.protocol.stream.message.OutlineDescribed;
+import io.vertx.core.Future;
+import java.util.List;
 
 /** The handlers of questions about moves, and about stopping a node. */
 final class MaintenanceHandlers {
@@ -47,5 +52,19 @@ final class MaintenanceHandlers {
             new MaintenanceAdmin(loop.admin(), access)
                 .objectionsToStop(node, loop.services().settings()),
         reasons -> new NodeStopChecked(message.getRequestId(), reasons));
+  }
+
+  static Call<?> outline(SessionLoop loop, DescribeOutline message, ClientAccess access) {
+    return new Call<>(
+        () ->
+            Future.succeededFuture(ClusterOutlines.outline(loop.admin().clients().image(), access)),
+        all ->
+            new OutlineDescribed(
+                message.getRequestId(),
+                all.nodes(),
+                all.hasRegistry(),
+                all.isPartial(),
+                List.copyOf(all.automaticFactors()),
+                List.copyOf(all.hiddenSettings())));
   }
 }

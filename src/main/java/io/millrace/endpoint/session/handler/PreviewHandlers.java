@@ -5,10 +5,13 @@ import io.millrace.endpoint.admin.PreviewAdmin;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.DeletionPreview;
+import io.millrace.model.access.Operation;
+import io.millrace.protocol.stream.message.CheckUndo;
 import io.millrace.protocol.stream.message.PreviewDeletion;
 import io.millrace.protocol.stream.message.PreviewSettings;
 import io.millrace.protocol.stream.message.Previewed;
 import io.millrace.protocol.stream.message.TopicPreview;
+import io.millrace.protocol.stream.message.UndoChecked;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +36,12 @@ final class PreviewHandlers {
                 ? admin.ofClusterSettings(message.getSettings())
                 : admin.ofTopicSettings(message.getTopic(), message.getSettings()),
         previews -> reply(message.getRequestId(), previews));
+  }
+
+  static Call<?> undo(SessionLoop loop, CheckUndo message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).undoWarnings(message.getTopic(), Operation.DESCRIBE),
+        warnings -> new UndoChecked(message.getRequestId(), warnings));
   }
 
   private static PreviewAdmin admin(SessionLoop loop, ClientAccess access) {
