@@ -1,6 +1,8 @@
 package io.millrace.cli;
 
 import io.millrace.client.Admin;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Operation;
@@ -18,11 +20,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** The {@code acl} command, with a method for each of its subcommands. */
 @Command(
@@ -45,6 +50,7 @@ final class AclCommand extends CommandGroup {
     @Parameters(
         index = "1",
         paramLabel = "OPERATION",
+        converter = OperationParser.class,
         description = "One of: ${COMPLETION-CANDIDATES}.")
     private Operation operation;
 
@@ -68,6 +74,22 @@ final class AclCommand extends CommandGroup {
           host,
           operation,
           deny ? Permission.DENY : Permission.ALLOW);
+    }
+  }
+
+  /** The parser of operations, which also takes the spellings of a cluster file and of Kafka. */
+  static final class OperationParser implements ITypeConverter<Operation> {
+    @Override
+    public Operation convert(String text) {
+      return Stream.of(Operation.values())
+          .filter(
+              each -> each.name().replace("_", "").equalsIgnoreCase(text.replaceAll("[-_]", "")))
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new TypeConversionException(
+                      "expected one of %s but was '%s'"
+                          .formatted(List.of(Operation.values()), text)));
     }
   }
 
@@ -130,8 +152,16 @@ final class AclCommand extends CommandGroup {
   }
 
   @Command(name = "add", description = "Allow a user something, or deny it.", sortOptions = false)
-  void add(@Mixin ClientOptions client, @Mixin AclArguments arguments) throws InterruptedException {
+  void add(
+      @Mixin ClientOptions client,
+      @Mixin AclArguments arguments,
+      @Option(names = "--strict", description = "Refuse a name that begins or ends with a space.")
+          boolean isStrict)
+      throws InterruptedException {
     Acl acl = arguments.acl();
+    if (isStrict && acl.straySpace().isPresent()) {
+      throw new StreamException(ErrorCode.INVALID_REQUEST, acl.straySpace().get());
+    }
     ResourcePattern pattern = acl.pattern();
     try (AdminSession session = new AdminSession(client)) {
       AccessDecision before = explain(session, Principal.ANONYMOUS, acl);
@@ -141,6 +171,7 @@ final class AclCommand extends CommandGroup {
               && explain(session, acl.principal(), acl).rule() == AccessDecision.Rule.SUPER_USER;
       int added = AdminSession.await(session.admin().addAcls(List.of(acl)));
       print(added == 0 ? "there is such an ACL already" : "added");
+      acl.straySpace().ifPresent(this::print);
       if (isVoid) {
         print(AccessDecision.overridesDenial(acl.principal()));
       }
@@ -195,6 +226,7 @@ final class AclCommand extends CommandGroup {
       @Parameters(
               index = "1",
               paramLabel = "OPERATION",
+              converter = OperationParser.class,
               description = "One of: ${COMPLETION-CANDIDATES}.")
           Operation operation,
       @Parameters(index = "2", paramLabel = "TOPIC", description = ResourceArgument.DESCRIPTION)

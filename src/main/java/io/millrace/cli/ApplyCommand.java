@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.cli.apply.ClusterFile;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -18,8 +19,11 @@ import picocli.CommandLine.Parameters;
     addMethodSubcommands = false,
     footer = {"", "It never deletes a topic. 'millrace export' writes such a file."})
 final class ApplyCommand extends Subcommand implements Callable<Integer> {
-  @Parameters(paramLabel = "FILE", description = "The YAML file; - for standard input.")
-  private Path file;
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "1..*",
+      description = "YAML files, or folders of them; - for standard input.")
+  private List<Path> files;
 
   @Option(
       names = "--dry-run",
@@ -34,9 +38,9 @@ final class ApplyCommand extends Subcommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    ClusterFile wanted = options.read(file);
+    ClusterFile wanted = options.read(files);
     try (ConnectedCluster cluster = ConnectedCluster.of(client, registry)) {
-      return options.apply(wanted, cluster, dryRun, out());
+      return options.apply(wanted, cluster, dryRun, out(), err());
     }
   }
 }

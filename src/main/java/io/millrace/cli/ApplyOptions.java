@@ -6,15 +6,22 @@ import io.millrace.cli.apply.Plan;
 import io.millrace.cli.apply.Surroundings;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -36,21 +43,61 @@ final class ApplyOptions {
       description = "Passwords of the applied file's users, each in a file with the user's name.")
   private @Nullable Path passwords;
 
+  @Option(names = "--strict", description = "Fail, and change nothing, if the plan has a warning.")
+  private boolean isStrict;
+
   boolean isAnyGiven() {
-    return prunes || allowsDeletion || passwords != null;
+    return isStrict || prunes || allowsDeletion || passwords != null;
   }
 
-  ClusterFile read(Path file) {
+  ClusterFile read(List<Path> paths) {
     if (passwords != null && !Files.isDirectory(passwords)) {
       throw new StreamException(
           ErrorCode.NOT_FOUND, "--password-dir " + passwords + " is no folder");
     }
-    return new ClusterFile(file.toString(), text(file), new Beside(file, passwords));
+    Map<String, String> texts = new LinkedHashMap<>();
+    paths.forEach(path -> filesOf(path).forEach(file -> texts.put(file.toString(), text(file))));
+    return new ClusterFile(texts, new Beside(paths.get(0), passwords));
+  }
+
+  /**
+   * A file, or the YAML files below a folder. Hidden ones are left out: a mounted ConfigMap has its
+   * files there too.
+   */
+  private static List<Path> filesOf(Path path) {
+    if (!Files.isDirectory(path)) {
+      return List.of(path);
+    }
+    try (Stream<Path> all = Files.walk(path, FileVisitOption.FOLLOW_LINKS)) {
+      List<Path> files =
+          all.filter(file -> !Files.isDirectory(file) && file.toString().matches(".*\\.ya?ml"))
+              .filter(
+                  file -> !(File.separator + path.relativize(file)).contains(File.separator + "."))
+              .sorted()
+              .toList();
+      if (files.isEmpty()) {
+        throw new StreamException(
+            ErrorCode.NOT_FOUND, "the folder " + path + " has no .yaml or .yml file");
+      }
+      return files;
+    } catch (IOException | UncheckedIOException e) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG, "cannot list " + path + ": " + e.getMessage(), e);
+    }
   }
 
   /** Prints the plan and follows it; returns the exit code. */
-  int apply(ClusterFile file, Cluster cluster, boolean dryRun, PrintWriter out) {
-    Plan plan = file.plan(cluster, prunes);
+  int apply(ClusterFile file, Cluster cluster, boolean dryRun, PrintWriter out, PrintWriter err) {
+    Plan plan = file.plan(cluster, prunes, dryRun);
+    plan.warnings().forEach(warning -> err.println("warning: " + warning));
+    if (dryRun) {
+      plan.notes().forEach(note -> err.println("note: " + note));
+    }
+    if (isStrict && !plan.warnings().isEmpty()) {
+      plan.lines().forEach(out::println);
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION, "nothing was changed, since --strict allows no warning");
+    }
     if (plan.size() == 0) {
       out.println("no changes");
       return ExitCode.OK;
@@ -88,6 +135,11 @@ final class ApplyOptions {
 
   /** The surroundings of a file on this machine. */
   private record Beside(Path origin, @Nullable Path folder) implements Surroundings {
+    @Override
+    public Surroundings of(String clusterFile) {
+      return new Beside(Path.of(clusterFile), folder);
+    }
+
     @Override
     public String file(String path) {
       return text(origin.toAbsolutePath().resolveSibling(path(path)));

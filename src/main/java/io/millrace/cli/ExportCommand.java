@@ -4,6 +4,8 @@ import io.millrace.cli.apply.ClusterFile;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,11 +26,23 @@ final class ExportCommand extends Subcommand implements Callable<Integer> {
   @Option(names = "--registry", paramLabel = "URL", description = ConnectedCluster.REGISTRY)
   private @Nullable String registry;
 
+  @Option(
+      names = "--strict",
+      description = "Print nothing and fail if there is a warning, as for a partial export.")
+  private boolean isStrict;
+
   @Override
   public Integer call() throws InterruptedException {
     PrintWriter out = out();
     try (ConnectedCluster cluster = ConnectedCluster.of(client, registry)) {
-      ClusterFile.export(cluster, err()::println).lines().forEach(out::println);
+      List<String> warnings = new ArrayList<>();
+      String file = ClusterFile.export(cluster, warnings::add);
+      warnings.forEach(err()::println);
+      if (isStrict && !warnings.isEmpty()) {
+        throw new StreamException(
+            ErrorCode.POLICY_VIOLATION, "nothing was exported, since --strict allows no warning");
+      }
+      file.lines().forEach(out::println);
     }
     // Half a file is still YAML, and would prune what it lacks.
     if (out.checkError() || System.out.checkError()) {

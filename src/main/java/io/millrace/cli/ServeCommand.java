@@ -74,13 +74,14 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
       flags.add("cluster.bootstrap=true");
     }
     if (applied == null && applying.isAnyGiven()) {
-      throw usageError("--prune, --allow-deletion and --password-dir need --apply");
+      throw usageError("--strict, --prune, --allow-deletion and --password-dir need --apply");
     }
-    Optional<ClusterFile> file = Optional.ofNullable(applied).map(applying::read);
+    Optional<ClusterFile> file =
+        Optional.ofNullable(applied).map(path -> applying.read(List.of(path)));
     Running running = starter.start(Optional.ofNullable(config), flags);
     if (file.isPresent()) {
       try (ConnectedCluster cluster = ConnectedCluster.of(running)) {
-        applying.apply(file.get(), cluster, false, out());
+        applying.apply(file.get(), cluster, false, out(), err());
       } catch (RuntimeException e) {
         // Left to the shutdown hook, the process would end with code 0.
         running.close();

@@ -80,7 +80,9 @@ class ApplyIT {
       String ofWindows =
           "\uFEFF" + written.replaceAll("(?m): (-?\\d+)$", ": \"$1\"").replace("\n", "\r\n");
       apply(first, ofWindows).succeeded();
-      String exported = first.done("export");
+      CommandResult export = first.talk("export");
+      assertThat(export.err()).hasLineCount(1).contains("replication-factor: 1");
+      String exported = export.out();
       second.done("cluster", "require-login", login);
 
       // when
@@ -88,7 +90,7 @@ class ApplyIT {
 
       // then
       assertThat(plan).asString().startsWith("+ acls");
-      assertThat(second.done("export", login)).isEqualTo(exported).doesNotContain("cret");
+      assertThat(second.talk("export", login).out()).isEqualTo(exported).doesNotContain("cret");
       for (String text : List.of(written, exported)) {
         assertThat(apply(first, text, "--prune", "--dry-run").succeeded())
             .asString()
@@ -184,7 +186,7 @@ class ApplyIT {
     assertThat(refused).allSatisfy(each -> assertThat(each.err()).contains("add --allow-deletion"));
     assertThat(broker.done("export")).isEqualTo(before);
     apply(broker, shorter, "--allow-deletion").succeeded();
-    apply(broker, shorter, "--dry-run").succeeded();
+    assertThat(apply(broker, shorter, "--dry-run").exitCode()).isZero();
   }
 
   @Test
@@ -292,7 +294,7 @@ class ApplyIT {
       CommandResult second = own.talk("export");
 
       // then
-      apply(broker, first.out()).succeeded();
+      assertThat(apply(broker, first.out()).exitCode()).isZero();
       assertThat(second.err())
           .hasLineCount(3)
           .contains(

@@ -160,12 +160,15 @@ final class AclsSection implements Section {
     Set<Acl> present = Set.copyOf(admin.listAcls().await());
     wanted.forEach(
         (acl, entry) -> {
+          acl.straySpace()
+              .ifPresent(doubt -> plan.warn(entry.file() + ":" + entry.line() + ": " + doubt));
           if (!present.contains(acl)) {
             requireEffective(admin, acl, entry);
           }
         });
     List<Acl> added = wanted.keySet().stream().filter(acl -> !present.contains(acl)).toList();
     List<Acl> removed = managed(present).filter(acl -> !wanted.containsKey(acl)).toList();
+    removed.forEach(acl -> plan.onUnpruned("the ACL '" + line(acl) + "'"));
     // One request each, so that no ACL that allows is ever without the one that denies.
     if (!added.isEmpty()) {
       plan.add(

@@ -1,18 +1,11 @@
 package io.millrace.cli.apply;
 
-import io.millrace.client.Admin;
-import io.millrace.client.TopicDetails;
-import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
-import io.millrace.model.link.LinkDescription;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
@@ -34,7 +27,12 @@ public final class ClusterFile {
    * @throws StreamException for the first mistake, with its line
    */
   public ClusterFile(String name, String text, Surroundings surroundings) {
-    root = YamlValue.parse(name, text);
+    this(Map.of(name, text), surroundings);
+  }
+
+  /** Reads several files, by their names, as if they were one. */
+  public ClusterFile(Map<String, String> texts, Surroundings surroundings) {
+    root = YamlValue.parse(texts);
     root.allow(SECTIONS);
     settings = new SettingsSection(root);
     sections.add(settings);
@@ -60,10 +58,11 @@ public final class ClusterFile {
    * Compares the file with a cluster, and changes nothing.
    *
    * @param prunes whether ACLs, quotas and settings that the file's sections lack are to go
+   * @param isDryRun whether checks that need the right to make a change may be left out
    * @throws StreamException if the cluster would refuse a change, with its line
    */
-  public Plan plan(Cluster cluster, boolean prunes) {
-    Plan plan = new Plan(prunes);
+  public Plan plan(Cluster cluster, boolean prunes, boolean isDryRun) {
+    Plan plan = new Plan(prunes, isDryRun);
     sections.forEach(section -> section.plan(cluster, plan));
     return plan;
   }
@@ -74,29 +73,7 @@ public final class ClusterFile {
    * @param warnings gets a sentence for what may be missing, or what a new cluster would refuse
    */
   public static String export(Cluster cluster, Consumer<String> warnings) {
-    Admin admin = cluster.admin();
-    List<LinkDescription> links = admin.links().list().await();
-    Set<String> mirrors = links.stream().flatMap(LinksSection::mirrors).collect(Collectors.toSet());
-    List<TopicDetails> topics =
-        admin.listTopics().await().stream()
-            .filter(topic -> !mirrors.contains(topic.name()))
-            .toList();
-    boolean hasRegistry =
-        topics.stream()
-            .anyMatch(
-                topic ->
-                    topic.name().equals(InternalTopics.SCHEMAS.value())
-                        && TopicsSection.holdsState(topic));
-    Map<String, Object> file = new LinkedHashMap<>();
-    file.put("settings", SettingsSection.export(admin, warnings));
-    file.put("topics", TopicsSection.export(topics));
-    file.put("queues", QueuesSection.export(admin, topics, warnings));
-    file.put("schemas", hasRegistry ? new SchemasExport(new Registry(cluster)).all() : Map.of());
-    file.put("users", UsersSection.export(admin));
-    file.put("acls", AclsSection.export(admin, warnings));
-    file.put("quotas", QuotasSection.export(admin));
-    file.put("links", LinksSection.export(links));
-    return toYaml(file);
+    return new ClusterExport(cluster, warnings).text();
   }
 
   static String toYaml(Map<String, ?> file) {

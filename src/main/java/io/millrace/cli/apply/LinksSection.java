@@ -92,6 +92,8 @@ final class LinksSection implements Section {
   @Override
   public void plan(Cluster cluster, Plan plan) {
     List<LinkDescription> present = cluster.admin().links().list().await();
+    plan.onUnnamed(
+        "links", export(present).keySet(), links.stream().map(each -> each.source.name()).toList());
     for (Link link : links) {
       Optional<LinkDescription> stored =
           present.stream().filter(each -> each.name().equals(link.source.name())).findFirst();
@@ -102,11 +104,13 @@ final class LinksSection implements Section {
   private static void plan(Admin admin, Link link, Optional<LinkDescription> stored, Plan plan) {
     String name = link.source.name();
     SettingChanges settings =
-        SettingChanges.between(
-            stored.map(LinkDescription::settings).orElse(Map.of()), link.settings, plan.prunes());
+        plan.settings(
+            "link " + name, stored.map(LinkDescription::settings).orElse(Map.of()), link.settings);
     SettingChanges overrides =
-        SettingChanges.between(
-            stored.map(LinkDescription::overrides).orElse(Map.of()), link.overrides, plan.prunes());
+        plan.settings(
+            "the overrides of link " + name,
+            stored.map(LinkDescription::overrides).orElse(Map.of()),
+            link.overrides);
     if (!overrides.isEmpty()) {
       TopicPlanner.validate(admin, name, 1, overrides.after());
     }

@@ -3,11 +3,15 @@ package io.millrace.cli.apply;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The changes that make a cluster as a file says, in the order in which they are made. */
@@ -35,11 +39,15 @@ public final class Plan {
   private record Change(Stage stage, YamlValue source, List<String> lines, Runnable action) {}
 
   private final boolean prunes;
+  private final boolean isDryRun;
+  private final Set<String> warnings = new TreeSet<>();
+  private final Set<String> notes = new TreeSet<>();
   private final List<Change> changes = new ArrayList<>();
   private final List<String> deletions = new ArrayList<>();
   private final Map<String, SettingValues> topics = new HashMap<>();
 
-  Plan(boolean prunes) {
+  Plan(boolean prunes, boolean isDryRun) {
+    this.isDryRun = isDryRun;
     this.prunes = prunes;
   }
 
@@ -51,6 +59,55 @@ public final class Plan {
     List<String> lines = new ArrayList<>(List.of(title));
     values.forEach(value -> lines.add("    " + value));
     changes.add(new Change(stage, source, lines, action));
+  }
+
+  void warn(String sentence) {
+    warnings.add(sentence);
+  }
+
+  /** Warns of something that the file lacks and that stays, unless it is pruned. */
+  void onUnpruned(String thing) {
+    if (!prunes) {
+      warn("only the cluster has " + thing + "; --prune removes it");
+    }
+  }
+
+  /** The changes of some owner's settings, with a warning for each that only the cluster has. */
+  SettingChanges settings(String owner, Map<String, String> before, Map<String, String> wanted) {
+    SettingChanges.between(before, wanted, true).changes().keySet().stream()
+        .filter(name -> !wanted.containsKey(name))
+        .forEach(name -> onUnpruned("%s: %s in %s".formatted(name, before.get(name), owner)));
+    return SettingChanges.between(before, wanted, prunes);
+  }
+
+  /**
+   * Notes the things of a kind that the file does not name, and that applications or other files
+   * may own.
+   */
+  void onUnnamed(String kind, Collection<String> present, Collection<String> named) {
+    Set<String> others = new TreeSet<>(present);
+    named.forEach(others::remove);
+    if (!others.isEmpty()) {
+      notes.add("only the cluster has these " + kind + ": " + String.join(", ", others));
+    }
+  }
+
+  /** Runs a check that needs the right to make a change; a dry run goes on without it. */
+  <T> Optional<T> check(Supplier<T> request) {
+    return isDryRun
+        ? Replies.ifAllowed(
+            request, refusal -> warn("the broker has not checked a change: " + refusal))
+        : Optional.of(request.get());
+  }
+
+  /** Sentences on likely mistakes, and on differences that the changes leave. */
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  /** Sentences on the parts of the cluster that the file is not about. */
+  public List<String> notes() {
+    return List.copyOf(notes);
   }
 
   void addDeletion(String sentence) {

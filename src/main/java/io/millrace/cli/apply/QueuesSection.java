@@ -78,11 +78,15 @@ final class QueuesSection implements Section {
                 all ->
                     SettingsSection.defaults(
                         OwnGroupSettings.none(), OwnGroupSettings::brokerWide, all.after()));
+    plan.onUnnamed(
+        "queues",
+        admin.queues().list().await(),
+        queues.stream().map(each -> each.source.name()).toList());
     for (Queue queue : queues) {
       String name = queue.source.name();
       SettingChanges own =
-          SettingChanges.between(
-              queue.source.check(() -> stored(admin, name)), queue.settings, plan.prunes());
+          plan.settings(
+              "queue " + name, queue.source.check(() -> stored(admin, name)), queue.settings);
       if (own.isEmpty()) {
         continue;
       }

@@ -1,6 +1,7 @@
 package io.millrace.cli.apply;
 
 import io.millrace.client.Admin;
+import io.millrace.model.config.Units;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaKey;
@@ -59,12 +60,13 @@ final class QuotasSection implements Section {
   }
 
   private static String read(QuotaEntity entity, YamlValue value) {
-    if (!value.text().matches("[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?")
-        || Double.parseDouble(value.text()) == 0) {
+    String number = value.as(text -> Units.toNumber(value.name(), text));
+    if (!number.matches("[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?")
+        || Double.parseDouble(number) == 0) {
       throw value.invalid(
           "%s is '%s', expected a number above 0".formatted(value.name(), value.text()));
     }
-    return text(value.as(text -> quota(entity, value.name(), text)));
+    return text(value.check(() -> quota(entity, value.name(), number)));
   }
 
   private static Quota quota(QuotaEntity entity, String key, String value) {
@@ -124,7 +126,8 @@ final class QuotasSection implements Section {
     present.forEach(
         (entity, before) -> {
           SettingChanges values =
-              SettingChanges.between(before, wanted.getOrDefault(entity, Map.of()), plan.prunes());
+              plan.settings(
+                  "the quotas of " + title(entity), before, wanted.getOrDefault(entity, Map.of()));
           List<Quota> changes =
               values.changes().entrySet().stream()
                   .map(each -> quota(entity, each.getKey(), each.getValue()))

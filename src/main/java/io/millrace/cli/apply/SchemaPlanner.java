@@ -55,6 +55,27 @@ final class SchemaPlanner {
     planLevel(allSubjects, "~ schemas");
     subjects.values().forEach(subject -> planLevel(subject, "~ subject " + subject.name()));
     subjects.values().forEach(subject -> planFirst(subject, subject.versions().size()));
+    planned.forEach(this::warnOfLaterVersion);
+    if (!subjects.isEmpty()) {
+      plan.onUnnamed("subjects", registry.subjects(), subjects.keySet());
+    }
+  }
+
+  /**
+   * A schema that is put back to an earlier text is found, and does not become the latest again.
+   */
+  private void warnOfLaterVersion(String subject, List<Planned> versions) {
+    int last = versions.isEmpty() ? NOT_REGISTERED : versions.get(versions.size() - 1).number;
+    if (last != NOT_REGISTERED) {
+      registry.versions(subject).stream()
+          .filter(number -> number > last)
+          .max(Integer::compare)
+          .ifPresent(
+              latest ->
+                  plan.warn(
+                      "the latest version of subject %s is %s, and the file ends with version %s"
+                          .formatted(subject, latest, last)));
+    }
   }
 
   private void planLevel(Subject subject, String title) {

@@ -90,7 +90,12 @@ final class SchemasSection implements Section {
         entry
             .find("schema")
             .map(YamlValue::text)
-            .orElseGet(() -> entry.require("file").as(surroundings::file).replace("\r\n", "\n")),
+            .orElseGet(
+                () ->
+                    entry
+                        .require("file")
+                        .as(surroundings.of(entry.file())::file)
+                        .replace("\r\n", "\n")),
         entry.find("references").map(YamlValue::elements).orElse(List.of()).stream()
             .map(SchemasSection::reference)
             .toList(),

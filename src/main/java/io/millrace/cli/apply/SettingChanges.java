@@ -88,6 +88,17 @@ record SettingChanges(Map<String, String> before, Map<String, String> changes) {
     return changes.keySet().stream().filter(DELETING.asPredicate()).toList();
   }
 
+  /** Whether a change lifts or raises a limit of retention, whatever the defaults are. */
+  boolean keepsMore(String name) {
+    String old = before.getOrDefault(name, "");
+    String next = changes.getOrDefault(name, "");
+    return name.matches("retention\\.(ms|bytes)")
+        && (next.equals("-1")
+            || (old.matches("\\d+")
+                && next.matches("\\d+")
+                && Long.parseLong(next) > Long.parseLong(old)));
+  }
+
   List<String> lines() {
     return changes.entrySet().stream()
         .map(each -> line(each.getKey(), before.getOrDefault(each.getKey(), ""), each.getValue()))

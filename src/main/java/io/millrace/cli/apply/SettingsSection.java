@@ -105,13 +105,14 @@ final class SettingsSection implements Section {
 
   private void plan(Admin admin, YamlValue at, Plan plan) {
     SettingChanges set = SettingChanges.between(stored(admin), withValues(), false);
-    SettingChanges removed = SettingChanges.between(set.after(), wanted, plan.prunes());
+    SettingChanges removed = plan.settings("its settings", set.after(), wanted);
     if (!set.isEmpty()) {
-      alter(admin, set, true);
+      plan.check(() -> alter(admin, set, true));
       plan.add(Plan.Stage.SETTINGS, at, "~ settings", set.lines(), () -> alter(admin, set, false));
     }
     if (!removed.isEmpty()) {
-      alter(admin, SettingChanges.between(set.before(), wanted, plan.prunes()), true);
+      plan.check(
+          () -> alter(admin, SettingChanges.between(set.before(), wanted, plan.prunes()), true));
       plan.add(
           Plan.Stage.REMOVED_SETTINGS,
           at,
@@ -128,13 +129,16 @@ final class SettingsSection implements Section {
                     "without %s the nodes' own value applies, which may delete records"
                         .formatted(name)));
     if (!set.ofRetention().isEmpty()
-        && admin.previews().ofClusterSettings(set.changes()).await().stream()
+        && plan
+            .check(() -> admin.previews().ofClusterSettings(set.changes()).await())
+            .orElse(List.of())
+            .stream()
             .anyMatch(each -> each.topic().isEmpty())) {
       plan.addDeletion("the settings delete records of topics that you may not describe");
     }
   }
 
-  private static void alter(Admin admin, SettingChanges changes, boolean validateOnly) {
-    admin.settings().alter(SettingsAdmin.CLUSTER, changes.changes(), validateOnly).await();
+  private static int alter(Admin admin, SettingChanges changes, boolean validateOnly) {
+    return admin.settings().alter(SettingsAdmin.CLUSTER, changes.changes(), validateOnly).await();
   }
 }

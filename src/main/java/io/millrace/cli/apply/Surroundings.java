@@ -12,6 +12,11 @@ public interface Surroundings {
    */
   String file(String path);
 
+  /** The surroundings of one of several cluster files, by its name. */
+  default Surroundings of(String clusterFile) {
+    return this;
+  }
+
   Optional<String> variable(String name);
 
   /** The text of a user's file in the folder of passwords; empty without either. */

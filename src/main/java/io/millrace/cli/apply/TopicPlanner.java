@@ -10,6 +10,7 @@ import io.millrace.client.TopicDetails;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The planner of changes to topics: it checks each, and finds those that delete records. */
 final class TopicPlanner {
@@ -54,6 +56,16 @@ final class TopicPlanner {
         TopicSettings.of(Map.of()), TopicDefaults::brokerWide, ofBrokers);
   }
 
+  /** The number of a topic's replicas after the plan; below 1 if the cluster chooses it. */
+  int replicasAfter(Topic topic, @Nullable TopicDetails present) {
+    if (topic.replicas() != NOT_GIVEN) {
+      return topic.replicas();
+    }
+    return present == null
+        ? ofBrokers(ControllerSettings.DEFAULT_REPLICATION_FACTOR).orElse(NOT_GIVEN)
+        : TopicsSection.replicas(present);
+  }
+
   void create(Topic topic) {
     SettingChanges own = SettingChanges.between(Map.of(), topic.settings(), false);
     int partitions =
@@ -61,14 +73,16 @@ final class TopicPlanner {
             ? ofBrokers(ServerSettings.NUM_PARTITIONS).orElse(NOT_GIVEN)
             : topic.partitions();
     count(0, partitions);
-    admin
-        .createTopic(
-            topic.name(),
-            knowsDefaults ? 1 : partitions,
-            topic.replicas(),
-            withNewDefaults(own),
-            true)
-        .await();
+    plan.check(
+        () ->
+            admin
+                .createTopic(
+                    topic.name(),
+                    knowsDefaults ? 1 : partitions,
+                    topic.replicas(),
+                    withNewDefaults(own),
+                    true)
+                .await());
     plan.noteTopic(
         topic.name().value(),
         new RetentionSteps(topic.name(), own, oldDefaults, newDefaults).after());
@@ -92,7 +106,7 @@ final class TopicPlanner {
       throw topic.source().invalid(topic.name() + " belongs to the server; leave it out");
     }
     SettingChanges own =
-        SettingChanges.between(present.settings(), withPinned(topic, present), plan.prunes());
+        plan.settings("topic " + topic.name(), present.settings(), withPinned(topic, present));
     if (topic.partitions() != NOT_GIVEN && topic.partitions() != present.partitions().size()) {
       addPartitions(topic, present);
     }
@@ -129,7 +143,7 @@ final class TopicPlanner {
       steps
           .losses()
           .forEach(loss -> plan.addDeletion("topic %s deletes %s".formatted(topic, loss)));
-    } else if (!own.ofRetention().isEmpty()) {
+    } else if (!own.ofRetention().stream().allMatch(own::keepsMore)) {
       plan.addDeletion(
           "topic %s may delete records; that depends on defaults that you may not describe"
               .formatted(topic));
@@ -188,7 +202,9 @@ final class TopicPlanner {
     requireConfirmedEndOfTiering(topic, own);
     // The preview checks the caller's right, and the topic's protection against deletion.
     boolean deletesNow =
-        !admin.previews().ofTopicSettings(topic.name(), own.changes()).await().isEmpty();
+        !plan.check(() -> admin.previews().ofTopicSettings(topic.name(), own.changes()).await())
+            .orElse(List.of())
+            .isEmpty();
     // The broker also knows the settings that an ACL hides from the caller.
     if (deletesNow
         && knowsDefaults

@@ -2,12 +2,15 @@ package io.millrace.cli.apply;
 
 import io.millrace.client.Admin;
 import io.millrace.client.TopicDetails;
+import io.millrace.model.ClusterOutline;
+import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** The topics of a file. Topics that it does not name are never changed or deleted. */
 final class TopicsSection implements Section {
@@ -44,19 +47,33 @@ final class TopicsSection implements Section {
         SettingChanges.read(entry.entries("settings"), TopicSettings.of(Map.of())));
   }
 
-  static Map<String, Object> export(List<TopicDetails> topics) {
+  static Map<String, Object> export(
+      List<TopicDetails> topics, ClusterOutline outline, Consumer<String> warnings) {
     Map<String, Object> all = new TreeMap<>();
     for (TopicDetails topic : topics) {
-      Map<String, Object> entry =
-          new TreeMap<>(Map.of(PARTITIONS, topic.partitions().size(), REPLICAS, replicas(topic)));
+      if (holdsState(topic, outline)) {
+        continue;
+      }
+      Map<String, Object> entry = new TreeMap<>(Map.of(PARTITIONS, topic.partitions().size()));
+      if (!outline.automaticFactors().contains(topic.name())) {
+        entry.put(REPLICAS, replicas(topic));
+        if (replicas(topic) == 1) {
+          warnings.accept(
+              "topic %s has %s: 1, and so a single replica in any cluster"
+                  .formatted(topic.name(), REPLICAS));
+        }
+      }
       if (!topic.settings().isEmpty()) {
         entry.put("settings", SettingChanges.exported(topic.settings()));
       }
-      if (!holdsState(topic)) {
-        all.put(topic.name(), entry);
-      }
+      all.put(topic.name(), entry);
     }
     return all;
+  }
+
+  private static boolean holdsState(TopicDetails topic, ClusterOutline outline) {
+    return holdsState(topic)
+        || (outline.hasRegistry() && topic.name().equals(InternalTopics.SCHEMAS.value()));
   }
 
   static boolean holdsState(TopicDetails topic) {
@@ -75,13 +92,28 @@ final class TopicsSection implements Section {
     Map<String, TopicDetails> others = new TreeMap<>();
     admin.listTopics().await().forEach(topic -> others.put(topic.name(), topic));
     TopicPlanner planner = new TopicPlanner(admin, plan, settings.inForce(admin), others.values());
+    ClusterOutline outline = Replies.outline(admin, plan::warn);
     for (Topic topic : topics) {
       TopicDetails present = others.remove(topic.name().value());
+      if (outline.nodes() != 1 && planner.replicasAfter(topic, present) == 1) {
+        plan.warn(
+            "topic %s has a single replica, so one lost disk loses its records"
+                .formatted(topic.name()));
+      }
+      if (outline.hiddenSettings().contains(topic.name().value())) {
+        plan.warn(
+            "the settings of topic %s are not compared, for lack of the right DESCRIBE_CONFIGS"
+                .formatted(topic.name()));
+      }
       topic
           .source()
           .run(
               present == null ? () -> planner.create(topic) : () -> planner.change(topic, present));
     }
-    others.values().stream().filter(topic -> !holdsState(topic)).forEach(planner::followDefaults);
+    others.values().removeIf(topic -> holdsState(topic, outline));
+    others.values().forEach(planner::followDefaults);
+    if (!topics.isEmpty()) {
+      plan.onUnnamed("topics", others.keySet(), List.of());
+    }
   }
 }

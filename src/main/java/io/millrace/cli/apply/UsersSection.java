@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -46,7 +47,7 @@ final class UsersSection implements Section {
             at ->
                 at.as(surroundings::variable)
                     .orElseThrow(() -> at.invalid("the variable " + at.text() + " is not set")))
-        .or(() -> user.find(FILE).map(at -> at.as(surroundings::file)))
+        .or(() -> user.find(FILE).map(at -> at.as(surroundings.of(at.file())::file)))
         .or(() -> surroundings.passwordFileOf(user.name()));
   }
 
@@ -65,6 +66,14 @@ final class UsersSection implements Section {
     Map<String, UserDetails> present =
         admin.listUsers().await().stream()
             .collect(Collectors.toMap(UserDetails::name, user -> user));
+    Set<String> named = users.stream().map(YamlValue::name).collect(Collectors.toSet());
+    present.values().stream()
+        .filter(user -> !user.admin() && !named.contains(user.name()))
+        .forEach(
+            user ->
+                plan.warn(
+                    "only the cluster has user %s; 'millrace user delete' removes it"
+                        .formatted(user.name())));
     String caller = admin.whoami().await().user();
     for (YamlValue user : users) {
       String name = user.name();

@@ -2,18 +2,22 @@ package io.millrace.cli.apply;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
@@ -31,26 +35,114 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
  *
  * @param name its key; for an element of a list, the list's
  * @param line that of its key, from 1
+ * @param files all that were read together
  */
-record YamlValue(String file, int line, String name, Node node) {
+record YamlValue(String file, int line, String name, Node node, Set<String> files) {
   private static final int MAX_CHARACTERS = 64 << 20;
   private static final int MAX_ALIASES = 100_000;
 
   static YamlValue parse(String file, String text) {
+    return parse(Map.of(file, text));
+  }
+
+  /**
+   * Reads all documents of some files as one, without the keys {@code x-...}, which only hold
+   * anchors.
+   */
+  static YamlValue parse(Map<String, String> texts) {
+    List<YamlValue> roots = new ArrayList<>();
+    texts.forEach(
+        (file, text) ->
+            documents(file, text)
+                .forEach(
+                    root ->
+                        roots.add(
+                            new YamlValue(
+                                file,
+                                lineOf(root.getStartMark()),
+                                "the file",
+                                root,
+                                texts.keySet()))));
+    roots.forEach(YamlValue::entries);
+    Node all = roots.stream().map(YamlValue::node).reduce(YamlValue::joined).orElseThrow();
+    if (all instanceof MappingNode map) {
+      map.setValue(map.getValue().stream().filter(each -> !keyOf(each).startsWith("x-")).toList());
+    }
+    YamlValue first = roots.get(0);
+    return new YamlValue(first.file, first.line, first.name, all, first.files);
+  }
+
+  private static Node joined(Node first, Node second) {
+    return joined(first, second, any -> true).orElseThrow();
+  }
+
+  /**
+   * The entries or elements of both; empty if they are of different kinds.
+   *
+   * @param isShared the keys whose values are joined too; others stay twice, which is an error
+   *     later
+   */
+  private static Optional<Node> joined(Node first, Node second, Predicate<String> isShared) {
+    if (first.getTag().equals(Tag.NULL) || second.getTag().equals(Tag.NULL)) {
+      return Optional.of(first.getTag().equals(Tag.NULL) ? second : first);
+    }
+    if (first instanceof SequenceNode one && second instanceof SequenceNode other) {
+      return Optional.of(
+          new SequenceNode(
+              Tag.SEQ,
+              Stream.concat(one.getValue().stream(), other.getValue().stream()).toList(),
+              FlowStyle.AUTO));
+    }
+    if (!(first instanceof MappingNode one && second instanceof MappingNode other)) {
+      return Optional.empty();
+    }
+    List<NodeTuple> all = new ArrayList<>(one.getValue());
+    for (NodeTuple next : other.getValue()) {
+      String key = keyOf(next);
+      int at = isShared.test(key) ? all.stream().map(YamlValue::keyOf).toList().indexOf(key) : -1;
+      Optional<Node> both =
+          at < 0
+              ? Optional.empty()
+              : joined(
+                  all.get(at).getValueNode(),
+                  next.getValueNode(),
+                  inner -> key.equals("schemas") && inner.equals("subjects"));
+      both.ifPresentOrElse(
+          value -> all.set(at, new NodeTuple(all.get(at).getKeyNode(), value)),
+          () -> all.add(next));
+    }
+    return Optional.of(new MappingNode(Tag.MAP, all, FlowStyle.AUTO));
+  }
+
+  private static String keyOf(NodeTuple entry) {
+    return entry.getKeyNode() instanceof ScalarNode key ? key.getValue() : "";
+  }
+
+  private YamlValue child(Node start, String key, Node value) {
+    return new YamlValue(
+        start.getStartMark().map(Mark::getName).orElse(file),
+        lineOf(start.getStartMark()),
+        key,
+        value,
+        files);
+  }
+
+  private static List<Node> documents(String file, String text) {
     LoadSettings settings =
         LoadSettings.builder()
+            .setLabel(file)
             .setSchema(new CoreSchema())
             .setAllowNonScalarKeys(true)
             .setCodePointLimit(MAX_CHARACTERS)
             .setMaxAliasesForCollections(MAX_ALIASES)
             .build();
     try {
-      Node root =
-          new Compose(settings)
-              .composeString(text)
-              .orElseThrow(
-                  () -> invalid(file, 1, "the file is empty; 'millrace export' writes one"));
-      return new YamlValue(file, lineOf(root.getStartMark()), "the file", root);
+      List<Node> roots = new ArrayList<>();
+      new Compose(settings).composeAllFromString(text).forEach(roots::add);
+      if (roots.isEmpty()) {
+        throw invalid(file, 1, "the file is empty; 'millrace export' writes one");
+      }
+      return roots;
     } catch (MarkedYamlEngineException e) {
       throw invalid(file, lineOf(e.getProblemMark()), "not YAML: " + e.getProblem());
     } catch (ReaderException e) {
@@ -77,16 +169,18 @@ record YamlValue(String file, int line, String name, Node node) {
     }
     Map<String, YamlValue> entries = new LinkedHashMap<>();
     for (NodeTuple tuple : map.getValue()) {
-      int at = lineOf(tuple.getKeyNode().getStartMark());
-      if (!(tuple.getKeyNode() instanceof ScalarNode key) || key.getValue().isEmpty()) {
-        throw invalid(file, at, "a key in " + name + " is not a name");
+      YamlValue entry = child(tuple.getKeyNode(), keyOf(tuple), tuple.getValueNode());
+      if (entry.name.isEmpty()) {
+        throw entry.invalid("a key in " + name + " is not a name");
       }
-      YamlValue earlier =
-          entries.put(
-              key.getValue(), new YamlValue(file, at, key.getValue(), tuple.getValueNode()));
+      YamlValue earlier = entries.put(entry.name, entry);
       if (earlier != null) {
-        throw invalid(
-            file, at, "%s is given twice, first in line %s".formatted(earlier.name, earlier.line));
+        throw entry.invalid(
+            "%s is given twice, first in line %s%s"
+                .formatted(
+                    earlier.name,
+                    earlier.line,
+                    earlier.file.equals(entry.file) ? "" : " of " + earlier.file));
       }
     }
     return List.copyOf(entries.values());
@@ -101,9 +195,7 @@ record YamlValue(String file, int line, String name, Node node) {
     if (!(node instanceof SequenceNode list)) {
       throw invalid(name + " must be a list; an empty one is []");
     }
-    return list.getValue().stream()
-        .map(each -> new YamlValue(file, lineOf(each.getStartMark()), name, each))
-        .toList();
+    return list.getValue().stream().map(each -> child(each, name, each)).toList();
   }
 
   /** The elements of a list, or else this value alone. */
@@ -182,7 +274,7 @@ record YamlValue(String file, int line, String name, Node node) {
     try {
       return action.get();
     } catch (StreamException e) {
-      throw String.valueOf(e.getMessage()).startsWith(file + ":")
+      throw files.stream().anyMatch(each -> String.valueOf(e.getMessage()).startsWith(each + ":"))
           ? e
           : new StreamException(e.code(), file + ":" + line + ": " + e.getMessage(), e);
     }

@@ -3,6 +3,8 @@ package io.millrace.model.access;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.IpAddresses;
 import io.millrace.model.StreamException;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A rule that allows or denies a principal an operation on resources. Its meaning is that of the
@@ -68,5 +70,16 @@ public record Acl(
   /** Whether any client can have the host; never if it is a name. */
   public boolean hasValidHost() {
     return hasPlainHost() || AddressRange.parse(host).isPresent();
+  }
+
+  /** A sentence if a name begins or ends with a space, which is most likely a typing error. */
+  public Optional<String> straySpace() {
+    return Stream.of(principal.name().replaceFirst("^Group:", ""), pattern.name())
+        .filter(name -> !name.equals(name.strip()))
+        .findFirst()
+        .map(
+            name ->
+                "the space in '%s' is part of the name, so the ACL does not apply to '%s'"
+                    .formatted(name, name.strip()));
   }
 }

@@ -30,7 +30,7 @@ class ClusterFileTest {
         "topics:/ a:/  settings:/   retention.ms:|4: retention.ms must have a single value",
         "topics:/\ta:|2: not YAML",
         "topics:/ a\u0001:|2: not YAML",
-        "topics:/---/users:|2: not YAML",
+        "topics: {a: }/---/topics: {a: }|3: a is given twice",
         "settings:/ tcp.port: 1|2: tcp.port needs a restart",
         "settings:/ log.retention.ms: 1/ topic.defaults.retention.ms: 2|3: topic.defaults.retention.ms is given twice",
         "users:/ ann:/  password: x|3: unknown key 'password'",
