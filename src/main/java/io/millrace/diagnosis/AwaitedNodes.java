@@ -7,6 +7,7 @@ import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,7 @@ final class AwaitedNodes {
     this.image = image;
     for (TopicImage topic : image.topics()) {
       List<PartitionImage> waiting = topic.partitions().stream().filter(this::waits).toList();
-      waiting.forEach(each -> each.replicas().stream().filter(this::isDown).forEach(down::add));
+      waiting.forEach(each -> down.addAll(downOf(each)));
       if (!waiting.isEmpty()) {
         partitions += waiting.size();
         topics++;
@@ -59,16 +60,29 @@ final class AwaitedNodes {
     return partitions > 1 && waits(partition);
   }
 
+  /** The nodes of a partition's replicas that are down. */
+  List<NodeId> downOf(PartitionImage partition) {
+    return partition.replicas().stream().filter(this::isDown).toList();
+  }
+
+  static String cause(Collection<NodeId> down) {
+    return "The running replicas lost power or were out of sync, so the last acknowledged records may be only on %s."
+        .formatted(ReplicationRules.nodes(down));
+  }
+
+  static String command(Collection<NodeId> down) {
+    return down.stream()
+        .map(NodeId::toString)
+        .collect(Collectors.joining(" ", "millrace cluster accept-loss ", ""));
+  }
+
   /** The problem; empty for a single partition, whose own problem says more. */
   Optional<Problem> problem() {
     if (partitions <= 1) {
       return Optional.empty();
     }
     String nodes = ReplicationRules.nodes(down);
-    String command =
-        down.stream()
-            .map(NodeId::toString)
-            .collect(Collectors.joining(" ", "millrace cluster accept-loss ", ""));
+    String command = command(down);
     return Optional.of(
         new Problem(
             Kind.NO_LEADER,
@@ -76,8 +90,7 @@ final class AwaitedNodes {
             Problem.SINCE_SEEN,
             "%s have no leader, and wait for %s."
                 .formatted(Quantities.count(partitions, "partition"), nodes),
-            "The running replicas lost power or were out of sync, so the last acknowledged records may be only on %s."
-                .formatted(nodes),
+            cause(down),
             List.of(
                 new Evidence("topics", String.valueOf(topics)),
                 new Evidence("internal topics among them", String.valueOf(internalTopics))),

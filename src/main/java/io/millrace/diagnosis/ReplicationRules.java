@@ -66,8 +66,13 @@ public final class ReplicationRules {
         if (problems.size() >= maxProblems) {
           return problems;
         }
-        if (!subject.isEmpty() || !awaited.covers(partition)) {
+        if (!awaited.covers(partition)) {
           examine(topic, partition, subject, problems);
+        } else if (!subject.isEmpty()) {
+          Problem found = waiting(topic, partition, awaited.downOf(partition));
+          if (found.isAbout(subject)) {
+            problems.add(found);
+          }
         }
       }
     }
@@ -136,6 +141,20 @@ public final class ReplicationRules {
                 partition.leader().map(NodeId::toString).orElse("?"),
                 topic.name(),
                 partition.partition()));
+  }
+
+  /** One of the partitions that {@link AwaitedNodes} sums up. */
+  private static Problem waiting(TopicImage topic, PartitionImage partition, List<NodeId> down) {
+    return problem(
+        Kind.NO_LEADER,
+        topic,
+        partition,
+        "has no leader: nobody can read or write it.",
+        AwaitedNodes.cause(down),
+        ("Start %s. If you cannot, '%s' gives up those records in all topics, and"
+                + " 'millrace topic accept-loss %s --partition %s' only in this partition. --dry-run lists the offsets.")
+            .formatted(
+                nodes(down), AwaitedNodes.command(down), topic.name(), partition.partition()));
   }
 
   private Problem withoutLeader(TopicImage topic, PartitionImage partition) {

@@ -214,5 +214,15 @@ class ReplicationRulesTest {
     assertThat(rules.examine("partition t 7"))
         .extracting(Problem::id)
         .contains("no-leader:partition t 7");
+    assertThat(rules.examine("topic t"))
+        .filteredOn(problem -> problem.kind() == Kind.NO_LEADER)
+        .first()
+        .satisfies(
+            problem -> {
+              assertThat(problem.cause()).isEqualTo(problems.get(0).cause());
+              assertThat(problem.todo())
+                  .startsWith("Start node 2.")
+                  .contains("'millrace cluster accept-loss 2'");
+            });
   }
 }
