@@ -200,6 +200,9 @@
 # Accepted origins of web pages in addition to this host's own, such as https://example.org. [list, comma-separated]
 #http.allowed.origins: ""
 
+# Addresses or CIDR ranges of reverse proxies whose X-Forwarded-For and X-Forwarded-Proto are trusted. [list, comma-separated]
+#http.trusted.proxies: ""
+
 # Maximum number of open connections. [int, 1 to 2147483647; live]
 #max.connections: 20000
 

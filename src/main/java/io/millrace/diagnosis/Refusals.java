@@ -43,6 +43,7 @@ public final class Refusals {
 
   private static final String LOG_IN = "log in";
   private static final String CONNECT = "connect";
+  private static final String HTTP = "send an HTTP request";
   private static final String LIMIT = "exceed a limit";
   private static final String NEW_ID = "take a transactional id";
   private static final String READ_ONLY = "write to a read-only topic";
@@ -104,6 +105,16 @@ public final class Refusals {
     addAndLog(
         new Refusal(Kind.CLIENT_REFUSED, clientId, address, LIMIT, Resource.CLUSTER),
         reason.substring(0, Math.min(MAX_REASON, reason.length())));
+  }
+
+  /**
+   * An HTTP request was refused because of a setting, which the reason names.
+   *
+   * @param site the refused host or origin; empty if neither is the cause
+   */
+  public void onHttpRequest(String site, String address, String reason) {
+    addAndLog(
+        new Refusal(Kind.CLIENT_REFUSED, printable(site), address, HTTP, Resource.CLUSTER), reason);
   }
 
   /** A producer got no new transactional id for a limit, which the reason names. */
@@ -249,6 +260,7 @@ public final class Refusals {
               switch (refusal.what()) {
                 case LOG_IN -> ofLogin(name, count.reason, refusal.client(), isUser);
                 case CONNECT -> ofConnection(name, count.reason);
+                case HTTP -> ofHttpRequest(name, count.reason);
                 case LIMIT -> ofLimit(name, count.reason);
                 case NEW_ID -> ofTransactionalId(name, count.reason);
                 default -> ofOperation(name, refusal);
@@ -275,8 +287,17 @@ public final class Refusals {
         "Client %s cannot connect.".formatted(client),
         sentence(reason.replace("your address", "its address")),
         "Raise the limit, unless the client leaks connections. Behind a published port or a load"
-            + " balancer, all clients have one address: see max.connections.per.ip.overrides.",
+            + " balancer, all clients have one address: see max.connections.per.ip.overrides,"
+            + " and http.trusted.proxies for HTTP.",
         "millrace config list");
+  }
+
+  private static Wording ofHttpRequest(String client, String reason) {
+    return new Wording(
+        "HTTP requests of %s are refused.".formatted(client),
+        sentence(reason),
+        "If these requests are yours, change that setting on every node.",
+        "millrace config list --all");
   }
 
   private static Wording ofLimit(String client, String reason) {

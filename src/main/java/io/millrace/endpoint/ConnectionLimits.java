@@ -27,6 +27,9 @@ import java.util.function.Supplier;
  * <p>Threading: thread-safe.
  */
 public final class ConnectionLimits {
+  /** The peer of a proxy's connections while they serve no client. It has no limit of its own. */
+  private static final String NO_CLIENT = "";
+
   private final Supplier<SettingValues> settings;
   private final OpenFiles files;
   private SettingValues applied;
@@ -77,22 +80,13 @@ public final class ConnectionLimits {
   }
 
   private synchronized Slot open(String address, boolean isKafka, boolean isExempt) {
-    SettingValues now = settings.get();
-    if (!now.given().equals(applied.given())) {
-      applied = now;
-      readOverrides();
-    }
-    int wanted = now.get(ListenerSettings.MAX_CONNECTIONS);
+    applySettings();
+    int wanted = applied.get(ListenerSettings.MAX_CONNECTIONS);
     int maxTotal = maxTotal();
     String totalLimit =
         maxTotal == wanted ? "max.connections" : "half of the open files, see ulimit -n";
     int maxUnknown = maxUnknown();
     String peer = normalized(address);
-    int limit = limitOf(peer);
-    int mine = openByAddress.getOrDefault(peer, 0);
-    if (!hasGivenLimit(peer)) {
-      mine = isExempt ? 0 : mine - exemptByAddress.getOrDefault(peer, 0);
-    }
     if (open >= maxTotal) {
       throw refused("this server has " + open + " connections open", maxTotal, totalLimit);
     }
@@ -102,10 +96,7 @@ public final class ConnectionLimits {
           maxUnknown,
           "half of " + totalLimit);
     }
-    if (mine >= limit) {
-      throw refused(
-          "your address has " + mine + " connections open", limit, "max.connections.per.ip");
-    }
+    requireRoom(peer, isExempt);
     open++;
     unknown++;
     openByAddress.merge(peer, 1, Integer::sum);
@@ -114,6 +105,34 @@ public final class ConnectionLimits {
       slot.exempt();
     }
     return slot;
+  }
+
+  /**
+   * Registers a new connection of a trusted proxy, which counts for the client that it {@link
+   * Slot#serve serves}.
+   */
+  public Slot openProxied() {
+    return open(NO_CLIENT);
+  }
+
+  private void applySettings() {
+    SettingValues now = settings.get();
+    if (!now.given().equals(applied.given())) {
+      applied = now;
+      readOverrides();
+    }
+  }
+
+  private void requireRoom(String peer, boolean isExempt) {
+    int limit = limitOf(peer);
+    int mine = openByAddress.getOrDefault(peer, 0);
+    if (!hasGivenLimit(peer)) {
+      mine = isExempt ? 0 : mine - exemptByAddress.getOrDefault(peer, 0);
+    }
+    if (mine >= limit && !peer.equals(NO_CLIENT)) {
+      throw refused(
+          "your address has " + mine + " connections open", limit, "max.connections.per.ip");
+    }
   }
 
   private int maxTotal() {
@@ -180,7 +199,7 @@ public final class ConnectionLimits {
 
   /** One registered connection. */
   public final class Slot implements AutoCloseable {
-    private final String peer;
+    private String peer;
     private final boolean isKafka;
     private boolean isExempt;
     private boolean closed;
@@ -196,6 +215,29 @@ public final class ConnectionLimits {
         isExempt = true;
         exemptByAddress.merge(peer, 1, Integer::sum);
       }
+    }
+
+    /**
+     * Counts a proxy's connection for this client, instead of the last one.
+     *
+     * @throws StreamException LIMIT_EXCEEDED if the client has too many
+     */
+    public void serve(String address) {
+      String next = normalized(address);
+      synchronized (ConnectionLimits.this) {
+        if (!closed && !next.equals(peer)) {
+          applySettings();
+          requireRoom(next, false);
+          openByAddress.computeIfPresent(peer, (last, count) -> count == 1 ? null : count - 1);
+          openByAddress.merge(next, 1, Integer::sum);
+          peer = next;
+        }
+      }
+    }
+
+    /** Counts a proxy's idle connection for no client. */
+    public void serveNobody() {
+      serve(NO_CLIENT);
     }
 
     /** The client has logged in, or need not. */

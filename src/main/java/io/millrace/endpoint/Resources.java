@@ -76,14 +76,14 @@ public final class Resources {
 
   /**
    * The access of a request's client. Requests in one connection are of one client, unless its user
-   * changes.
+   * or, behind a proxy, its address changes.
    */
   private ClientAccess accessOf(RoutingContext context, Needs needs, String type) {
     Identity identity = ClientLogins.identity(context);
     HttpConnection connection = context.request().connection();
     ClientAccess known = clients.get(connection);
-    if (known == null || !known.isOf(identity)) {
-      String address = context.request().remoteAddress().hostAddress();
+    String address = HttpPeer.of(context).address();
+    if (known == null || !known.isOf(identity) || !known.address().equals(address)) {
       known = access.of(identity, address, Needs.NOTHING);
       clients.put(connection, known);
     }

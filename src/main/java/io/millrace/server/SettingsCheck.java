@@ -5,6 +5,7 @@ import io.millrace.access.login.TokenNames;
 import io.millrace.cluster.ClusterConfig;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.http.AllowedNames;
+import io.millrace.endpoint.http.TrustedProxies;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.KafkaListeners;
@@ -62,6 +63,7 @@ final class SettingsCheck {
     read(() -> IssuersFile.issuers(settings), problems);
     read(() -> AllowedNames.hosts(settings, ListenerSettings.HTTP_ALLOWED_HOSTS), problems);
     read(() -> AllowedNames.origins(settings, ListenerSettings.HTTP_ALLOWED_ORIGINS), problems);
+    read(() -> new TrustedProxies(settings), problems);
     settings
         .get(ListenerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES)
         .forEach(override -> read(() -> ListenerSettings.connectionOverride(override), problems));

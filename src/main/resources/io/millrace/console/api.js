@@ -89,8 +89,8 @@ export const call = (type, fields) => new Promise((resolve, reject) => {
   };
 });
 
-/** Whether a WebSocket was closed because the log-in was wrong, or has expired. */
-export const isRefused = (code) => code === 4013 || code === 4014;
+/** Whether a WebSocket was closed because the log-in was wrong, or has expired. A single sign-on proxy renews its token itself. */
+export const isRefused = (code) => code === 4013 || (code === 4014 && isLoggedIn());
 
 /** Runs it after a while; in a hidden tab not before somebody looks at it again. Returns a function that prevents it. */
 export function later(run, ms) {

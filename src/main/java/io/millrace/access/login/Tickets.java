@@ -41,6 +41,9 @@ import org.jose4j.lang.JoseException;
  * <p>Threading: thread-safe.
  */
 public final class Tickets {
+  /** The reason for refusing a ticket that is valid except for its age. */
+  public static final String EXPIRED = "the ticket has expired";
+
   /** The header {@code {"alg":"HS256"}}, which no token of another issuer may have. */
   private static final String HEADER = "eyJhbGciOiJIUzI1NiJ9.";
 
@@ -168,7 +171,7 @@ public final class Tickets {
             : new LoginReply.LoggedIn(identity(claims, key), OpaqueBytes.EMPTY);
       } catch (InvalidJwtException e) {
         if (e.hasExpired()) {
-          return new LoginReply.Refused(ErrorCode.CREDENTIAL_EXPIRED, "the ticket has expired");
+          return new LoginReply.Refused(ErrorCode.CREDENTIAL_EXPIRED, EXPIRED);
         }
       } catch (MalformedClaimException e) {
         break;

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.access;
 
+import io.millrace.access.login.Tickets;
 import io.millrace.diagnosis.JournalEntry;
 import io.millrace.diagnosis.Refusals;
 import io.millrace.endpoint.access.AuditTrail.AuditEvent;
@@ -118,7 +119,10 @@ public final class AccessJournal {
             "",
             false,
             reason));
-    refusals.onLogin(user, address, reason);
+    // A tab that wakes up has an expired ticket, and fetches a new one.
+    if (!reason.equals(Tickets.EXPIRED)) {
+      refusals.onLogin(user, address, reason);
+    }
   }
 
   /** A client did what no ACL allows, and was not refused because they are only reported. */

@@ -136,7 +136,7 @@ public final class ClientAccess {
   }
 
   /** The client's address, numeric. */
-  String address() {
+  public String address() {
     return client.address();
   }
 

@@ -112,6 +112,15 @@ public final class ClientLogins {
     return tls || (peer != null && peer.isLoopbackAddress());
   }
 
+  /** Reports that an HTTP client has sent a secret over a connection that is not confidential. */
+  public StreamException refuseWithoutTls(String address) {
+    String reason =
+        "passwords and tokens are accepted only over TLS (http.tls.enable); a proxy that terminates"
+            + " TLS must be in http.trusted.proxies and send X-Forwarded-Proto: https";
+    journal.refusals().onHttpRequest("", address, reason);
+    return new StreamException(ErrorCode.POLICY_VIOLATION, reason);
+  }
+
   /** Who has sent an HTTP request. */
   public static Identity identity(RoutingContext request) {
     return request.get(IDENTITY, Identity.of(Principal.ANONYMOUS));

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.endpoint.HttpPeer;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -67,13 +68,11 @@ final class HttpAuthentication implements Handler<RoutingContext> {
       }
       return;
     }
-    String address = request.remoteAddress().hostAddress();
-    if (!ClientLogins.isConfidential(request.isSSL(), address)) {
-      throw new StreamException(
-          ErrorCode.POLICY_VIOLATION,
-          "passwords and tokens are accepted only over TLS (http.tls.enable)");
+    HttpPeer peer = HttpPeer.of(context);
+    if (!peer.isConfidential()) {
+      throw logins.refuseWithoutTls(request.remoteAddress().hostAddress());
     }
-    Future<Identity> checked = check(header, address);
+    Future<Identity> checked = check(header, peer.address());
     if (!checked.isComplete()) {
       request.pause();
     }

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpConnections implements AutoCloseable {
   private final ConnectionLimits limits;
   private final NodeQuotas quotas;
+  private final TrustedProxies proxies;
   private final OutgoingMemory memory;
   private final long outstandingBytes;
   private final TimeSource time;
@@ -56,7 +57,8 @@ final class HttpConnections implements AutoCloseable {
   private final Metrics.Registration gauge;
   private volatile int open;
 
-  HttpConnections(ListenerServices services) {
+  HttpConnections(ListenerServices services, TrustedProxies proxies) {
+    this.proxies = proxies;
     SettingValues settings = services.settings();
     Metrics metrics = services.metrics();
     this.limits = services.limits();
@@ -86,13 +88,16 @@ final class HttpConnections implements AutoCloseable {
   private static final class Entry {
     private final ConnectionLimits.Slot slot;
     private final long loginDeadlineNanos;
+    private final boolean isProxied;
+    private boolean isUsed;
     private boolean loggedIn;
     private long deadlineNanos;
     private boolean waitedFor = true;
     private @Nullable HttpServerResponse response;
     private @Nullable ChannelFuture written;
 
-    Entry(ConnectionLimits.Slot slot, long deadlineNanos) {
+    Entry(ConnectionLimits.Slot slot, boolean isProxied, long deadlineNanos) {
+      this.isProxied = isProxied;
       this.slot = slot;
       this.loginDeadlineNanos = deadlineNanos;
       this.deadlineNanos = deadlineNanos;
@@ -103,25 +108,55 @@ final class HttpConnections implements AutoCloseable {
   void add(HttpConnection connection) {
     ConnectionLimits.Slot slot;
     String address = connection.remoteAddress().hostAddress();
+    boolean isProxied = proxies.contains(address);
     try {
-      if (quotas.connect(address) > 0) {
-        throw new StreamException(
-            ErrorCode.QUOTA_EXCEEDED, "your address opens too many connections per second");
+      if (!isProxied) {
+        requireQuota(address);
       }
-      slot = limits.open(address);
+      slot = isProxied ? limits.openProxied() : limits.open(address);
     } catch (StreamException e) {
-      refused.add(1);
-      diagnosis.onConnection(address, String.valueOf(e.getMessage()));
-      refusals.add(connection, e, time.monotonicNanos());
-      channel(connection).closeFuture().addListener(closed -> refusals.remove(connection));
+      refuse(connection, address, e);
       return;
     }
     OutboundLimit unused = OutboundLimit.of(channel(connection), memory, outstandingBytes);
-    entries.put(connection, new Entry(slot, time.monotonicNanos() + handshakeTimeoutNanos));
+    entries.put(
+        connection, new Entry(slot, isProxied, time.monotonicNanos() + handshakeTimeoutNanos));
     open = entries.size();
     // The channel's future, because an upgrade to WebSocket disables the connection's own close
     // handler.
     channel(connection).closeFuture().addListener(closed -> remove(connection));
+  }
+
+  private void requireQuota(String address) {
+    if (quotas.connect(address) > 0) {
+      throw new StreamException(
+          ErrorCode.QUOTA_EXCEEDED, "your address opens too many connections per second");
+    }
+  }
+
+  private void refuse(HttpConnection connection, String address, StreamException reason) {
+    refused.add(1);
+    diagnosis.onConnection(address, String.valueOf(reason.getMessage()));
+    refusals.add(connection, reason, time.monotonicNanos());
+    channel(connection).closeFuture().addListener(closed -> refusals.remove(connection));
+  }
+
+  /** Applies the limits of a proxy's client; false if they have refused the request. */
+  private boolean admit(HttpServerRequest request, Entry entry) {
+    String client = proxies.peerOf(request).address();
+    try {
+      if (!entry.isUsed || isUpgrade(request)) {
+        requireQuota(client);
+      }
+      entry.isUsed = true;
+      entry.slot.serve(client);
+      return true;
+    } catch (StreamException e) {
+      remove(request.connection());
+      refuse(request.connection(), client, e);
+      refusals.answer(request, time.monotonicNanos());
+      return false;
+    }
   }
 
   private void remove(HttpConnection connection) {
@@ -147,6 +182,9 @@ final class HttpConnections implements AutoCloseable {
     Entry entry = entries.get(request.connection());
     if (entry == null) {
       return !refusals.answer(request, time.monotonicNanos());
+    }
+    if (entry.isProxied && !admit(request, entry)) {
+      return false;
     }
     entry.response = isUpgrade(request) ? null : request.response();
     entry.written = null;
@@ -229,6 +267,11 @@ final class HttpConnections implements AutoCloseable {
         (connection, entry) -> {
           if (entry.waitedFor && now - entry.deadlineNanos > 0) {
             late.add(connection);
+          } else if (entry.isProxied) {
+            // The proxy keeps it for its next client. An upgrade has no response.
+            if (entry.response != null && entry.response.ended()) {
+              entry.slot.serveNobody();
+            }
           } else if (loginRequired
               && !entry.loggedIn
               && now - entry.loginDeadlineNanos > 0

@@ -54,6 +54,7 @@ public final class HttpEndpoint extends ListenerVerticle {
   private final SettingValues settings;
   private final HttpServerOptions options;
   private final OriginPolicy policy;
+  private final TrustedProxies proxies;
   private final List<HttpRoutes> routes = new ArrayList<>();
   private @Nullable HttpServer server;
   private @Nullable HttpConnections connections;
@@ -71,6 +72,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     this.listener = services.listener();
     this.settings = listener.settings();
     this.options = optionsOf(services.kind(), settings);
+    this.proxies = new TrustedProxies(settings);
     this.policy =
         new OriginPolicy(
             AllowedNames.hosts(settings, ListenerSettings.HTTP_ALLOWED_HOSTS),
@@ -100,7 +102,7 @@ public final class HttpEndpoint extends ListenerVerticle {
 
   @Override
   public Future<?> start() {
-    HttpConnections book = new HttpConnections(listener);
+    HttpConnections book = new HttpConnections(listener, proxies);
     connections = book;
     timers.add(Ticks.every(vertx, SWEEP_MS, book::sweep));
     SessionLoop loop =
@@ -191,7 +193,13 @@ public final class HttpEndpoint extends ListenerVerticle {
     routes.forEach(contributed -> contributed.prepare(router));
     router
         .route()
-        .handler(new RequestFilter(policy, services.state(), listener.memory().outgoing()));
+        .handler(
+            new RequestFilter(
+                policy,
+                proxies,
+                listener.logins().journal().refusals(),
+                services.state(),
+                listener.memory().outgoing()));
     router
         .route()
         .handler(

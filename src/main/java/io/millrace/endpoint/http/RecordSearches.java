@@ -2,6 +2,7 @@ package io.millrace.endpoint.http;
 
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.endpoint.HttpPeer;
 import io.millrace.endpoint.OutgoingMemory;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.SessionLoop;
@@ -44,8 +45,7 @@ final class RecordSearches {
   void handle(RoutingContext context, ClientAccess access) {
     access.quotas().require(QuotaKey.CONSUMER_BYTE_RATE);
     SearchQuery query = SearchQuery.of(context, access);
-    String client =
-        access.identity().principal() + " " + context.request().remoteAddress().hostAddress();
+    String client = access.identity().principal() + " " + HttpPeer.of(context).address();
     Context loop = context.vertx().getOrCreateContext();
     slots.begin(client, () -> loop.runOnContext(now -> search(context, access, query, client)));
   }

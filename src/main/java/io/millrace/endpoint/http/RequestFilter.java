@@ -1,5 +1,6 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.diagnosis.Refusals;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.OutgoingMemory;
 import io.millrace.model.ErrorCode;
@@ -27,11 +28,20 @@ final class RequestFilter implements Handler<RoutingContext> {
   private static final String PREFLIGHT_AGE_SECONDS = "600";
 
   private final OriginPolicy policy;
+  private final TrustedProxies proxies;
+  private final Refusals refusals;
   private final NodeState state;
   private final OutgoingMemory memory;
 
-  RequestFilter(OriginPolicy policy, NodeState state, OutgoingMemory memory) {
+  RequestFilter(
+      OriginPolicy policy,
+      TrustedProxies proxies,
+      Refusals refusals,
+      NodeState state,
+      OutgoingMemory memory) {
     this.policy = policy;
+    this.proxies = proxies;
+    this.refusals = refusals;
     this.state = state;
     this.memory = memory;
   }
@@ -39,15 +49,13 @@ final class RequestFilter implements Handler<RoutingContext> {
   @Override
   public void handle(RoutingContext context) {
     HttpServerRequest request = context.request();
+    proxies.peerOf(request).attachTo(context);
     boolean health = context.normalizedPath().startsWith(HEALTH);
     List<String> origins = request.headers().getAll(HttpHeaders.ORIGIN);
     if (!health || !origins.isEmpty()) {
       // Health probes may use an address that is not this node's own, and the answer is not
       // secret.
-      policy.check(
-          request.headers().getAll(HttpHeaders.HOST),
-          origins,
-          request.connection().localAddress().hostAddress());
+      checkOrigin(request, origins);
     }
     requireAscii(request);
     HttpServerResponse response = context.response();
@@ -69,6 +77,20 @@ final class RequestFilter implements Handler<RoutingContext> {
       memory.requireRoom();
     }
     context.next();
+  }
+
+  /** Browsers hide the refusal of a WebSocket from the page, so the operator is told too. */
+  private void checkOrigin(HttpServerRequest request, List<String> origins) {
+    List<String> hosts = request.headers().getAll(HttpHeaders.HOST);
+    try {
+      policy.check(hosts, origins, request.connection().localAddress().hostAddress());
+    } catch (StreamException e) {
+      refusals.onHttpRequest(
+          String.join(",", e.code() == ErrorCode.HOST_NOT_ALLOWED ? hosts : origins),
+          request.remoteAddress().hostAddress(),
+          String.valueOf(e.getMessage()));
+      throw e;
+    }
   }
 
   /** The encoding of other bytes is unknown. */

@@ -37,9 +37,7 @@ final class SessionRequests {
       ByteBuf bytes,
       Promise<JsonObject> reply) {
     SingleReplyTransport transport = new SingleReplyTransport(json -> complete(reply, json));
-    var session =
-        sessions.open(
-            transport, WireFormat.JSON, access, String.valueOf(context.request().remoteAddress()));
+    var session = sessions.open(transport, WireFormat.JSON, access, access.address());
     transport.begin(session);
     session.onRequest(message, bytes);
     return transport;

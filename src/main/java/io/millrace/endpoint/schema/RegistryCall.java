@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.endpoint.HttpPeer;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.http.BodyReader;
 import io.millrace.model.ErrorCode;
@@ -342,7 +343,7 @@ final class RegistryCall {
 
   /** The client's address, numeric, as groups name that of their members. */
   String clientHost() {
-    return context.request().remoteAddress().hostAddress();
+    return HttpPeer.of(context).address();
   }
 
   private @Nullable String header(String name) {

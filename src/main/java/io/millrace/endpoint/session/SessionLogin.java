@@ -47,8 +47,7 @@ public final class SessionLogin {
   }
 
   private List<String> mechanisms() {
-    return Authenticator.mechanisms(
-        ClientLogins.isConfidential(session.transport().isTls(), session.peer()));
+    return Authenticator.mechanisms(session.transport().isConfidential(session.peer()));
   }
 
   private void send(OpaqueBytes data, boolean isLast, long expiresInMs) {

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
 
@@ -76,6 +77,11 @@ public interface SessionTransport {
   /** Whether the connection uses TLS. */
   default boolean isTls() {
     return false;
+  }
+
+  /** Whether the client at this address may send passwords and tokens. */
+  default boolean isConfidential(String peer) {
+    return ClientLogins.isConfidential(isTls(), peer);
   }
 
   /** Whether it carries many requests, not just one and its answer. */

@@ -5,6 +5,7 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.bus.client.KeyClient;
 import io.millrace.endpoint.ConnectionMemory;
+import io.millrace.endpoint.HttpPeer;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.IncomingRequests;
 import io.millrace.endpoint.ListenerServices;
@@ -218,7 +219,8 @@ public final class StreamRoutes implements HttpRoutes {
     Channel channel = channel(request);
     request
         .toWebSocket()
-        .onSuccess(socket -> begin(socket, channel, format, access, beginning))
+        .onSuccess(
+            socket -> begin(socket, channel, HttpPeer.of(context), format, access, beginning))
         // Vert.x has answered with the reason why the handshake failed.
         .onFailure(failure -> request.connection().close());
   }
@@ -234,6 +236,7 @@ public final class StreamRoutes implements HttpRoutes {
   private void begin(
       ServerWebSocket socket,
       Channel channel,
+      HttpPeer peer,
       WireFormat format,
       ClientAccess access,
       Consumer<StreamSession> beginning) {
@@ -244,13 +247,13 @@ public final class StreamRoutes implements HttpRoutes {
     WebSocketTransport transport =
         new WebSocketTransport(
             socket,
+            peer.isConfidential(),
             channel.pipeline().context(WebSocket13FrameEncoder.class),
             outbound(channel),
             format,
             flushes,
             socketMeters);
-    StreamSession session =
-        sessions.open(transport, format, access, socket.remoteAddress().hostAddress());
+    StreamSession session = sessions.open(transport, format, access, peer.address());
     transport.begin(session);
     WebSocketInboundHandler inbound =
         new WebSocketInboundHandler(
@@ -295,9 +298,7 @@ public final class StreamRoutes implements HttpRoutes {
             vertx.getOrCreateContext(),
             eventMeters,
             outbound(channel(context.request())));
-    StreamSession session =
-        sessions.open(
-            transport, WireFormat.JSON, access, String.valueOf(context.request().remoteAddress()));
+    StreamSession session = sessions.open(transport, WireFormat.JSON, access, access.address());
     transport.begin(session);
     return session;
   }

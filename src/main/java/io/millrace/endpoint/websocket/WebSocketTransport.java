@@ -41,6 +41,7 @@ final class WebSocketTransport implements SessionTransport {
   private final FlushQueue flushes;
   private final TrafficMeters meters;
   private final int opcode;
+  private final boolean isConfidential;
   private @Nullable StreamSession session;
   private boolean flushQueued;
   private boolean reading = true;
@@ -53,12 +54,14 @@ final class WebSocketTransport implements SessionTransport {
    */
   WebSocketTransport(
       ServerWebSocket socket,
+      boolean isConfidential,
       ChannelHandlerContext channel,
       OutboundLimit outbound,
       WireFormat format,
       FlushQueue flushes,
       TrafficMeters meters) {
     this.socket = socket;
+    this.isConfidential = isConfidential;
     this.channel = channel;
     this.outbound = outbound;
     this.flushes = flushes;
@@ -200,8 +203,8 @@ final class WebSocketTransport implements SessionTransport {
   }
 
   @Override
-  public boolean isTls() {
-    return socket.isSsl();
+  public boolean isConfidential(String peer) {
+    return isConfidential;
   }
 
   @Override

@@ -79,6 +79,12 @@ public final class ListenerSettings {
           .doc(
               "Accepted origins of web pages in addition to this host's own, such as"
                   + " https://example.org.");
+  public static final Setting<List<String>> HTTP_TRUSTED_PROXIES =
+      Setting.list("http.trusted.proxies", List.of())
+          .doc(
+              "Addresses or CIDR ranges of reverse proxies whose X-Forwarded-For and"
+                  + " X-Forwarded-Proto are trusted.");
+
   public static final Setting<Integer> MAX_CONNECTIONS =
       Setting.integer("max.connections", 20_000, 1, Integer.MAX_VALUE)
           .live(SettingScope.NODE)
