@@ -8,6 +8,7 @@ import io.millrace.model.Windows;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -50,9 +51,23 @@ public final class NioMetadataDirectory implements MetadataDirectory {
     PosixFileAttributeView permissions =
         Files.getFileAttributeView(directory, PosixFileAttributeView.class);
     if (permissions != null) {
-      permissions.setPermissions(PosixFilePermissions.fromString("rwx------"));
+      makePrivate(permissions);
     }
     return new NioMetadataDirectory(directory, spare);
+  }
+
+  /**
+   * Only the owner may change permissions. A pod with a new user gets its volume through the group,
+   * which is accepted if others are kept out.
+   */
+  private static void makePrivate(PosixFileAttributeView view) throws IOException {
+    try {
+      view.setPermissions(PosixFilePermissions.fromString("rwx------"));
+    } catch (FileSystemException e) {
+      if (!PosixFilePermissions.toString(view.readAttributes().permissions()).endsWith("rwx---")) {
+        throw e;
+      }
+    }
   }
 
   /**
