@@ -94,6 +94,9 @@ public final class Query {
     if (ticket == null || !ticket.limitsRecords()) {
       return this;
     }
+    if (!ticket.permissions().isEmpty()) {
+      throw new IllegalArgumentException("expected the scope for one topic");
+    }
     List<Condition> parts = new ArrayList<>();
     if (!ticket.keyPrefixes().isEmpty()) {
       parts.add(

@@ -106,6 +106,10 @@ final class TopicSettingRules {
     if (indexesHistory != null && !state.cluster().supports(Feature.KEY_HISTORY)) {
       throw unreadable(TopicSettings.KEY_HISTORY_ENABLE.name(), indexesHistory);
     }
+    String stamp = changes.get(TopicSettings.TICKET_SUBJECT_HEADER.name());
+    if (stamp != null && !state.cluster().supports(Feature.PERSONAL_TICKETS)) {
+      throw unreadable(TopicSettings.TICKET_SUBJECT_HEADER.name(), stamp);
+    }
     String waits = changes.get(TopicSettings.QUEUE_RETENTION_MS.name());
     if (waits != null && !state.cluster().supports(Feature.QUEUE_RETENTION)) {
       throw unreadable(TopicSettings.QUEUE_RETENTION_MS.name(), waits);

@@ -85,7 +85,10 @@ public enum Feature {
    * Kafka's producers may begin a partition at any sequence. An older leader would tell them that
    * the sequences before it are duplicates.
    */
-  ANY_FIRST_SEQUENCE(9);
+  ANY_FIRST_SEQUENCE(9),
+
+  /** Tickets have a subject and permissions for each topic, and topics stamp the subject. */
+  PERSONAL_TICKETS(9);
 
   private final int version;
 

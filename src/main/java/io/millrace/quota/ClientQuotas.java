@@ -2,8 +2,11 @@ package io.millrace.quota;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.access.TicketHolder;
+import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaImage;
 import io.millrace.model.quota.QuotaKey;
+import io.millrace.model.quota.RateLimit;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +25,7 @@ public final class ClientQuotas {
   private QuotaImage image = QuotaImage.EMPTY;
   private int sweeps;
   private String clientId = "";
+  private TicketHolder holder = TicketHolder.NONE;
   private boolean isTiming;
   private boolean isLenient;
   private boolean isChangingTooMuch;
@@ -31,9 +35,36 @@ public final class ClientQuotas {
     this.user = user;
   }
 
-  /** Whether the cluster has no quotas at all. */
+  /** True if neither the cluster nor the client's ticket has any quota. */
   public boolean isUnlimited() {
-    return node.image().isEmpty();
+    return node.image().isEmpty() && !holder.hasQuota();
+  }
+
+  /** Sets the quotas of a ticket's subject. Those of its issuer apply too. */
+  public void setHolder(TicketHolder next) {
+    holder = next;
+  }
+
+  private @Nullable LimitUse limitOfSubject(QuotaKey key) {
+    int rate =
+        switch (key) {
+          case PRODUCER_BYTE_RATE -> holder.producerByteRate();
+          case CONSUMER_BYTE_RATE -> holder.consumerByteRate();
+          default -> 0;
+        };
+    return rate == 0
+        ? null
+        : node.use(new RateLimit(key, QuotaEntity.ofUser(user), rate), holder.subject());
+  }
+
+  /** The limit that demands the longer pause now. */
+  private @Nullable LimitUse strictest(QuotaKey key) {
+    LimitUse shared = limit(key);
+    LimitUse own = limitOfSubject(key);
+    return own == null
+            || (shared != null && shared.pauseMs(node.nowNanos()) > own.pauseMs(node.nowNanos()))
+        ? shared
+        : own;
   }
 
   /** Sets the name that the client gives itself; empty for none. */
@@ -72,7 +103,11 @@ public final class ClientQuotas {
 
   /** Counts use: bytes or partitions. */
   public void use(QuotaKey key, double amount) {
-    LimitUse limit = limit(key);
+    add(limit(key), amount);
+    add(limitOfSubject(key), amount);
+  }
+
+  private void add(@Nullable LimitUse limit, double amount) {
     if (limit != null && amount > 0) {
       limit.add(amount, node.nowNanos());
     }
@@ -101,7 +136,7 @@ public final class ClientQuotas {
 
   /** Whether the client must pause before it uses more. */
   public boolean isExceeded(QuotaKey key) {
-    LimitUse limit = limit(key);
+    LimitUse limit = strictest(key);
     return limit != null && limit.pauseMs(node.nowNanos()) > 0;
   }
 
@@ -109,7 +144,7 @@ public final class ClientQuotas {
   public int pauseMs(QuotaKey... keys) {
     int longestMs = 0;
     for (QuotaKey key : keys) {
-      LimitUse limit = limit(key);
+      LimitUse limit = strictest(key);
       int pauseMs = limit == null ? 0 : limit.pauseMs(node.nowNanos());
       if (limit != null && pauseMs > 0) {
         node.paused(limit, pauseMs);

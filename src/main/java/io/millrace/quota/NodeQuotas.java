@@ -32,9 +32,11 @@ public final class NodeQuotas {
   private final Supplier<QuotaImage> image;
   private final TimeSource time;
   private final Map<QuotaKey, Metrics.Timer> pauses;
-  private final Map<RateLimit, LimitUse> uses = new ConcurrentHashMap<>();
+  private final Map<Account, LimitUse> uses = new ConcurrentHashMap<>();
   private volatile int sweptAt = MIN_SWEPT;
   private final AtomicInteger sweeps = new AtomicInteger();
+
+  private record Account(RateLimit limit, String subject) {}
 
   /**
    * @param image the newest quotas
@@ -96,7 +98,13 @@ public final class NodeQuotas {
 
   /** The use of a limit; to be asked for again after a sweep, which may have dropped it. */
   LimitUse use(RateLimit limit) {
-    LimitUse use = uses.computeIfAbsent(limit, first -> new LimitUse(first, nowNanos()));
+    return use(limit, "");
+  }
+
+  /** The same for one subject of a user's tickets. */
+  LimitUse use(RateLimit limit, String subject) {
+    LimitUse use =
+        uses.computeIfAbsent(new Account(limit, subject), first -> new LimitUse(limit, nowNanos()));
     if (uses.size() > sweptAt) {
       long nowNanos = nowNanos();
       uses.values().removeIf(each -> each != use && each.isFree(nowNanos));

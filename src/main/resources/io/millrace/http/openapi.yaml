@@ -1024,8 +1024,23 @@ paths:
           application/json:
             schema:
               type: object
-              required: [topics, operations]
+              description: It needs either permissions, or topics and operations.
               properties:
+                subject: {type: string, description: The person for whom the ticket stands.}
+                producerByteRate: {type: integer, minimum: 1, description: The bytes a second that the subject may write to each node.}
+                consumerByteRate: {type: integer, minimum: 1, description: The bytes a second that the subject may read from each node.}
+                permissions:
+                  type: object
+                  description: The operations and limits of each topic, by its name or by a prefix with a * at the end.
+                  additionalProperties:
+                    type: object
+                    required: [operations]
+                    properties:
+                      operations: {type: array, items: {type: string, enum: [read, write, describe, describe-configs, all]}}
+                      keyPrefixes: {type: array, items: {type: string}}
+                      where: {type: string}
+                      select: {type: string}
+                      writeKeyPrefixes: {type: array, items: {type: string}}
                 topics:
                   type: array
                   items: {type: string}

@@ -9,6 +9,7 @@ import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.Scope;
+import io.millrace.model.access.TicketHolder;
 import io.millrace.model.access.User;
 import io.millrace.model.group.OpaqueBytes;
 import java.nio.charset.StandardCharsets;
@@ -90,21 +91,21 @@ public final class Tickets {
    * @param label what the ticket is for
    */
   public Optional<String> issue(Identity issuer, Scope scope, long validMs, String label) {
+    return issue(issuer, scope, TicketHolder.NONE, validMs, label);
+  }
+
+  /** The same for a person. */
+  public Optional<String> issue(
+      Identity issuer, Scope scope, TicketHolder holder, long validMs, String label) {
     String user = issuer.principal().name();
     long expiresAtMs = Math.min(time.wallClockMs() + validMs, issuer.expiresAtMs());
     JwtClaims claims = new JwtClaims();
     claims.setSubject(user);
     claims.setExpirationTime(NumericDate.fromMilliseconds(expiresAtMs));
-    claims.setStringListClaim(TOPICS, List.copyOf(scope.topics()));
-    claims.setStringListClaim(OPERATIONS, scope.operations().stream().map(Enum::name).toList());
-    claims.setStringListClaim(KEYS, List.copyOf(scope.keyPrefixes()));
-    if (!scope.where().isEmpty()) {
-      claims.setClaim(WHERE, scope.where());
-    }
-    if (scope.limitsWritesOrFields()) {
-      claims.setAudience(AUDIENCE);
-      claims.setClaim(SELECT, scope.select());
-      claims.setStringListClaim(WRITE_KEYS, List.copyOf(scope.writeKeyPrefixes()));
+    if (holder.isNamed() || scope.needsPersonalTickets()) {
+      PersonalClaims.write(claims, scope, holder);
+    } else {
+      writeScope(claims, scope);
     }
     claims.setClaim(LABEL, label);
     // Without the claim the groups are unknown. Who has logged in with a password has none.
@@ -120,6 +121,20 @@ public final class Tickets {
               stored.ifPresent(one -> claims.setClaim(PASSWORD, fingerprint(one, key)));
               return sign(claims, key.value());
             });
+  }
+
+  private static void writeScope(JwtClaims claims, Scope scope) {
+    claims.setStringListClaim(TOPICS, List.copyOf(scope.topics()));
+    claims.setStringListClaim(OPERATIONS, scope.operations().stream().map(Enum::name).toList());
+    claims.setStringListClaim(KEYS, List.copyOf(scope.keyPrefixes()));
+    if (!scope.where().isEmpty()) {
+      claims.setClaim(WHERE, scope.where());
+    }
+    if (scope.limitsWritesOrFields()) {
+      claims.setAudience(AUDIENCE);
+      claims.setClaim(SELECT, scope.select());
+      claims.setStringListClaim(WRITE_KEYS, List.copyOf(scope.writeKeyPrefixes()));
+    }
   }
 
   /**
@@ -187,7 +202,7 @@ public final class Tickets {
         .setJwsAlgorithmConstraints(ConstraintType.PERMIT, AlgorithmIdentifiers.HMAC_SHA256)
         .setVerificationKey(new HmacKey(key.array()))
         .setRequireExpirationTime()
-        .setExpectedAudience(false, AUDIENCE)
+        .setExpectedAudience(false, AUDIENCE, PersonalClaims.AUDIENCE)
         .setEvaluationTime(NumericDate.fromMilliseconds(time.wallClockMs()))
         .build()
         .processToClaims(ticket);
@@ -204,16 +219,19 @@ public final class Tickets {
     if (password != null && issuer != null && !password.equals(fingerprint(issuer, key))) {
       throw new MalformedClaimException("the user has another password");
     }
+    boolean isPersonal = claims.getAudience().contains(PersonalClaims.AUDIENCE);
     Scope scope =
-        new Scope(
-            Set.copyOf(claims.getStringListClaimValue(TOPICS)),
-            claims.getStringListClaimValue(OPERATIONS).stream()
-                .map(Operation::valueOf)
-                .collect(Collectors.toSet()),
-            Set.copyOf(claims.getStringListClaimValue(KEYS)),
-            Objects.requireNonNullElse(claims.getStringClaimValue(WHERE), ""),
-            Objects.requireNonNullElse(claims.getStringClaimValue(SELECT), ""),
-            Set.copyOf(claims.getStringListClaimValue(WRITE_KEYS)));
+        isPersonal
+            ? PersonalClaims.scope(claims)
+            : new Scope(
+                Set.copyOf(claims.getStringListClaimValue(TOPICS)),
+                claims.getStringListClaimValue(OPERATIONS).stream()
+                    .map(Operation::valueOf)
+                    .collect(Collectors.toSet()),
+                Set.copyOf(claims.getStringListClaimValue(KEYS)),
+                Objects.requireNonNullElse(claims.getStringClaimValue(WHERE), ""),
+                Objects.requireNonNullElse(claims.getStringClaimValue(SELECT), ""),
+                Set.copyOf(claims.getStringListClaimValue(WRITE_KEYS)));
     return new Identity(
         new Principal(name),
         claims.getExpirationTime().getValueInMillis(),
@@ -222,6 +240,7 @@ public final class Tickets {
         key,
         claims.getStringListClaimValue(GROUPS).stream()
             .map(Principal::new)
-            .collect(Collectors.toUnmodifiableSet()));
+            .collect(Collectors.toUnmodifiableSet()),
+        isPersonal ? PersonalClaims.holder(claims) : TicketHolder.NONE);
   }
 }

@@ -15,6 +15,9 @@ public final class TokenExchange implements LoginExchange {
 
   static final int MAX_MESSAGE_BYTES = 16_384;
 
+  /** The limit of a message with a ticket, which can list thousands of key prefixes. */
+  public static final int MAX_TICKET_MESSAGE_BYTES = 1 << 20;
+
   private static final String SEPARATOR = "\u0001";
   private static final String TOKEN = "auth=bearer ";
   private static final String USER = "n,a=";
@@ -45,25 +48,28 @@ public final class TokenExchange implements LoginExchange {
 
   /** The token in a client's message; empty if there is none. */
   public static String token(byte[] message) {
-    return message.length > MAX_MESSAGE_BYTES
-        ? ""
-        : Arrays.stream(new String(message, StandardCharsets.UTF_8).split(SEPARATOR))
-            .filter(pair -> pair.regionMatches(true, 0, TOKEN, 0, TOKEN.length()))
-            .map(pair -> pair.substring(TOKEN.length()).trim())
-            .findFirst()
-            .orElse("");
+    String token =
+        message.length > MAX_TICKET_MESSAGE_BYTES
+            ? ""
+            : Arrays.stream(new String(message, StandardCharsets.UTF_8).split(SEPARATOR))
+                .filter(pair -> pair.regionMatches(true, 0, TOKEN, 0, TOKEN.length()))
+                .map(pair -> pair.substring(TOKEN.length()).trim())
+                .findFirst()
+                .orElse("");
+    return message.length <= MAX_MESSAGE_BYTES || Tickets.isTicket(token) ? token : "";
   }
 
   @Override
   public LoginReply evaluate(byte[] message) {
-    if (message.length > MAX_MESSAGE_BYTES) {
+    String token = token(message);
+    if (message.length > MAX_MESSAGE_BYTES && token.isEmpty()) {
       return new LoginReply.Refused(
           ErrorCode.AUTHENTICATION_FAILED,
           "the log-in with its token has %s bytes, expected at most %s; let the issuer put fewer claims into tokens"
               .formatted(message.length, MAX_MESSAGE_BYTES));
     }
     user = user(message);
-    LoginReply reply = check.apply(token(message));
+    LoginReply reply = check.apply(token);
     return reply instanceof LoginReply.LoggedIn done
             && !user.isEmpty()
             && !isClaimed(done.identity().principal().name())

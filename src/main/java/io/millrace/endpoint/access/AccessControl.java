@@ -23,6 +23,7 @@ import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
+import io.millrace.quota.ClientQuotas;
 import io.millrace.quota.NodeQuotas;
 import java.util.HashMap;
 import java.util.Map;
@@ -79,11 +80,10 @@ public final class AccessControl {
     if (!identity.isAnonymous()) {
       onLogin(identity, address);
     }
+    ClientQuotas own = quotas.of(identity.principal());
+    own.setHolder(identity.holder());
     return new ClientAccess(
-        this,
-        new Client(identity, address, image().access(), journal),
-        needs,
-        quotas.of(identity.principal()));
+        this, new Client(identity, address, image().access(), journal), needs, own);
   }
 
   void onLogin(Identity identity, String address) {

@@ -21,6 +21,7 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.Scope;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.group.Reader;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.TopicImage;
@@ -111,6 +112,7 @@ public final class ClientAccess {
     }
     control.onLogin(next, address());
     client.renew(next, control.image().access());
+    quotas.setHolder(next.holder());
     return this;
   }
 
@@ -175,6 +177,24 @@ public final class ClientAccess {
     }
   }
 
+  void requirePersonalTickets() {
+    control
+        .image()
+        .require(
+            Feature.PERSONAL_TICKETS,
+            "issue tickets with a subject, permissions or so many prefixes");
+  }
+
+  /**
+   * True if the client may write a batch of its own making to a topic that it may write to. Such a
+   * batch can have any headers, and the producer id of another writer.
+   */
+  public boolean maySendBatch(TopicImage topic) {
+    return identity().scope() == null
+        || (!identity().holder().isNamed()
+            && topic.settings().get(TopicSettings.TICKET_SUBJECT_HEADER).isEmpty());
+  }
+
   /**
    * Whether the user has been deleted or got another password since the client logged in, or the
    * key of its ticket has ended: then its connection is to be closed.
@@ -236,7 +256,8 @@ public final class ClientAccess {
   private boolean isInScope(Operation operation, ResourceType type, String name) {
     Scope ticket = identity().scope();
     return ticket == null
-        || (identity().mayDo(operation, type, name) && (filtersKeys || !ticket.limits(operation)));
+        || (identity().mayDo(operation, type, name)
+            && (filtersKeys || !ticket.forTopic(name).limits(operation)));
   }
 
   private String reason(Operation operation, ResourceType type, String name) {

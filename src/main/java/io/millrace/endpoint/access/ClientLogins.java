@@ -17,6 +17,8 @@ import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.Scope;
+import io.millrace.model.access.TicketHolder;
+import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.OpaqueBytes;
 import io.netty.util.NetUtil;
@@ -60,6 +62,9 @@ public final class ClientLogins {
   /** The longest that a ticket can be valid. */
   public static final int TICKET_MAX_SECONDS = 3_600;
 
+  /** Room for the rest of the message that carries a ticket. */
+  private static final int AUTHENTICATE_BYTES = 256;
+
   private static final int WORKERS = 4;
   private static final int CHECKS_PER_ADDRESS = 2;
 
@@ -69,6 +74,7 @@ public final class ClientLogins {
   private final TokenIssuers issuers;
   private final Map<TokenValidator, TokenKeys> tokenKeys;
   private final TimeSource time;
+  private final int maxTicketBytes;
   private final AccessJournal journal;
   private final WorkerExecutor workers;
   private final FailureDelays delays = new FailureDelays();
@@ -96,6 +102,13 @@ public final class ClientLogins {
                     issuer -> issuer, issuer -> new TokenKeys(vertx, issuer, time)));
     this.certificates = new CertificatePrincipals(settings, issuers.names());
     this.time = time;
+    this.maxTicketBytes =
+        Math.max(
+            settings.get(ListenerSettings.HTTP_MAX_HEADER_BYTES),
+            Math.min(
+                    settings.get(ListenerSettings.HANDSHAKE_MAX_BYTES),
+                    TokenExchange.MAX_TICKET_MESSAGE_BYTES)
+                - AUTHENTICATE_BYTES);
     this.journal = journal;
     this.workers = vertx.createSharedWorkerExecutor("log-in", WORKERS);
   }
@@ -151,9 +164,10 @@ public final class ClientLogins {
    * @throws StreamException POLICY_VIOLATION if the issuer has not logged in itself, or the cluster
    *     has no key yet; UNSUPPORTED_VERSION if some nodes would not see its groups
    */
-  public String issueTicket(ClientAccess access, Scope scope, long validMs, String label) {
+  public String issueTicket(
+      ClientAccess access, Scope scope, TicketHolder holder, long validMs, String label) {
     Identity issuer = access.identity();
-    IssueTicket audited = new IssueTicket(scope, validMs, label);
+    IssueTicket audited = new IssueTicket(scope, holder, validMs, label);
     if (issuer.isAnonymous() || issuer.scope() != null) {
       access.auditChange(audited, false);
       throw new StreamException(
@@ -161,21 +175,30 @@ public final class ClientLogins {
           "tickets are issued by users who have logged in, and not by other tickets");
     }
     access.requireTicketsWith(scope);
+    if (holder.isNamed() || scope.needsPersonalTickets()) {
+      access.requirePersonalTickets();
+    }
     String ticket =
         authenticator
             .tickets()
-            .issue(issuer, scope, validMs, label)
+            .issue(issuer, scope, holder, validMs, label)
             .orElseThrow(
                 () ->
                     new StreamException(
                         ErrorCode.POLICY_VIOLATION,
                         "the cluster has no key for tickets before all its nodes are upgraded"));
+    if (ticket.length() > maxTicketBytes) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "the ticket would have %s bytes, and a client can send %s; use fewer or shorter prefixes, or raise handshake.max.bytes"
+              .formatted(ticket.length(), maxTicketBytes));
+    }
     access.auditChange(audited, true);
     return ticket;
   }
 
   /** A ticket as the audit log shows it. */
-  private record IssueTicket(Scope scope, long validMs, String label) {}
+  private record IssueTicket(Scope scope, TicketHolder holder, long validMs, String label) {}
 
   /**
    * Who a client is until it logs in: the owner of its certificate, if it has one.

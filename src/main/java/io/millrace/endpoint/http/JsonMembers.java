@@ -20,20 +20,20 @@ final class JsonMembers {
   private final Set<String> known = new TreeSet<>();
   private final Set<String> parameters;
 
-  private JsonMembers(Map<String, Object> members, RoutingContext context) {
-    this.parameters = context.queryParams().names();
+  private JsonMembers(Map<String, Object> members, Set<String> parameters) {
+    this.parameters = parameters;
     this.left = members;
   }
 
   static JsonMembers of(RoutingContext context) {
     ByteBuf body = BodyReader.bytes(context);
     if (!body.isReadable()) {
-      return new JsonMembers(new HashMap<>(), context);
+      return new JsonMembers(new HashMap<>(), context.queryParams().names());
     }
     try {
       Object value = Buffer.buffer(ByteBufUtil.getBytes(body)).toJsonValue();
       if (value instanceof JsonObject object) {
-        return new JsonMembers(new HashMap<>(object.getMap()), context);
+        return new JsonMembers(new HashMap<>(object.getMap()), context.queryParams().names());
       }
     } catch (RuntimeException e) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "the body is not JSON", e);
@@ -75,6 +75,23 @@ final class JsonMembers {
       return all.stream().map(String::valueOf).toList();
     }
     throw mistyped(name, "an array of strings");
+  }
+
+  /** An object of objects, which is not empty. */
+  Map<String, JsonMembers> objects(String name) {
+    if (!(take(name) instanceof Map<?, ?> all)
+        || all.isEmpty()
+        || !all.values().stream().allMatch(each -> each instanceof Map)) {
+      throw mistyped(name, "an object with one or more objects");
+    }
+    Map<String, JsonMembers> objects = new HashMap<>();
+    all.forEach(
+        (key, object) -> {
+          Map<String, Object> members = new HashMap<>();
+          ((Map<?, ?>) object).forEach((member, value) -> members.put((String) member, value));
+          objects.put((String) key, new JsonMembers(members, Set.of()));
+        });
+    return objects;
   }
 
   /** An array of any values. */

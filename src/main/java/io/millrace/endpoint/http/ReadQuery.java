@@ -48,13 +48,13 @@ record ReadQuery(
         number(request, "waitMs", 0, MAX_WAIT_MS),
         Isolation.parse(request.getParam("isolation", "committed")),
         ContentDecoder.isAsked("decode", request.getParam("decode")),
-        filter(request, access));
+        filter(request, access, topic));
   }
 
   /** The parameters {@code where} and {@code select}, within the limits of the client's ticket. */
-  static Query filter(HttpServerRequest request, ClientAccess access) {
+  static Query filter(HttpServerRequest request, ClientAccess access, TopicImage topic) {
     return Query.of(request.getParam("where"), request.getParam("select"))
-        .within(access.identity().scope());
+        .within(access.identity().scopeFor(topic.name().value()));
   }
 
   private static long offset(String text) {

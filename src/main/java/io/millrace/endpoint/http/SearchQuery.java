@@ -79,7 +79,7 @@ record SearchQuery(
         Math.max(1, ReadQuery.number(request, "limit", DEFAULT_LIMIT, MAX_LIMIT)),
         positions(request.getParam("next", "")),
         ContentDecoder.isAsked("decode", request.getParam("decode")),
-        ReadQuery.filter(request, access));
+        ReadQuery.filter(request, access, topic));
   }
 
   private static long number(String from, String kind) {

@@ -11,12 +11,15 @@ import io.millrace.model.StreamException;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Scope;
+import io.millrace.model.access.TicketHolder;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -31,10 +34,12 @@ import org.slf4j.LoggerFactory;
  */
 final class TicketRoutes implements HttpRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(TicketRoutes.class);
-  private static final BodyLimit LIMIT = new BodyLimit(8 * 1024, "of a ticket");
+  private static final BodyLimit LIMIT = new BodyLimit(1 << 20, "of a ticket");
   private static final int MAX_SECONDS = ClientLogins.TICKET_MAX_SECONDS;
   private static final int MAX_LABEL_LENGTH = 100;
 
+  private static final Pattern SUBJECT =
+      Pattern.compile("[^\\p{Cc}\\p{Cs}]{1," + TicketHolder.MAX_SUBJECT_LENGTH + "}");
   private static final Pattern TOPICS = Pattern.compile("[A-Za-z0-9._-]+\\*?|\\*");
 
   /** The operations on topics that a ticket can allow, as they are spelled in the request. */
@@ -69,16 +74,8 @@ final class TicketRoutes implements HttpRoutes {
 
   private void issue(RoutingContext context, ClientAccess access) {
     JsonMembers body = JsonMembers.of(context);
-    Scope scope =
-        new Scope(
-            body.list("topics").stream().map(TicketRoutes::topic).collect(Collectors.toSet()),
-            body.list("operations").stream()
-                .map(TicketRoutes::operation)
-                .collect(Collectors.toSet()),
-            prefixes(body, "keyPrefixes"),
-            body.has("where") ? condition(body.text("where", "")) : "",
-            body.has("select") ? selection(body.text("select", "")) : "",
-            prefixes(body, "writeKeyPrefixes"));
+    Scope scope = body.has("permissions") ? permissions(body) : scope(body.list("topics"), body);
+    TicketHolder holder = holder(body);
     int seconds = body.integer("seconds", MAX_SECONDS);
     String label = body.text("label", "");
     body.refuseOthers();
@@ -89,15 +86,64 @@ final class TicketRoutes implements HttpRoutes {
               .formatted(MAX_SECONDS, MAX_LABEL_LENGTH));
     }
     Identity issuer = access.identity();
-    String ticket = logins.issueTicket(access, scope, TimeUnit.SECONDS.toMillis(seconds), label);
+    String ticket =
+        logins.issueTicket(access, scope, holder, TimeUnit.SECONDS.toMillis(seconds), label);
     LOG.info(
-        "issued a ticket: user={} topics={} operations={} seconds={} label={}",
+        "issued a ticket: user={} subject={} topics={} operations={} seconds={} label={}",
         issuer.principal(),
-        scope.topics(),
+        holder.subject(),
+        scope.permissions().isEmpty() ? scope.topics() : scope.permissions().keySet(),
         scope.operations(),
         seconds,
         label.replaceAll("[^\\x20-\\x7e]", "?"));
     JsonReply.send(context, 201, new JsonObject().put("ticket", ticket));
+  }
+
+  private static Scope scope(List<String> topics, JsonMembers body) {
+    return new Scope(
+        topics.stream().map(TicketRoutes::topic).collect(Collectors.toSet()),
+        body.list("operations").stream().map(TicketRoutes::operation).collect(Collectors.toSet()),
+        prefixes(body, "keyPrefixes"),
+        body.has("where") ? condition(body.text("where", "")) : "",
+        body.has("select") ? selection(body.text("select", "")) : "",
+        prefixes(body, "writeKeyPrefixes"));
+  }
+
+  private static Scope permissions(JsonMembers body) {
+    Map<String, Scope> byTopic = new HashMap<>();
+    body.objects("permissions")
+        .forEach(
+            (topic, members) -> {
+              byTopic.put(topic, scope(List.of(topic), members));
+              members.refuseOthers();
+            });
+    return Scope.of(byTopic);
+  }
+
+  private static TicketHolder holder(JsonMembers body) {
+    boolean hasSubject = body.has("subject");
+    TicketHolder holder =
+        new TicketHolder(
+            body.text("subject", ""),
+            rate(body, "producerByteRate"),
+            rate(body, "consumerByteRate"));
+    if ((hasSubject || holder.hasQuota()) && !SUBJECT.matcher(holder.subject()).matches()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "expected a subject of 1 to %s characters, without control characters"
+              .formatted(TicketHolder.MAX_SUBJECT_LENGTH));
+    }
+    return holder;
+  }
+
+  private static int rate(JsonMembers body, String name) {
+    boolean isGiven = body.has(name);
+    int rate = body.integer(name, 0);
+    if (isGiven && rate < 1) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, name + " must be 1 or more; leave it out for no limit");
+    }
+    return rate;
   }
 
   /** A blank condition is refused: a mistake of the issuer must not open all records. */

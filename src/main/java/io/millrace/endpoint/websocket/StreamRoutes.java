@@ -166,7 +166,7 @@ public final class StreamRoutes implements HttpRoutes {
     Subscribe subscribe = subscribe(context, name, request.getHeader("Last-Event-ID"), partitions);
     if (query != null) {
       // It refuses the fields that a ticket hides.
-      var unused = query.within(access.identity().scope());
+      var unused = query.within(access.identity().scopeFor(name.value()));
     }
     if (subscribe.getStart().equals(StartSpec.TABLE)) {
       KeyClient.requireIndex(topic);

@@ -21,8 +21,19 @@ public record Identity(
     @Nullable Scope scope,
     @Nullable User user,
     @Nullable ClusterKey ticketKey,
-    Set<Principal> groups) {
+    Set<Principal> groups,
+    TicketHolder holder) {
   public static final long NEVER = Long.MAX_VALUE;
+
+  public Identity(
+      Principal principal,
+      long expiresAtMs,
+      @Nullable Scope scope,
+      @Nullable User user,
+      @Nullable ClusterKey ticketKey,
+      Set<Principal> groups) {
+    this(principal, expiresAtMs, scope, user, ticketKey, groups, TicketHolder.NONE);
+  }
 
   public Identity(
       Principal principal, long expiresAtMs, @Nullable Scope scope, @Nullable User user) {
@@ -44,7 +55,19 @@ public record Identity(
    * groups may change.
    */
   public boolean isRenewedBy(Identity next) {
-    return principal.equals(next.principal) && Objects.equals(scope, next.scope);
+    return isSamePerson(next) && Objects.equals(scope, next.scope);
+  }
+
+  /** True for the same user, or for tickets of the same issuer and subject. */
+  public boolean isSamePerson(Identity other) {
+    return principal.equals(other.principal)
+        && (scope == null) == (other.scope == null)
+        && holder.subject().equals(other.holder.subject());
+  }
+
+  /** The limits of the client's ticket for a topic; null without a ticket. */
+  public @Nullable Scope scopeFor(String topic) {
+    return scope == null ? null : scope.forTopic(topic);
   }
 
   public boolean isAnonymous() {

@@ -1,6 +1,12 @@
 package io.millrace.model.access;
 
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The scope of a ticket: what its owner may do at most, whatever the rights of the user who has
@@ -16,6 +22,8 @@ import java.util.Set;
  * @param select valid paths of the only fields of values that the owner may read; empty for all
  * @param writeKeyPrefixes what the keys of the records begin with that the owner may write; empty
  *     for all records
+ * @param permissions a scope for each name or prefix, in place of all of the above; empty if the
+ *     ticket treats its topics alike. Limits on records are read from {@link #forTopic}
  */
 public record Scope(
     Set<String> topics,
@@ -23,12 +31,19 @@ public record Scope(
     Set<String> keyPrefixes,
     String where,
     String select,
-    Set<String> writeKeyPrefixes) {
+    Set<String> writeKeyPrefixes,
+    Map<String, Scope> permissions) {
   private static final String ANY = "*";
   private static final Set<Operation> ON_RECORDS =
       Set.of(Operation.READ, Operation.WRITE, Operation.DESCRIBE, Operation.DESCRIBE_CONFIGS);
 
+  private static final Scope NOTHING = new Scope(Set.of(), Set.of(), Set.of(), "");
+
+  /** No older release has issued a ticket whose prefixes have more characters. */
+  private static final int OLD_MAX_PREFIX_CHARS = 8_192;
+
   public Scope {
+    permissions = Map.copyOf(permissions);
     topics = Set.copyOf(topics);
     keyPrefixes = Set.copyOf(keyPrefixes);
     writeKeyPrefixes = Set.copyOf(writeKeyPrefixes);
@@ -41,15 +56,81 @@ public record Scope(
         isLimited && operations.contains(Operation.ALL) ? ON_RECORDS : Set.copyOf(operations);
   }
 
+  /** A scope that treats its topics alike. */
+  public Scope(
+      Set<String> topics,
+      Set<Operation> operations,
+      Set<String> keyPrefixes,
+      String where,
+      String select,
+      Set<String> writeKeyPrefixes) {
+    this(topics, operations, keyPrefixes, where, select, writeKeyPrefixes, Map.of());
+  }
+
   /** A scope that limits neither fields nor writes. */
   public Scope(
       Set<String> topics, Set<Operation> operations, Set<String> keyPrefixes, String where) {
     this(topics, operations, keyPrefixes, where, "", Set.of());
   }
 
+  /** A scope with separate permissions for each name or prefix. They cover only records. */
+  public static Scope of(Map<String, Scope> permissions) {
+    Map<String, Scope> onRecords = new HashMap<>();
+    permissions.forEach(
+        (topic, own) ->
+            onRecords.put(
+                topic,
+                new Scope(
+                    Set.of(topic),
+                    own.operations.contains(Operation.ALL) ? ON_RECORDS : own.operations,
+                    own.keyPrefixes,
+                    own.where,
+                    own.select,
+                    own.writeKeyPrefixes)));
+    return new Scope(Set.of(), Set.of(), Set.of(), "", "", Set.of(), onRecords);
+  }
+
+  /** The permissions for a topic: those of its name, or else of its longest prefix. */
+  public Scope forTopic(String name) {
+    Scope exact = permissions.isEmpty() ? this : permissions.get(name);
+    return exact != null
+        ? exact
+        : permissions.entrySet().stream()
+            .filter(each -> matches(each.getKey(), name))
+            .max(Comparator.comparingInt(each -> each.getKey().length()))
+            .map(Map.Entry::getValue)
+            .orElse(NOTHING);
+  }
+
+  /**
+   * The permissions under which a topic with such a name may be read, now or later. Those of all
+   * prefixes are among them.
+   */
+  public List<Scope> forReading(Predicate<String> names) {
+    return permissions.isEmpty()
+        ? List.of(this)
+        : permissions.entrySet().stream()
+            .filter(each -> each.getKey().endsWith(ANY) || names.test(each.getKey()))
+            .map(Map.Entry::getValue)
+            .filter(each -> each.includes(Operation.READ))
+            .toList();
+  }
+
+  /** True if nodes below metadata version 9 would not understand it, or refuse its size. */
+  public boolean needsPersonalTickets() {
+    return !permissions.isEmpty()
+        || Stream.concat(keyPrefixes.stream(), writeKeyPrefixes.stream())
+                .mapToInt(String::length)
+                .sum()
+            > OLD_MAX_PREFIX_CHARS;
+  }
+
   /** Whether the owner may read only some of the records of a topic, or parts of them. */
   public boolean limitsRecords() {
-    return !keyPrefixes.isEmpty() || !where.isEmpty() || !select.isEmpty();
+    return !keyPrefixes.isEmpty()
+        || !where.isEmpty()
+        || !select.isEmpty()
+        || (!permissions.isEmpty() && permissions.values().stream().anyMatch(Scope::limitsRecords));
   }
 
   /** Whether an operation is allowed for only some records, so that each must be looked at. */
@@ -65,6 +146,9 @@ public record Scope(
   }
 
   boolean includes(Operation operation, ResourceType type, String name) {
+    if (!permissions.isEmpty()) {
+      return forTopic(name).includes(operation, type, name);
+    }
     if (topics.contains(ANY) && operations.contains(Operation.ALL)) {
       return true;
     }
@@ -77,7 +161,8 @@ public record Scope(
   boolean includes(Operation operation) {
     return operations.contains(operation)
         || operations.contains(Operation.ALL)
-        || (operation == Operation.DESCRIBE && !operations.isEmpty());
+        || (operation == Operation.DESCRIBE && !operations.isEmpty())
+        || permissions.values().stream().anyMatch(each -> each.includes(operation));
   }
 
   private static boolean matches(String pattern, String name) {

@@ -191,6 +191,12 @@ public final class TopicSettings {
           .in(RECORDS)
           .doc("Whether an index on disk lets reads by key or key prefix skip the other records.");
 
+  public static final Setting<String> TICKET_SUBJECT_HEADER =
+      Setting.text("ticket.subject.header", "")
+          .in(RECORDS)
+          .doc(
+              "Header into which the broker writes the subject of the writer's ticket; empty for none.");
+
   public static final Setting<Boolean> DELETION_PROTECTION =
       Setting.bool("deletion.protection", false)
           .in(SAFETY)
@@ -231,6 +237,7 @@ public final class TopicSettings {
                   KEY_HISTORY_ENABLE,
                   KEY_INDEX_ENABLE,
                   DELETION_PROTECTION,
+                  TICKET_SUBJECT_HEADER,
                   QUEUE_RETENTION_MS),
               OF_SCHEMAS.stream())
           .toList();
@@ -342,6 +349,7 @@ public final class TopicSettings {
         || setting == KEY_INDEX_ENABLE
         || setting == KEY_HISTORY_ENABLE
         || setting == DELETION_PROTECTION
+        || setting == TICKET_SUBJECT_HEADER
         || setting == QUEUE_RETENTION_MS
         || OF_SCHEMAS.contains(setting);
   }

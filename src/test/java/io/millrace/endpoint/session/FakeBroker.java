@@ -162,9 +162,13 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
 
   /** A topic with a key index. */
   public TopicImage indexedTopic(String name, int partitions) {
+    return topic(name, partitions, Map.of("key.index.enable", "true"));
+  }
+
+  public TopicImage topic(String name, int partitions, Map<String, String> settings) {
     TopicImage plain = topicImage(new TopicId(7, nextTopicId++), new TopicName(name), partitions);
-    SettingValues indexed = TopicSettings.of(Map.of("key.index.enable", "true"));
-    topics.add(new TopicImage(plain.id(), plain.name(), plain.partitions(), indexed, false));
+    SettingValues own = TopicSettings.of(settings);
+    topics.add(new TopicImage(plain.id(), plain.name(), plain.partitions(), own, false));
     publish();
     return topics.get(topics.size() - 1);
   }

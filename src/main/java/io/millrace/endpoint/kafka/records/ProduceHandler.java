@@ -194,6 +194,9 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     if (range == null || range.sizeBytes() < BatchHeader.SIZE_BYTES) {
       return Errors.INVALID_RECORD;
     }
+    if (!call.access().maySendBatch(topic)) {
+      return Errors.TOPIC_AUTHORIZATION_FAILED;
+    }
     return call.version() < ZSTD_VERSION && isZstd(call.frame(), range)
         ? Errors.UNSUPPORTED_COMPRESSION_TYPE
         : Errors.NONE;

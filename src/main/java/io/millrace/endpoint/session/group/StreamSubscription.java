@@ -70,7 +70,7 @@ public final class StreamSubscription implements OpenStream {
     this.cursors = new StreamCursors(id, topics, limits.maxPartitions());
     this.stream =
         new RecordStream(session, reads, id, StreamOptions.of(message, selfGranting), cursors);
-    Query query = (asked == null ? Query.EVERYTHING : asked).within(access.identity().scope());
+    Query query = topics.withinTicket(asked == null ? Query.EVERYTHING : asked);
     boolean isTable = message.getStart().equals(StartSpec.TABLE);
     this.table = isTable ? new TableStart(session, reads, message, topics, query) : null;
     if (isTable || !query.isEverything()) {

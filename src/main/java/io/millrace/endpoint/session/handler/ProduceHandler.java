@@ -33,6 +33,12 @@ final class ProduceHandler implements MessageHandler<Produce> {
     SessionLoop loop = session.loop();
     Acks acks = Acks.ofWire(message.getAcks());
     TopicImage topic = access.requireTopic(Operation.WRITE, message.getTopic());
+    if (!access.maySendBatch(topic)) {
+      throw new StreamException(
+          ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+          "this ticket may not write its own batches to '%s'; send plain records"
+              .formatted(topic.name()));
+    }
     PartitionId partition = Topics.requirePartition(topic, message.getPartition());
     long deadline = Request.deadline(loop, message.getTimeoutMs());
     Request request = Request.begin(session, message, frame.readableBytes());

@@ -61,7 +61,7 @@ final class ProducerHandlers {
   /** Appends plain records; in each partition they keep their order. */
   void produceRecords(
       StreamSession session, ProduceRecords message, ByteBuf frame, ClientAccess access) {
-    TopicImage topic = WrittenKeys.requireTopic(access, message.getTopic(), message.getRecords());
+    TopicImage topic = WrittenKeys.admit(access, message.getTopic(), message.getRecords());
     Acks acks = Acks.ofWire(message.getAcks());
     if (message.getRecords().isEmpty()) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "produceRecords has no records");

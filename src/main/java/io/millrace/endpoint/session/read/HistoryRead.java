@@ -144,7 +144,7 @@ public final class HistoryRead {
         new MatchSearch(
             loop,
             access,
-            ofKey.within(access.identity().scope()),
+            ofKey.within(access.identity().scopeFor(topic.name().value())),
             options.isolation(),
             deadlineNanos);
     return search

@@ -64,7 +64,7 @@ public final class KeyLookup {
     this.loop = loop;
     this.access = access;
     this.topic = topic;
-    this.query = Query.of(null, select).within(access.identity().scope());
+    this.query = Query.of(null, select).within(access.identity().scopeFor(topic.name().value()));
     this.deadlineNanos = Request.deadline(loop, timeoutMs);
   }
 

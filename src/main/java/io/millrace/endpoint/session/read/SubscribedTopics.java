@@ -2,12 +2,14 @@ package io.millrace.endpoint.session.read;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Topics;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.access.Scope;
 import io.millrace.model.group.NamePattern;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.Subscribe;
@@ -100,6 +102,27 @@ public final class SubscribedTopics {
                 .formatted(name));
       }
     }
+  }
+
+  /**
+   * A query within the limits of the client's ticket. A stream has one query for all its topics.
+   *
+   * @throws StreamException INVALID_REQUEST if their limits differ
+   */
+  public Query withinTicket(Query asked) {
+    Scope ticket = access.identity().scope();
+    if (ticket == null) {
+      return asked;
+    }
+    List<Scope> scopes =
+        pattern == null
+            ? names().stream().map(ticket::forTopic).toList()
+            : ticket.forReading(pattern::matches);
+    List<Query> queries = scopes.stream().distinct().map(asked::within).distinct().toList();
+    if (queries.size() > 1) {
+      throw invalid("the ticket limits these topics differently; subscribe to each by its name");
+    }
+    return queries.isEmpty() ? asked : queries.get(0);
   }
 
   /** The named topics; empty if there is a pattern. */

@@ -61,7 +61,7 @@ public final class ConditionalRequest {
     this.loop = session.loop();
     this.access = access.filteringKeys();
     this.message = message;
-    this.topic = WrittenKeys.requireTopic(access, message.getTopic(), message.getRecords());
+    this.topic = WrittenKeys.admit(access, message.getTopic(), message.getRecords());
     if (message.getIfKeyOffset() != null) {
       this.access.require(READ, TOPIC, message.getTopic());
     }

@@ -64,7 +64,7 @@ public final class PlainTransaction {
     this.keyed = session.streams().writes;
     this.deadlineNanos = Request.deadline(loop, 0);
     for (TopicRecords one : all) {
-      TopicImage topic = WrittenKeys.requireTopic(access, one.getTopic(), one.getRecords());
+      TopicImage topic = WrittenKeys.admit(access, one.getTopic(), one.getRecords());
       keys.add(new KeyPartitions(loop, topic, one.getRecords(), false));
       if (topics.put(one.getTopic(), split(topic, one.getRecords())) != null) {
         throw new StreamException(

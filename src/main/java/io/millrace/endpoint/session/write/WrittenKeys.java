@@ -18,6 +18,8 @@ import java.util.TreeSet;
  * batch that the client has built names a producer id, which could be that of another writer.
  */
 public final class WrittenKeys {
+  private static final int MAX_SHOWN_PREFIXES = 20;
+
   private WrittenKeys() {}
 
   /**
@@ -27,12 +29,24 @@ public final class WrittenKeys {
    */
   public static TopicImage requireTopic(
       ClientAccess access, String name, List<PlainRecord> records) {
-    Scope ticket = access.identity().scope();
-    if (ticket == null || !ticket.limits(Operation.WRITE)) {
+    Scope ticket = access.identity().scopeFor(name);
+    if (ticket == null) {
       return access.requireTopic(Operation.WRITE, name);
     }
     TopicImage topic = access.filteringKeys().requireTopic(Operation.WRITE, name);
-    requireKeys(ticket.writeKeyPrefixes(), name, records);
+    if (ticket.limits(Operation.WRITE)) {
+      requireKeys(ticket.writeKeyPrefixes(), name, records);
+    }
+    SubjectStamp.refuseForged(topic, records);
+    return topic;
+  }
+
+  /**
+   * As {@link #requireTopic}, for records that are written next. They get the {@link SubjectStamp}.
+   */
+  public static TopicImage admit(ClientAccess access, String name, List<PlainRecord> records) {
+    TopicImage topic = requireTopic(access, name, records);
+    SubjectStamp.add(topic, access.identity().holder(), records);
     return topic;
   }
 
@@ -44,7 +58,12 @@ public final class WrittenKeys {
         throw new StreamException(
             ErrorCode.TOPIC_AUTHORIZATION_FAILED,
             "record %s for '%s' needs a key that begins with one of the ticket's writeKeyPrefixes %s; nothing was written"
-                .formatted(index, topic, new TreeSet<>(allowed)));
+                .formatted(
+                    index,
+                    topic,
+                    allowed.size() > MAX_SHOWN_PREFIXES
+                        ? "(" + allowed.size() + ")"
+                        : new TreeSet<>(allowed)));
       }
     }
   }

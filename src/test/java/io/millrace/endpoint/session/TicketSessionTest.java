@@ -1,0 +1,160 @@
+package io.millrace.endpoint.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.model.Feature;
+import io.millrace.model.access.ClusterKey;
+import io.millrace.model.access.Identity;
+import io.millrace.model.access.KeyPurpose;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.Principal;
+import io.millrace.model.access.Scope;
+import io.millrace.model.access.TicketHolder;
+import io.millrace.model.group.OpaqueBytes;
+import io.millrace.model.image.TopicImage;
+import io.millrace.partition.TestBatches;
+import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.Produce;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The sessions of pages whose tickets stand for a person. */
+final class TicketSessionTest {
+  private static final ClusterKey KEY = new ClusterKey(OpaqueBytes.of(new byte[32]), 0);
+
+  @AutoClose private final SessionFixture fixture = new SessionFixture(WireFormat.JSON);
+  private final TopicImage messages =
+      fixture.broker.topic("messages", 1, Map.of("ticket.subject.header", "author"));
+  private final TopicImage rooms = fixture.broker.indexedTopic("rooms", 1);
+
+  @BeforeEach
+  void upgrade() {
+    fixture.broker.offer(Feature.PERSONAL_TICKETS);
+    fixture.broker.changeAccess(access -> access.withKey(KeyPurpose.TICKETS, KEY));
+  }
+
+  private static Identity ticket(String subject, String room) {
+    Scope scope =
+        Scope.of(
+            Map.of(
+                "messages",
+                new Scope(Set.of(), Set.of(Operation.ALL), Set.of(room), ""),
+                "rooms",
+                new Scope(Set.of(), Set.of(Operation.READ), Set.of(), "")));
+    return new Identity(
+        new Principal("chat"),
+        Identity.NEVER,
+        scope,
+        null,
+        KEY,
+        Set.of(),
+        subject.isEmpty() ? TicketHolder.NONE : new TicketHolder(subject, 1_000, 0));
+  }
+
+  private SessionFixture.Client page(String subject) {
+    SessionFixture.Client page = fixture.another();
+    page.session.onLoggedIn(ticket(subject, "a"));
+    return page;
+  }
+
+  private static void send(SessionFixture.Client page, String members) {
+    page.session.onFrame(
+        Unpooled.copiedBuffer("{" + members.replace('\'', '"') + "}", StandardCharsets.UTF_8));
+  }
+
+  private String received(SessionFixture.Client page) {
+    fixture.broker.answerProduces();
+    fixture.tasks.runAll();
+    return String.join("\n", page.transport.takeText()).replace('"', '\'');
+  }
+
+  private String ask(SessionFixture.Client page, String type, String members) {
+    send(page, "'type':'" + type + "','requestId':'1'," + members);
+    return received(page);
+  }
+
+  private String subscribe(SessionFixture.Client page, String members) {
+    send(
+        page,
+        "'type':'subscribe','streamId':1,'start':'earliest','creditRecords':9,'creditBytes':9999,"
+            + members);
+    return received(page);
+  }
+
+  @Test
+  void shouldLimitEachTopicByItsOwnPermissions() {
+    // given
+    fixture.broker.appendKeyed(messages, 0, "a=mine", "b=hidden");
+    fixture.broker.appendKeyed(rooms, 0, "b=public");
+
+    // when // then
+    assertThat(subscribe(page("ann"), "'topics':['messages']"))
+        .contains("mine")
+        .doesNotContain("hidden");
+    assertThat(subscribe(page("ann"), "'pattern':'m.*'")).contains("mine").doesNotContain("hidden");
+    assertThat(subscribe(page("ann"), "'topics':['rooms']")).contains("public");
+    assertThat(subscribe(page("ann"), "'pattern':'.*'"))
+        .contains("limits these topics differently");
+    assertThat(ask(page("ann"), "produceRecords", "'topic':'rooms','records':[{'value':'v'}]"))
+        .contains("TOPIC_AUTHORIZATION_FAILED");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "produceRecords|%s",
+        "produceIf|'ifEndOffset':'0',%s",
+        "produceTransaction|'topics':[{%s}]"
+      })
+  void shouldStampTheSubjectAndRefuseAForgedOne(String type, String form) {
+    // given
+    String write =
+        form.formatted("'topic':'messages','records':[{'key':'a','value':'v','headers':[%s]}]");
+
+    // when
+    String forged = ask(page(""), type, write.formatted("{'name':'Author','value':'bob'}"));
+    ask(page("ann"), type, write.formatted(""));
+
+    // then
+    assertThat(forged).contains("cannot set the header");
+    assertThat(subscribe(page("bob"), "'topics':['messages']"))
+        .containsOnlyOnce("'name':'author','value':'ann'")
+        .doesNotContain("bob");
+  }
+
+  @Test
+  void shouldRefuseTheBatchOfATicketWithoutASubject() {
+    // given
+    SessionFixture.Client page = page("");
+
+    // when
+    page.send(new Produce(1L, "messages", 0, -1, 0, TestBatches.of(1)));
+
+    // then
+    assertThat(received(page)).contains("its own batches");
+  }
+
+  @Test
+  void shouldThrottleAllTabsOfOneSubjectAndNoOther() {
+    // given
+    String write = "'topic':'messages','records':[{'value':'%s'}]";
+
+    // when
+    ask(page("ann"), "produceRecords", write.formatted("x".repeat(300_000)));
+
+    // then
+    assertThat(ask(page("ann"), "produceRecords", write.formatted("v"))).contains("throttle");
+    assertThat(ask(page("bob"), "produceRecords", write.formatted("v")))
+        .contains("produced")
+        .doesNotContain("throttle");
+  }
+}
