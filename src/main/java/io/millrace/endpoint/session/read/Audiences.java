@@ -36,7 +36,7 @@ final class Audiences {
   private final Map<StreamCursor, Follower> followers = new LinkedHashMap<>();
   private final ArrayDeque<Audience> matched = new ArrayDeque<>();
   private final List<Audience> ofRecord = new ArrayList<>();
-  private final Function<String, Set<StreamCursor>> holdersOfRow;
+  private final Function<String, List<StreamCursor>> holdersOfRow;
 
   /** The live views that get a row in this round, and so are not yet among its holders. */
   private final Map<String, Set<Audience>> comingRows = new HashMap<>();
@@ -46,7 +46,7 @@ final class Audiences {
   /**
    * @param holdersOfRow finds the cursors of live views whose clients have a row
    */
-  Audiences(Function<String, Set<StreamCursor>> holdersOfRow) {
+  Audiences(Function<String, List<StreamCursor>> holdersOfRow) {
     this.holdersOfRow = holdersOfRow;
   }
 

@@ -165,6 +165,13 @@ final class StreamFilter {
     try {
       cursor.rows.onDelivered(delivered, endOffsetExclusive);
     } catch (StreamException e) {
+      loop.services()
+          .journal()
+          .refusals()
+          .onLimit(
+              session.identity().principal().name(),
+              access.address(),
+              "a live view of '%s' was ended: %s".formatted(cursor.topic, e.getMessage()));
       stream.sendError(e);
       stream.end(String.valueOf(e.getMessage()));
     }

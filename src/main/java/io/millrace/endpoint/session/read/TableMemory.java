@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.read;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.Scope;
@@ -24,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 public final class TableMemory {
   private static final long SMALL_CLIENT_BYTES = 64 * 1024;
 
-  /** A user, or the holders of all its tickets that have the same limits. */
+  /** A user, or the holders of all its tickets that have the same limits for a topic. */
   record Client(Principal principal, @Nullable Scope ticket) {
     /** Null for a client that has not logged in, whose connections cannot be told from others. */
-    static @Nullable Client of(Identity identity) {
+    static @Nullable Client of(Identity identity, TopicName topic) {
       return identity.isAnonymous() && identity.scope() == null
           ? null
-          : new Client(identity.principal(), identity.scope());
+          : new Client(identity.principal(), identity.scopeFor(topic.value()));
     }
   }
 
@@ -64,9 +65,7 @@ public final class TableMemory {
    * @throws StreamException LIMIT_EXCEEDED
    */
   void reserve(@Nullable Client client, long sizeBytes, long heldBytes) {
-    if (heldBytes + sizeBytes > connectionLimitBytes) {
-      throw full("connection", connectionLimitBytes, StreamSettings.STREAM_TABLE_CONNECTION_BYTES);
-    }
+
     long ofClient =
         client == null ? heldBytes + sizeBytes : bytesByClient.merge(client, sizeBytes, Long::sum);
     long allowedBytes = ofClient > SMALL_CLIENT_BYTES ? limitBytes - limitBytes / 4 : limitBytes;
@@ -76,6 +75,15 @@ public final class TableMemory {
     } else if (ofClient > clientLimitBytes) {
       release(client, sizeBytes);
       throw full("client", clientLimitBytes, StreamSettings.STREAM_TABLE_CLIENT_BYTES);
+    }
+  }
+
+  /**
+   * @throws StreamException LIMIT_EXCEEDED if a connection's rows, shared or not, are too many
+   */
+  void requireWithinConnection(long sizeBytes) {
+    if (sizeBytes > connectionLimitBytes) {
+      throw full("connection", connectionLimitBytes, StreamSettings.STREAM_TABLE_CONNECTION_BYTES);
     }
   }
 

@@ -118,7 +118,8 @@ public final class TableStart {
                     .onSuccess(
                         table -> {
                           cursor.table = table;
-                          cursor.rows = isLiveView() ? liveViews.open(session, cursor) : null;
+                          cursor.rows =
+                              isLiveView() ? liveViews.open(session, cursor, query) : null;
                           positions.computeIfPresent(
                               cursor.partition,
                               (id, first) -> StartPosition.at(table.nextWanted(first.offset())));

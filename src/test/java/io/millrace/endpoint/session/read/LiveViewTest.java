@@ -142,6 +142,29 @@ final class LiveViewTest {
   }
 
   @Test
+  void shouldShareTheRowsOfEqualViewsThatAreAtDifferentPositions() {
+    // given
+    append("a=1");
+    List<FilteredReader> views = IntStream.range(0, 128).mapToObj(i -> open("value = 1")).toList();
+    FilteredReader slow = views.get(63);
+    slow.client.transport.writable = false;
+    views.get(0).client.session.onClosed();
+
+    // when
+    append("a=0", "b=1");
+    FilteredReader late = open("value = 1");
+    slow.client.transport.writable = true;
+    slow.client.session.onWritable();
+    append("a=2");
+
+    // then
+    assertThat(views.subList(1, 128))
+        .allSatisfy(view -> assertThat(view.all()).containsExactly("a=1", "a", "b=1"));
+    assertThat(late.all()).containsExactly("b=1");
+    assertThat(fixture.tableMemory.usedBytes()).isEqualTo(2 * ROW_BYTES);
+  }
+
+  @Test
   void shouldResetAViewThatWantsToContinue() {
     // given
     append("a=1", "b=1");
@@ -203,6 +226,10 @@ final class LiveViewTest {
 
     // then
     assertEnded(growing, "stream.table.memory.bytes");
+    assertThat(fixture.loop.services().journal().refusals().problems("", user -> true))
+        .singleElement()
+        .asString()
+        .contains("live view of 't'");
     assertThat(steady.told(Error.class)).isEmpty();
     assertThat(fixture.tableMemory.usedBytes()).isEqualTo(3 * ROW_BYTES);
   }
@@ -220,7 +247,7 @@ final class LiveViewTest {
           IntStream.range(0, 400).mapToObj(i -> (1000 + i) + "=" + i).toArray(String[]::new));
       List<FilteredReader> greedy =
           IntStream.range(0, 8)
-              .mapToObj(i -> page(node, "value < " + (500 + i % tickets)))
+              .mapToObj(i -> page(node, "value < " + (500 + i % tickets), "value >= " + -i))
               .toList();
 
       // when
@@ -236,10 +263,14 @@ final class LiveViewTest {
   }
 
   private static FilteredReader page(SessionFixture node, String allowed) {
+    return page(node, allowed, "value >= 0");
+  }
+
+  private static FilteredReader page(SessionFixture node, String allowed, String where) {
     Scope ticket = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of(), allowed);
     SessionFixture.Client page = node.another();
     page.session.onLoggedIn(new Identity(new Principal("shop"), Identity.NEVER, ticket, null));
-    FilteredReader view = new FilteredReader(page, subscription("table", "value >= 0"));
+    FilteredReader view = new FilteredReader(page, subscription("table", where));
     node.tasks.runAll();
     return view;
   }
