@@ -77,11 +77,11 @@ export interface Gap {
   partition: number;
   fromOffset: bigint;
   toOffset: bigint;
-  cause: 'retention' | 'deleted' | 'truncation' | 'compaction' | 'skipped' | 'damaged' | 'reset' | 'incomplete';
+  cause: 'retention' | 'deleted' | 'truncation' | 'compaction' | 'skipped' | 'damaged' | 'reset' | 'incomplete' | 'permissions';
 }
 
 export interface Options {
-  /** For pages: a ticket of POST /v1/tickets, or a function that gets a new one for each connection, and is called again if it fails. */
+  /** For pages: a ticket of POST /v1/tickets, or a function that gets a new one within 10 s. It is called for each connection, and before a ticket expires. */
   ticket?: string | (() => string | Promise<string>);
   /** In place of a ticket: a token of an OAuth server that the broker trusts, or a function that gets one. */
   token?: string | (() => string | Promise<string>);
@@ -139,7 +139,7 @@ export interface Subscription {
   onCaughtUp?: () => void;
   /**
    * Called when a table begins afresh, because deletions may have been missed: forget all rows. They come again, and onCaughtUp follows.
-   * A table that is filtered by value does so after each lost connection.
+   * A table that is filtered by value does so after each lost connection. Every table does so when the ticket's permissions change.
    * Without it, the loop ends with the error OFFSET_OUT_OF_RANGE.
    */
   onReset?: () => void;
@@ -320,6 +320,12 @@ export class Millrace {
    * topic, and otherwise at maxBlockMs or timeoutMs. Nothing is written then, unless the error is UNKNOWN_OUTCOME.
    */
   sendTransaction(recordsByTopic: Record<string, RecordToSend[]>, options?: Pick<Encoding, 'encode'>): Promise<void>;
+
+  /**
+   * Fetches a new ticket now, and resolves when the broker has accepted it. If its permissions differ, tables call onReset, and other streams call
+   * onGap with the cause permissions. It waits for a connection, and fails if the ticket function does.
+   */
+  renewTicket(): Promise<void>;
 
   close(): void;
 }

@@ -10,6 +10,7 @@ import { readHistory, toCursor } from './history.js';
 import { QueueStream } from './queue.js';
 import { parseExactly, toLookup, toRecord } from './records.js';
 import { Requests, backoffDelayMs, sizeOf, tooLarge } from './requests.js';
+import { Tickets, describeTicket } from './tickets.js';
 import { JobWorker, QueueWorker } from './workers.js';
 import { Writes, randomId } from './writes.js';
 
@@ -52,6 +53,17 @@ export class Millrace {
   #requests;
   #writes;
 
+  /** Ends the connection, or the attempt to make one, with a reason. */
+  #drop = null;
+
+  /** The source of tickets, if it is a function; the latest ticket or token; and the time for which the broker has accepted it. */
+  #tickets = null;
+  #ticket = null;
+  #expiresInMs = 0;
+
+  /** A renewal that is under way. If it changes the permissions, it keeps the welcome, so that nothing is sent meanwhile. */
+  #renewal = null;
+
   /** Each worker with a handler has a client of its own, since its locks outlast a lost connection and those of a loop do not. */
   #ofHandlers = new Set();
   #features = [];
@@ -66,6 +78,9 @@ export class Millrace {
     this.#options = clientOptions(options ?? {});
     this.#requests = new Requests(this.#options, (text) => this.#write(text));
     this.#writes = new Writes(this.#requests);
+    const ticket = this.#options.ticket ?? this.#options.token;
+    if (typeof ticket === 'function') this.#tickets = new Tickets(ticket, () => this.#renew());
+    else this.#ticket = ticket || null;
     globalThis.addEventListener?.('pagehide', this.#leave);
     this.#connect();
   }
@@ -141,6 +156,12 @@ export class Millrace {
     return this.#writes.sendTransaction(recordsByTopic, options);
   }
 
+  async renewTicket() {
+    if (this.#closed) throw this.#closed;
+    if (!this.#tickets) throw new TypeError('renewTicket needs a function as the option ticket or token');
+    await this.#tickets.request();
+  }
+
   close() {
     this.#end(new MillraceError('CLOSED', 'the client is closed'));
   }
@@ -153,25 +174,25 @@ export class Millrace {
     for (const reader of this.#readers.values()) reader.end(reason.name === 'CLOSED' ? null : reason);
     for (const client of this.#ofHandlers) client.#end(reason);
     this.#requests.close(reason);
+    this.#tickets?.close(reason);
     this.#socket?.close(1000);
   }
 
   async #connect() {
-    const { token, ticket = token, user, clientId, WebSocket = globalThis.WebSocket } = this.#options;
+    const { user, clientId, WebSocket = globalThis.WebSocket } = this.#options;
     if (!WebSocket) {
       return void this.#end(new MillraceError('NO_WEBSOCKET', 'there is no WebSocket here: use Node 22, or start Node 20 with --experimental-websocket'));
     }
     const url = this.#urls[this.#attempts++ % this.#urls.length];
-    const protocols = ['millrace.json.v1'];
     let socket;
     try {
-      if (ticket) protocols.push(`millrace.auth.${typeof ticket === 'function' ? await ticket() : ticket}`);
+      if (this.#tickets) this.#useTicket(await this.#tickets.fetch());
     } catch (error) {
       return void this.#disconnected(error); // whoever gives tickets may be back later
     }
     if (this.#closed) return;
     try {
-      socket = new WebSocket(url, protocols);
+      socket = new WebSocket(url, ['millrace.json.v1']);
     } catch (error) {
       return void this.#end(error);
     }
@@ -191,9 +212,10 @@ export class Millrace {
       const cause = reason || (this.#welcomed ? `closed with ${code}` : 'cannot connect');
       this.#disconnected(this.#error ?? new MillraceError('CONNECTION_LOST', `${url}: ${cause}`, true), code);
     };
+    this.#drop = (reason) => end({ reason });
     socket.onopen = () => {
       socket.onerror = () => {}; // close follows, with its code
-      const features = user === undefined ? this.#features : [...this.#features, 'auth'];
+      const features = user === undefined && !this.#ticket ? this.#features : [...this.#features, 'auth', 'ticketChanges'];
       socket.send(toJson({ type: 'hello', minVersion: 1, maxVersion: 1, clientId, features }));
     };
     socket.onmessage = ({ data }) => {
@@ -204,12 +226,71 @@ export class Millrace {
     socket.onclose = end;
   }
 
-  #disconnected(error, code) {
-    this.#socket = null;
-    this.#welcomed = null;
+  /** Makes a ticket the present one, and returns how it differs from the last. */
+  #useTicket(ticket) {
+    const [last, next] = [this.#ticket ?? ticket, ticket].map(describeTicket);
+    this.#ticket = ticket;
+    const isOtherPerson = last.issuer !== next.issuer || last.subject !== next.subject;
+    const isChanged = isOtherPerson || last.permissions !== next.permissions;
+    // One person's unsent message must not be written in the name of the next.
+    if (last.subject && last.subject !== next.subject) this.#writes.cancel(new MillraceError('AUTHENTICATION_FAILED', 'the new ticket is for another subject'));
+    if (isChanged) for (const reader of this.#readers.values()) reader.permissionsChanged?.();
+    return { isOtherPerson, isChanged };
+  }
+
+  async #renew() {
+    if (!this.#welcomed || this.#renewal) return;
+    this.#renewal = {};
+    let ticket;
+    try {
+      ticket = await this.#tickets.fetch();
+    } catch {
+      // The present ticket is still valid. If the failure outlasts it, onDisconnected is told.
+      this.#renewal = null;
+      return void (this.#closed || this.#tickets.schedule());
+    }
     if (this.#closed) return;
-    const isFinal = FINAL_CODES.includes(code) || (code === EXPIRED && typeof (this.#options.ticket ?? this.#options.token) !== 'function');
+    const { isOtherPerson, isChanged } = this.#useTicket(ticket);
+    if (isChanged) {
+      const readers = [...this.#readers.values()];
+      const canChange = !isOtherPerson && this.#welcomed.features.includes('ticketChanges') && readers.every((reader) => reader.isOutsideGroups);
+      if (!canChange) return void this.#drop('the new ticket needs a new connection');
+      for (const streamId of this.#readers.keys()) this.#send({ type: 'unsubscribe', streamId });
+      for (const reader of readers) reader.disconnected();
+      this.#requests.onGoingAway('the ticket is being replaced');
+      this.#renewal.welcome = this.#welcomed;
+      this.#welcomed = null;
+    }
+    this.#sendTicket(ticket);
+  }
+
+  #sendTicket(ticket) {
+    this.#write(toJson({ type: 'authenticate', mechanism: 'OAUTHBEARER', data: `n,,\x01auth=Bearer ${ticket}\x01\x01` }));
+  }
+
+  #onAuthenticated({ expiresInMs }) {
+    this.#expiresInMs = Number(expiresInMs);
+    const renewal = this.#renewal;
+    this.#renewal = null;
+    if (renewal?.welcome) this.#onWelcome(renewal.welcome);
+    else if (renewal) this.#tickets.onAccepted(this.#expiresInMs);
+  }
+
+  #onWelcome(welcome) {
+    this.#welcomed = welcome;
+    this.#failures = 0;
+    for (const reader of this.#readers.values()) reader.open();
+    this.#requests.onWelcome(welcome);
+    this.#tickets?.onAccepted(this.#expiresInMs);
+  }
+
+  #disconnected(error, code) {
+    // A token that cannot replace the last one may still open a connection of its own.
+    const isFinal = (FINAL_CODES.includes(code) && !this.#renewal) || (code === EXPIRED && !this.#tickets);
+    this.#socket = this.#drop = this.#welcomed = this.#renewal = null;
+    if (this.#closed) return;
     if (isFinal) return void this.#end(error);
+    this.#tickets?.onDisconnected();
     for (const reader of this.#readers.values()) reader.disconnected();
     this.#requests.onDisconnected(error);
     this.#retry = setTimeout(() => this.#connect(), backoffDelayMs(RETRY_MS, RETRY_MAX_MS, ++this.#failures));
@@ -226,18 +307,17 @@ export class Millrace {
 
   #receive(message) {
     const { type, requestId, streamId } = message;
-    if (this.#requests.onReply(message)) return;
+    if (this.#closed || this.#requests.onReply(message)) return;
     if (type === 'authentication') {
-      if (!message.done) this.#logIn(message.mechanisms);
+      if (message.done) this.#onAuthenticated(message);
+      else this.#logIn(message.mechanisms);
     } else if (type === 'welcome') {
-      this.#welcomed = message;
-      this.#failures = 0;
-      for (const reader of this.#readers.values()) reader.open();
-      this.#requests.onWelcome(message);
+      this.#onWelcome(message);
     } else if (type === 'goaway') {
       this.#requests.onGoingAway();
       for (const reader of this.#readers.values()) reader.goingAway?.();
     } else if (streamId != null) {
+      if (this.#renewal?.welcome) return; // It was sent under the last ticket.
       // An error with a requestId is that of a commit, which the next one makes up for.
       if (requestId == null || type === 'committed') this.#readers.get(streamId)?.receive(message);
     } else if (type === 'error' && requestId == null) {
@@ -247,6 +327,11 @@ export class Millrace {
 
   #logIn(mechanisms) {
     const { user, password } = this.#options;
+    if (user === undefined) {
+      if (mechanisms.includes('OAUTHBEARER')) return void this.#sendTicket(this.#ticket);
+      this.#sendTicket(''); // It makes the broker report the refusal to its operator.
+      return void this.#drop('the server takes tickets and tokens only over TLS: use https://, and list a proxy in http.trusted.proxies');
+    }
     if (mechanisms.includes('PLAIN')) this.#write(toJson({ type: 'authenticate', mechanism: 'PLAIN', data: `\0${user}\0${password}` }));
     else this.#end(new MillraceError('AUTHENTICATION_FAILED', 'the server takes passwords only over TLS: use https://'));
   }
@@ -287,6 +372,9 @@ class Reader {
   #topicIds = new Map();
   #isRestarting = false;
   #isReset = false;
+
+  /** The gaps that the loop has to report because the ticket's permissions have changed. They outlast a connection. */
+  #permissionGaps = [];
 
   /** The cluster and the positions at which the first stream began. */
   #start = null;
@@ -335,6 +423,18 @@ class Reader {
     if (!this.#options.group) return;
     this.#kept = new Map([...this.#kept, ...this.#positions]);
     this.#positions.clear();
+  }
+
+  get isOutsideGroups() {
+    return !this.#options.group;
+  }
+
+  /** The records before the positions were chosen under other permissions. The stream is opened again after this. */
+  permissionsChanged() {
+    if (!this.#wasOpen) return;
+    if (this.#options.start === 'table') return void this.#restartTable('permissions');
+    this.#permissionGaps = this.positions.map(({ topic, partition, offset }) => ({ topic, partition, fromOffset: 0n, toOffset: offset, cause: 'permissions' }));
+    this.#wake();
   }
 
   receive(message) {
@@ -500,7 +600,9 @@ class Reader {
   async *[Symbol.asyncIterator]() {
     try {
       for (;;) {
-        while (!this.#queue.length) await new Promise((wake) => (this.#wake = wake));
+        while (!this.#queue.length && !this.#permissionGaps.length) await new Promise((wake) => (this.#wake = wake));
+        for (const gap of this.#permissionGaps.splice(0)) this.#options.onGap?.(gap);
+        if (!this.#queue.length) continue;
         const message = this.#queue.shift();
         // Not earlier: the loop may still add the record that it has in hand.
         if (this.#isReset) this.#options.onReset();

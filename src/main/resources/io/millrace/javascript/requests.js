@@ -142,7 +142,7 @@ export class Requests {
   /** @param {Welcome} welcome */
   onWelcome(welcome) {
     this.#welcome = welcome;
-    for (const request of this.#pending.values()) this.#post(request);
+    for (const request of this.#pending.values()) if (!request.isUnanswered) this.#post(request);
   }
 
   /** Sends the requests that have waited for their stream. */
@@ -151,8 +151,8 @@ export class Requests {
   }
 
   /** A server that stops answers the requests that it has. New ones wait for the next connection. */
-  onGoingAway() {
-    this.#onLoss(new MillraceError('CONNECTION_LOST', 'the broker is stopping', true));
+  onGoingAway(cause = 'the broker is stopping') {
+    this.#onLoss(new MillraceError('CONNECTION_LOST', cause, true));
   }
 
   /** @param {Error} error */
@@ -193,11 +193,17 @@ export class Requests {
    */
   #onRefusal(request, error) {
     if (error.name === 'UNKNOWN_STREAM' && request.kind.isReady?.() === false) return;
+    if (error.name === 'CREDENTIAL_EXPIRED') return this.#post(request); // It began under the last ticket, and had no effect.
     const isUnknown = error.name === 'UNKNOWN_OUTCOME';
     if (!request.kind.isIdempotent || !(error.retriable || isUnknown) || error.name === 'UNKNOWN_TOPIC_OR_PARTITION') return this.#fail(request, error);
     request.isInDoubt ||= isUnknown;
     request.refusal = error;
     request.resend = setTimeout(() => this.#post(request), RESEND_MS);
+  }
+
+  /** @param {Error} reason */
+  failAll(reason) {
+    for (const request of this.#pending.values()) this.#fail(request, reason);
   }
 
   /** @param {Error} reason */

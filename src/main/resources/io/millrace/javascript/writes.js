@@ -27,6 +27,9 @@ export class Writes {
   #requests;
   #transactions = newTransactions();
 
+  /** @type {Error | null} The reason of the last cancel. */
+  #cancellation = null;
+
   /** @type {Promise<unknown>} */
   #lastCommit = Promise.resolve();
 
@@ -70,6 +73,15 @@ export class Writes {
   }
 
   /**
+   * Fails the calls that have not ended.
+   * @param {Error} reason
+   */
+  cancel(reason) {
+    this.#cancellation = reason;
+    this.#requests.failAll(reason);
+  }
+
+  /**
    * @param {Promise<unknown>} write
    * @param {TopicRecords[]} topics
    */
@@ -90,12 +102,14 @@ export class Writes {
   async #sendInTurn(head, given, schemaId) {
     const sinceMs = performance.now();
     const release = this.#requests.hold(given);
+    const cancellation = this.#cancellation;
     const turn = Promise.allSettled([schemaId === null ? given : this.#encode(given, schemaId, sinceMs, this.#earlier), this.#lastTurn?.then(() => {})]);
     this.#lastTurn = turn;
     const [encoded] = await turn;
     if (this.#lastTurn === turn) this.#lastTurn = null;
     release();
     if (encoded.status === 'rejected') throw encoded.reason;
+    if (cancellation !== this.#cancellation) throw this.#cancellation;
     return this.#requests.add({ ...head, ...encoded.value }, sinceMs);
   }
 

@@ -26,6 +26,7 @@ final class Client {
   private @Nullable AccessImage checked;
   private long ticketKeyEndMs = Identity.NEVER;
   private boolean isRevoked;
+  private boolean isReplaced;
   private @Nullable AccessImage versioned;
   private Object version = new Object();
 
@@ -62,6 +63,15 @@ final class Client {
       version = new Object();
     }
     return version;
+  }
+
+  /** Notes that the connection continues with other permissions, as another client. */
+  void onReplaced() {
+    isReplaced = true;
+  }
+
+  boolean isReplaced() {
+    return isReplaced;
   }
 
   Identity identity() {

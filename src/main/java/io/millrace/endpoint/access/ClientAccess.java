@@ -50,6 +50,10 @@ public final class ClientAccess {
   public static final String REVOKED =
       "the user was deleted or has got another password, or the key of the ticket has ended";
 
+  /** The reason why a stream or request ends that began under an earlier ticket. */
+  public static final String REPLACED =
+      "the ticket was replaced by one with other permissions; repeat the request";
+
   private final AccessControl control;
   private final Client client;
   private final Needs needs;
@@ -108,6 +112,7 @@ public final class ClientAccess {
    */
   public ClientAccess loggedInAs(Identity next) {
     if (!identity().isRenewedBy(next)) {
+      client.onReplaced();
       return control.of(next, address(), Needs.NOTHING);
     }
     control.onLogin(next, address());
@@ -334,6 +339,8 @@ public final class ClientAccess {
   public void requireStill(Operation operation, ResourceType type, String name) {
     if (isRevoked()) {
       throw new StreamException(ErrorCode.AUTHENTICATION_FAILED, REVOKED);
+    } else if (client.isReplaced()) {
+      throw new StreamException(ErrorCode.CREDENTIAL_EXPIRED, REPLACED);
     }
     require(operation, type, name);
   }

@@ -3,10 +3,12 @@ package io.millrace.endpoint.session;
 import io.millrace.access.login.Authenticator;
 import io.millrace.access.login.LoginExchange;
 import io.millrace.access.login.LoginReply;
+import io.millrace.access.login.TokenExchange;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.access.Identity;
 import io.millrace.model.group.OpaqueBytes;
+import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Authenticate;
 import io.millrace.protocol.stream.message.Authentication;
 import java.nio.ByteBuffer;
@@ -30,6 +32,7 @@ public final class SessionLogin {
   private @Nullable LoginExchange exchange;
   private @Nullable Identity done;
   private boolean isChecking;
+  private boolean allowsTicketChanges;
 
   SessionLogin(StreamSession session) {
     this.session = session;
@@ -44,6 +47,11 @@ public final class SessionLogin {
   /** Whether the client has logged in on this connection. */
   boolean isDone() {
     return done != null;
+  }
+
+  /** Notes that the client expects a ticket with other permissions to end its streams. */
+  public void allowTicketChanges() {
+    allowsTicketChanges = true;
   }
 
   private List<String> mechanisms() {
@@ -64,6 +72,10 @@ public final class SessionLogin {
     LoginExchange current = exchange;
     if (current == null) {
       if (!mechanisms().contains(message.getMechanism())) {
+        if (session.format() == WireFormat.JSON
+            && message.getMechanism().equals(TokenExchange.MECHANISM)) {
+          var unused = logins.refuseWithoutTls(session.peer());
+        }
         refuse(
             ErrorCode.AUTHENTICATION_FAILED,
             "the mechanism must be one of " + String.join(", ", mechanisms()));
@@ -109,7 +121,8 @@ public final class SessionLogin {
   private void onLoggedIn(LoginReply.LoggedIn right) {
     Identity identity = right.identity();
     Identity before = done;
-    if (before != null && !before.isRenewedBy(identity)) {
+    if (before != null
+        && !(allowsTicketChanges ? before.isSamePerson(identity) : before.isRenewedBy(identity))) {
       refuse(ErrorCode.AUTHENTICATION_FAILED, ClientLogins.ANOTHER_USER);
       return;
     }

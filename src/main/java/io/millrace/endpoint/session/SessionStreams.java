@@ -170,6 +170,14 @@ public final class SessionStreams {
         });
   }
 
+  /** Ends each stream with an error. */
+  void endAll(ErrorCode code, String reason) {
+    for (int id : List.copyOf(open.keySet())) {
+      session.sendError(null, id, code, reason);
+      end(id, reason);
+    }
+  }
+
   /** Lets workers keep their locks when the connection ends: they may still be at work. */
   public void keepLocks() {
     keepsLocks = true;

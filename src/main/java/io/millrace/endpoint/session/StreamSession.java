@@ -121,7 +121,7 @@ public final class StreamSession implements FrameHandler {
 
   private void dispatch(SpecificRecord message, ByteBuf frame) {
     boolean hello = message instanceof Hello;
-    boolean renewal = phase == Phase.OPEN && login.isDone();
+    boolean renewal = (phase == Phase.OPEN || phase == Phase.DRAINING) && login.isDone();
     if (hello != (phase == Phase.AWAITING_HELLO)
         || (message instanceof Authenticate != (phase == Phase.AUTHENTICATING) && !renewal)) {
       String text =
@@ -192,7 +192,11 @@ public final class StreamSession implements FrameHandler {
   }
 
   public void onLoggedIn(Identity identity) {
+    if (!identity().isRenewedBy(identity)) {
+      streams.endAll(ErrorCode.CREDENTIAL_EXPIRED, ClientAccess.REPLACED);
+    }
     access = access.loggedInAs(identity);
+    quotas().identify(clientId);
     streams.onImage();
   }
 

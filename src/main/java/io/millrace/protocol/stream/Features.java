@@ -109,6 +109,11 @@ public final class Features {
   /** The server estimates what a change would delete. */
   public static final String PREVIEWS = "previews";
 
+  /**
+   * A ticket with other permissions may replace the connection's ticket, which ends its streams.
+   */
+  public static final String TICKET_CHANGES = "ticketChanges";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

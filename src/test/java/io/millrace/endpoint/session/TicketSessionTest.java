@@ -157,4 +157,25 @@ final class TicketSessionTest {
         .contains("produced")
         .doesNotContain("throttle");
   }
+
+  @Test
+  void shouldSendNothingUnderAReplacedTicket() {
+    // given
+    SessionFixture.Client page = page("ann");
+    subscribe(page, "'topics':['messages']");
+    page.session.onLoggedIn(ticket("ann", "a"));
+    fixture.broker.appendKeyed(messages, 0, "a=renewed");
+    assertThat(received(page)).contains("renewed").doesNotContain("error");
+    send(page, "'type':'getHistory','requestId':'1','topic':'messages','key':'a'");
+
+    // when
+    page.session.onLoggedIn(ticket("ann", "b"));
+    fixture.broker.appendKeyed(messages, 0, "a=hidden");
+
+    // then
+    assertThat(received(page))
+        .contains("CREDENTIAL_EXPIRED", "unsubscribed", "'requestId':'1'")
+        .doesNotContain("hidden", "renewed");
+    assertThat(ticket("ann", "a").isSamePerson(ticket("bob", "a"))).isFalse();
+  }
 }

@@ -68,6 +68,9 @@ final class ConnectionHandlers {
   private static void welcome(StreamSession session, Hello message, int version) {
     SessionLoop loop = session.loop();
     session.toOpen(message.getClientId(), message.getFeatures());
+    if (message.getFeatures().contains(Features.TICKET_CHANGES)) {
+      session.login().allowTicketChanges();
+    }
     if (message.getFeatures().contains(Features.KEEP_LOCKS)) {
       session.streams().keepLocks();
     }
@@ -103,6 +106,7 @@ final class ConnectionHandlers {
                 Features.STORE_CLAIMS,
                 Features.PREVIEWS,
                 Features.RESTORE_RECORDS,
+                Features.TICKET_CHANGES,
                 Features.AUTH));
     if (loop.image().supports(Feature.QUEUES)) {
       features.add(Features.QUEUES);

@@ -294,6 +294,7 @@ public final class HistoryRead {
   public Future<List<Buffer>> toJson(Page found, boolean decodes) {
     return UnparsedSchemaException.onceParsed(
         () -> {
+          access.requireStill(Operation.READ, ResourceType.TOPIC, topic.name().value());
           ContentDecoder decoder = decodes ? loop.schemas().view(access).of(topic.name()) : null;
           List<Buffer> all = new ArrayList<>();
           long jsonBytes = 0;

@@ -189,6 +189,7 @@ public final class KeyLookup {
   public Future<Buffer> toJson(Found found, boolean decodes) {
     return UnparsedSchemaException.onceParsed(
         () -> {
+          access.requireStill(READ, TOPIC, topic.name().value());
           ContentDecoder decoder = decodes ? loop.schemas().view(access).of(topic.name()) : null;
           return json(found, decoder);
         });

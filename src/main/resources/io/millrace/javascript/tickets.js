@@ -1,0 +1,121 @@
+/** The tickets or tokens of a client: fetching them, the time of their renewal, and their differences. */
+import { MillraceError } from './errors.js';
+
+const FETCH_TIMEOUT_MS = 10_000;
+const MIN_RENEWAL_MS = 250;
+const MAX_RENEWAL_MS = 86_400_000;
+const TICKET_HEADER = 'eyJhbGciOiJIUzI1NiJ9.';
+const PERMISSION_CLAIMS = ['topics', 'operations', 'keys', 'where', 'select', 'writeKeys', 'scope', 'prefixes'];
+
+/** @typedef {{resolve: (nothing?: undefined) => void, reject: (error: unknown) => void}} Caller */
+
+/** @type {(credential: unknown) => boolean} */
+export const isTicket = (credential) => String(credential).startsWith(TICKET_HEADER);
+
+/**
+ * The issuer, subject and permissions of a ticket, as texts to compare. They are empty for the token of an OAuth server.
+ * @type {(ticket: string) => {issuer: string, subject: string, permissions: string}}
+ */
+export function describeTicket(ticket) {
+  const opaque = { issuer: '', subject: '', permissions: '' };
+  if (!isTicket(ticket)) return opaque;
+  try {
+    const claims = JSON.parse(atob(ticket.split('.')[1].replaceAll('-', '+').replaceAll('_', '/')));
+    const permissions = PERMISSION_CLAIMS.map((name) => (Array.isArray(claims[name]) && name !== 'prefixes' ? claims[name].sort() : claims[name]));
+    return { issuer: claims.sub, subject: claims.subject ?? '', permissions: JSON.stringify(permissions) };
+  } catch {
+    return opaque; // The broker refuses it, with the reason.
+  }
+}
+
+export class Tickets {
+  #source;
+  #renew;
+  #expiresAtMs = Infinity;
+  #cancelFetch = () => {};
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+
+  /** @type {Caller[]} The calls of renewTicket that wait for the next fetch. */
+  #waiting = [];
+  /** @type {Caller[]} The calls that wait for the broker to accept the present one. */
+  #served = [];
+
+  /**
+   * @param {() => unknown} source the application's function
+   * @param {() => void} renew
+   */
+  constructor(source, renew) {
+    this.#source = source;
+    this.#renew = renew;
+  }
+
+  /** Resolves when the broker has accepted a ticket that was fetched after this call. */
+  request() {
+    return new Promise((resolve, reject) => {
+      this.#waiting.push({ resolve, reject });
+      this.#renew();
+    });
+  }
+
+  /**
+   * Calls the application's function. The result never comes if the connection is lost first.
+   * @returns {Promise<string>}
+   */
+  fetch() {
+    clearTimeout(this.#timer);
+    this.#served = this.#waiting.splice(0);
+    return new Promise((resolve, reject) => {
+      let isOver = false;
+      const finish = () => {
+        isOver = true;
+        clearTimeout(limit);
+      };
+      /** @type {(problem: string, cause?: unknown) => void} */
+      const fail = (problem, cause) => {
+        if (isOver) return;
+        finish();
+        const error = Object.assign(new MillraceError('CONNECTION_LOST', `the ticket function ${problem}`, true), { cause });
+        for (const caller of this.#served.splice(0)) caller.reject(error);
+        reject(error);
+      };
+      const limit = setTimeout(() => fail(`did not answer within ${FETCH_TIMEOUT_MS} ms`), FETCH_TIMEOUT_MS);
+      this.#cancelFetch = finish;
+      new Promise((give) => give(this.#source.call(undefined))).then(
+        (ticket) => {
+          if (typeof ticket !== 'string') return fail(`returned ${typeof ticket}, expected a string`);
+          if (!/^[\w=-]+(\.[\w=-]*){2,}$/.test(ticket.trim())) return fail('returned a text that is not a ticket or token');
+          if (!isOver) resolve(ticket.trim());
+          finish();
+        },
+        (cause) => fail(`failed: ${cause?.message ?? cause}`, cause),
+      );
+    });
+  }
+
+  /** @param {number} expiresInMs 0 for never */
+  onAccepted(expiresInMs) {
+    this.#expiresAtMs = performance.now() + (expiresInMs || Infinity);
+    for (const caller of this.#served.splice(0)) caller.resolve();
+    this.schedule();
+  }
+
+  /** Sets the next attempt. It leaves time for further ones, and spreads those of pages that connected together. */
+  schedule() {
+    const delayMs = (this.#expiresAtMs - performance.now()) * (0.5 + Math.random() / 5);
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(this.#renew, this.#waiting.length ? 0 : Math.min(MAX_RENEWAL_MS, Math.max(MIN_RENEWAL_MS, delayMs)));
+  }
+
+  onDisconnected() {
+    clearTimeout(this.#timer);
+    this.#cancelFetch();
+    this.#waiting.push(...this.#served.splice(0));
+  }
+
+  /** @param {Error} reason */
+  close(reason) {
+    this.onDisconnected();
+    for (const caller of this.#waiting.splice(0)) caller.reject(reason);
+  }
+}
