@@ -126,7 +126,8 @@ await should('end calls whose connection stays lost, and never send them later',
 
 await should('leave the outcome of writes open when its only ticket expires', async ({ client, welcome, cut }) => {
   welcome();
-  const calls = everyCall(client);
+  // With a ticket, a transaction waits for the sends before it.
+  const calls = states(client.sendTransaction({ t }), client.latest('t', 'k'), client.send('t', t), client.sendTransaction({ t }));
   await turn();
   cut(4014);
   await turn();

@@ -87,7 +87,10 @@ public enum Feature {
    */
   ANY_FIRST_SEQUENCE(9),
 
-  /** Tickets have a subject and permissions for each topic, and topics stamp the subject. */
+  /**
+   * Tickets have a subject and permissions for each topic, topics stamp the subject, and logs keep
+   * the producers of tickets apart.
+   */
   PERSONAL_TICKETS(9);
 
   private final int version;

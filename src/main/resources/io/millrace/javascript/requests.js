@@ -10,10 +10,12 @@ const MAX_ITEMS = 65_536;
 
 /**
  * The kinds of requests. One that changes nothing is sent again on the next connection. An idempotent one is also sent again after a retriable error.
- * @type {Record<string, {changes?: string, isIdempotent?: boolean, feature?: 'keys' | 'keyHistory' | 'recordSchemas'}>}
+ * @type {Record<string, {changes?: string, isIdempotent?: boolean, feature?: 'keys' | 'keyHistory' | 'produceOnce' | 'recordSchemas'}>}
  */
 const REQUESTS = {
   produceRecords: { changes: 'the records' },
+  placeRecords: { isIdempotent: true, feature: 'produceOnce' },
+  produceOnce: { changes: 'the records', isIdempotent: true, feature: 'produceOnce' },
   produceIf: { changes: 'the records', feature: 'keys' },
   produceTransaction: { changes: 'the transaction', isIdempotent: true },
   acknowledge: { changes: 'the acknowledgement', isIdempotent: true },
@@ -31,6 +33,7 @@ const REQUESTS = {
  *
  * @typedef {object} Traits the rules of a request of a stream, beside those of its kind
  * @property {boolean} [isIdempotent]
+ * @property {boolean} [isHeld] true if hold has counted its records already
  * @property {() => boolean} [isReady] whether the server has its stream; if not, it waits for resume
  * @property {(features: string[]) => Message | null} [adapt] the members that differ for a server with these features
  *
@@ -113,7 +116,7 @@ export class Requests {
       const requestId = String(++this.#lastId);
       const text = toJson({ ...message, requestId });
       const request = { requestId, kind: { ...REQUESTS[message.type], ...traits }, text, size: sizeOf(message, text), sinceMs, resolve, reject };
-      this.#reserve(request.size.bytes);
+      this.#reserve(traits.isHeld ? 0 : request.size.bytes);
       this.#pending.set(requestId, request);
       this.#post(request);
     });
@@ -123,8 +126,7 @@ export class Requests {
    * Counts a message for bufferBytes while it waits for its turn. The returned function ends that.
    * @param {Message} message
    */
-  hold(message) {
-    const { bytes } = sizeOf(message);
+  hold(message, bytes = sizeOf(message).bytes) {
     this.#reserve(bytes);
     return () => void (this.#bytes -= bytes);
   }
@@ -194,6 +196,8 @@ export class Requests {
   #onRefusal(request, error) {
     if (error.name === 'UNKNOWN_STREAM' && request.kind.isReady?.() === false) return;
     if (error.name === 'CREDENTIAL_EXPIRED') return this.#post(request); // It began under the last ticket, and had no effect.
+    // A broker that stops refuses new requests whole. An error that names a partition may follow a partial write.
+    if (error.name === 'SHUTTING_DOWN' && !this.#welcome && !error.message.startsWith('partition ')) return this.#post(request);
     const isUnknown = error.name === 'UNKNOWN_OUTCOME';
     if (!request.kind.isIdempotent || !(error.retriable || isUnknown) || error.name === 'UNKNOWN_TOPIC_OR_PARTITION') return this.#fail(request, error);
     request.isInDoubt ||= isUnknown;
@@ -259,7 +263,7 @@ export class Requests {
     clearTimeout(request.resend);
     clearTimeout(request.expiry);
     this.#pending.delete(request.requestId);
-    this.#bytes -= request.size.bytes;
+    if (!request.kind.isHeld) this.#bytes -= request.size.bytes;
     return request;
   }
 }

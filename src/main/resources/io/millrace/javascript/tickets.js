@@ -9,16 +9,13 @@ const PERMISSION_CLAIMS = ['topics', 'operations', 'keys', 'where', 'select', 'w
 
 /** @typedef {{resolve: (nothing?: undefined) => void, reject: (error: unknown) => void}} Caller */
 
-/** @type {(credential: unknown) => boolean} */
-export const isTicket = (credential) => String(credential).startsWith(TICKET_HEADER);
-
 /**
  * The issuer, subject and permissions of a ticket, as texts to compare. They are empty for the token of an OAuth server.
  * @type {(ticket: string) => {issuer: string, subject: string, permissions: string}}
  */
 export function describeTicket(ticket) {
   const opaque = { issuer: '', subject: '', permissions: '' };
-  if (!isTicket(ticket)) return opaque;
+  if (!ticket.startsWith(TICKET_HEADER)) return opaque;
   try {
     const claims = JSON.parse(atob(ticket.split('.')[1].replaceAll('-', '+').replaceAll('_', '/')));
     const permissions = PERMISSION_CLAIMS.map((name) => (Array.isArray(claims[name]) && name !== 'prefixes' ? claims[name].sort() : claims[name]));

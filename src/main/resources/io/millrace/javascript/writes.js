@@ -5,6 +5,7 @@
 import { OBJECT, encodesTransaction, requireKind, sendOptions } from './arguments.js';
 import { MillraceError } from './errors.js';
 import { toTopicRecords } from './records.js';
+import { Sender } from './sender.js';
 
 /**
  * @typedef {ReturnType<typeof toTopicRecords>} TopicRecords
@@ -45,9 +46,24 @@ export class Writes {
    */
   #earlier = { writes: Promise.resolve(), deletions: null };
 
-  /** @param {import('./requests.js').Requests} requests */
-  constructor(requests) {
+  /** @type {Map<string, Sender> | null} By topic; null without a ticket. */
+  #senders;
+
+  /**
+   * @param {import('./requests.js').Requests} requests
+   * @param {boolean} hasTicket
+   */
+  constructor(requests, hasTicket) {
     this.#requests = requests;
+    this.#senders = hasTicket ? new Map() : null;
+  }
+
+  /** @param {Record<string, any>} message */
+  #submit(message, sinceMs = performance.now()) {
+    if (!this.#senders || !message.records.length) return this.#requests.add(message, sinceMs);
+    const sender = this.#senders.get(message.topic) ?? new Sender(this.#requests, message.topic);
+    this.#senders.set(message.topic, sender);
+    return sender.add(message, sinceMs);
   }
 
   /**
@@ -59,7 +75,7 @@ export class Writes {
     const { condition, schemaId } = sendOptions(options);
     const given = toTopicRecords(topic, records, schemaId !== null);
     const head = { type: Object.keys(condition).length ? 'produceIf' : 'produceRecords', ...condition };
-    const sent = schemaId === null && !this.#lastTurn ? this.#requests.add({ ...head, ...given }) : this.#sendInTurn(head, given, schemaId);
+    const sent = schemaId === null && !this.#lastTurn ? this.#submit({ ...head, ...given }) : this.#sendInTurn(head, given, schemaId);
     this.#note(sent, [given]);
     const reply = await sent;
     if (reply.type === 'conditionFailed') {
@@ -78,6 +94,7 @@ export class Writes {
    */
   cancel(reason) {
     this.#cancellation = reason;
+    this.#senders?.forEach((sender) => sender.cancel(reason));
     this.#requests.failAll(reason);
   }
 
@@ -110,7 +127,7 @@ export class Writes {
     release();
     if (encoded.status === 'rejected') throw encoded.reason;
     if (cancellation !== this.#cancellation) throw this.#cancellation;
-    return this.#requests.add({ ...head, ...encoded.value }, sinceMs);
+    return this.#submit({ ...head, ...encoded.value }, sinceMs);
   }
 
   /**
@@ -141,7 +158,7 @@ export class Writes {
     requireKind('the records by topic', recordsByTopic, OBJECT);
     const given = Object.entries(recordsByTopic).map(([topic, records]) => toTopicRecords(topic, records, isEncoded));
     const earlier = this.#earlier;
-    const committed = Promise.all([this.#lastCommit, this.#lastTurn]).then(async () =>
+    const committed = Promise.all([this.#lastCommit, this.#senders ? earlier.writes : this.#lastTurn]).then(async () =>
       this.#commit(isEncoded ? await Promise.all(given.map((each) => this.#encode(each, 0, sinceMs, earlier))) : given, sinceMs),
     );
     this.#lastCommit = committed.catch(() => {}); // The error is for the caller of this one, not for the next.

@@ -12,9 +12,11 @@ import io.millrace.access.Authorizer;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
+import io.millrace.model.TicketProducerIds;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Identity;
+import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.LoginDetails;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
@@ -182,6 +184,12 @@ public final class ClientAccess {
     }
   }
 
+  /** The producers of a client with a ticket, for a topic that it may write to. */
+  public ProducerTokens producers(TopicImage topic) {
+    return new ProducerTokens(
+        identity(), topic.id(), control.image().access().keys(KeyPurpose.TICKETS));
+  }
+
   void requirePersonalTickets() {
     control
         .image()
@@ -194,9 +202,10 @@ public final class ClientAccess {
    * True if the client may write a batch of its own making to a topic that it may write to. Such a
    * batch can have any headers, and the producer id of another writer.
    */
-  public boolean maySendBatch(TopicImage topic) {
+  public boolean maySendBatch(TopicImage topic, long producerId) {
     return identity().scope() == null
         || (!identity().holder().isNamed()
+            && !TicketProducerIds.contains(producerId)
             && topic.settings().get(TopicSettings.TICKET_SUBJECT_HEADER).isEmpty());
   }
 
@@ -519,7 +528,8 @@ public final class ClientAccess {
 
   /** Whether there may be a topic that the client may write to. */
   boolean mayWriteAny() {
-    return decide(IDEMPOTENT_WRITE, CLUSTER, ResourcePattern.CLUSTER_NAME, false)
+    return (needs.include(IDEMPOTENT_WRITE, CLUSTER)
+            && decide(IDEMPOTENT_WRITE, CLUSTER, ResourcePattern.CLUSTER_NAME, false))
         || (identity().mayDo(WRITE) && decisions().allowAny(WRITE, TOPIC));
   }
 }

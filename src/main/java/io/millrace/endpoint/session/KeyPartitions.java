@@ -234,7 +234,7 @@ public final class KeyPartitions {
    * @return the records that have got one
    * @throws StreamException KEY_IN_SEVERAL_PARTITIONS, KEY_INDEX_FULL or KEY_INDEX_INCOMPLETE
    */
-  List<PlainRecord> assign(List<Integer> partitions) {
+  public List<PlainRecord> assign(List<Integer> partitions) {
     List<PlainRecord> moved = new ArrayList<>();
     for (int index = 0; index < records.size(); index++) {
       int partition = partitions.get(index);

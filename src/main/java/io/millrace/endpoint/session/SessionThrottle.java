@@ -7,6 +7,7 @@ import static io.millrace.model.quota.QuotaKey.REQUEST_PERCENTAGE;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceIf;
+import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.Throttle;
@@ -41,6 +42,7 @@ public final class SessionThrottle {
         message instanceof Produce
             || message instanceof ProduceRecords
             || message instanceof ProduceIf
+            || message instanceof ProduceOnce
             || message instanceof ProduceTransaction;
     if (isWrite) {
       quotas.use(PRODUCER_BYTE_RATE, sizeBytes);

@@ -2,6 +2,7 @@ package io.millrace.log.segment;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of all logs of this node for idempotent producers, with one limit. Beyond it the
@@ -28,6 +29,7 @@ public final class ProducerMemory {
   private final long maxBytes;
   private final TreeMap<Long, Long> bytesByStep = new TreeMap<>();
   private long bytes;
+  private @Nullable ProducerMemory ofTickets;
   private volatile boolean isFull;
   private volatile long firstKeptStep = Long.MIN_VALUE;
 
@@ -41,6 +43,14 @@ public final class ProducerMemory {
 
   static ProducerMemory ofHeap() {
     return new ProducerMemory(Math.max(1, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP));
+  }
+
+  /** The separate memory for {@link TicketProducers}, a quarter as large. */
+  synchronized ProducerMemory ofTickets() {
+    if (ofTickets == null) {
+      ofTickets = new ProducerMemory(Math.max(1, maxBytes / 4));
+    }
+    return ofTickets;
   }
 
   static long stepOf(long nanos) {

@@ -3,6 +3,7 @@ package io.millrace.log.segment;
 import io.millrace.log.AppendOutcome;
 import io.millrace.log.segment.UndecidedTransactions.Ended;
 import io.millrace.model.LogDescription.ActiveProducer;
+import io.millrace.model.TicketProducerIds;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.PromotionMarker;
 import io.millrace.record.TransactionMarker;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,12 @@ final class ProducerState {
   private final int maxProducers;
   private final long expirationNanos;
   private final ProducerMemory memory;
+  private final LogLimits limits;
+
+  /** The listener of the state within {@link TicketProducers}; null in a partition's own state. */
+  private final @Nullable LongConsumer onEvicted;
+
+  private @Nullable TicketProducers ofTickets; // Null before the first.
   private boolean isCounted;
   private @Nullable UndecidedTransactions undecided; // Null before the first transaction.
   private @Nullable FirstSequences firstSequences; // Null while there are none.
@@ -43,9 +51,27 @@ final class ProducerState {
   private final LinkedHashMap<Long, ProducerEntry> producers = new LinkedHashMap<>(4, 0.75f, true);
 
   ProducerState(LogLimits limits) {
+    this(limits, limits.producers(), null);
+  }
+
+  ProducerState(LogLimits limits, ProducerMemory memory, @Nullable LongConsumer onEvicted) {
+    this.limits = limits;
+    this.onEvicted = onEvicted;
     this.maxProducers = limits.maxProducerIds();
     this.expirationNanos = TimeUnit.MILLISECONDS.toNanos(limits.producerIdExpirationMs());
-    this.memory = limits.producers();
+    this.memory = memory;
+  }
+
+  private boolean isOfTicket(long id) {
+    return TicketProducerIds.contains(id) && onEvicted == null;
+  }
+
+  private TicketProducers ofTickets() {
+    if (ofTickets == null) {
+      ofTickets = new TicketProducers(limits);
+      ofTickets.state().setCounted(isCounted);
+    }
+    return ofTickets;
   }
 
   /**
@@ -53,6 +79,9 @@ final class ProducerState {
    * limit.
    */
   void setCounted(boolean isOfOpenLog) {
+    if (ofTickets != null) {
+      ofTickets.state().setCounted(isOfOpenLog);
+    }
     if (isCounted != isOfOpenLog) {
       isCounted = isOfOpenLog;
       producers.values().forEach(entry -> count(entry, isOfOpenLog ? 1 : -1));
@@ -67,6 +96,9 @@ final class ProducerState {
   List<ActiveProducer> active() {
     List<ActiveProducer> active = new ArrayList<>(producers.size());
     producers.forEach((id, entry) -> active.add(active(id, entry)));
+    if (ofTickets != null) {
+      active.addAll(ofTickets.state().active());
+    }
     return active;
   }
 
@@ -83,7 +115,14 @@ final class ProducerState {
 
   /** Checks the sequence of a batch; null if it may be appended. */
   @Nullable AppendOutcome check(ByteBuffer batch, int at, long nowNanos) {
+    if (isOfTicket(BatchHeader.producerId(batch, at))) {
+      return ofTickets().check(batch, at, nowNanos);
+    }
     return SequenceCheck.check(known(BatchHeader.producerId(batch, at), nowNanos), batch, at);
+  }
+
+  @Nullable ProducerEntry evenIfExpired(long id) {
+    return producers.get(id);
   }
 
   /** The state of a producer that has not expired. */
@@ -114,6 +153,10 @@ final class ProducerState {
       if (PromotionMarker.isAt(batch, at)) {
         forgetAllBesideTransactions();
       }
+      return;
+    }
+    if (isOfTicket(id) && !BatchHeader.isTransactional(batch, at)) {
+      ofTickets().state().appended(batch, at, nowNanos);
       return;
     }
     if (firstSequences != null) {
@@ -153,6 +196,9 @@ final class ProducerState {
 
   /** Forgets the batches and markers below an offset, and the producers that have no others. */
   void forgetBefore(long offset) {
+    if (ofTickets != null) {
+      ofTickets.state().forgetBefore(offset);
+    }
     boolean wasCounted = isCounted;
     setCounted(false);
     producers.values().forEach(entry -> entry.forgetBefore(offset));
@@ -166,6 +212,10 @@ final class ProducerState {
 
   /** The producers of open transactions are forgotten with the markers that follow. */
   private void forgetAllBesideTransactions() {
+    if (ofTickets != null) {
+      ofTickets.state().setCounted(false);
+      ofTickets = null;
+    }
     Iterator<ProducerEntry> entries = producers.values().iterator();
     while (entries.hasNext()) {
       ProducerEntry entry = entries.next();
@@ -262,6 +312,10 @@ final class ProducerState {
 
   /** Adds an entry of a snapshot; its age is measured from now. */
   void restore(long id, ProducerEntry entry) {
+    if (isOfTicket(id) && !entry.isInTransaction() && entry.lastMarkerOffset() < 0) {
+      ofTickets().restore(id, entry);
+      return;
+    }
     makeRoom(entry.seenNanos());
     producers.put(id, entry);
     if (entry.isInTransaction()) {
@@ -274,14 +328,21 @@ final class ProducerState {
       expire(nowNanos);
     }
     boolean isFull = producers.size() >= maxProducers || (isCounted && memory.isFull());
-    Iterator<ProducerEntry> entries = producers.values().iterator();
+    Iterator<Map.Entry<Long, ProducerEntry>> entries = producers.entrySet().iterator();
     while (isFull && entries.hasNext()) {
-      ProducerEntry longestSilent = entries.next();
-      if (!longestSilent.isInTransaction()) {
-        forget(longestSilent);
+      Map.Entry<Long, ProducerEntry> longestSilent = entries.next();
+      if (!longestSilent.getValue().isInTransaction()) {
+        evict(longestSilent);
         entries.remove();
         return;
       }
+    }
+  }
+
+  private void evict(Map.Entry<Long, ProducerEntry> producer) {
+    forget(producer.getValue());
+    if (onEvicted != null) {
+      onEvicted.accept(producer.getKey());
     }
   }
 
@@ -302,25 +363,33 @@ final class ProducerState {
 
   /** Removes producers that have been inactive for too long. */
   void expire(long nowNanos) {
-    Iterator<ProducerEntry> entries = producers.values().iterator();
+    if (ofTickets != null) {
+      ofTickets.state().expire(nowNanos);
+    }
+    Iterator<Map.Entry<Long, ProducerEntry>> entries = producers.entrySet().iterator();
     while (entries.hasNext()) {
-      ProducerEntry longestSilent = entries.next();
-      if (!isTooOld(longestSilent, nowNanos)) {
+      Map.Entry<Long, ProducerEntry> longestSilent = entries.next();
+      if (!isTooOld(longestSilent.getValue(), nowNanos)) {
         return;
       }
-      if (!longestSilent.isInTransaction()) {
-        forget(longestSilent);
+      if (!longestSilent.getValue().isInTransaction()) {
+        evict(longestSilent);
         entries.remove();
       }
     }
   }
 
   int size() {
-    return producers.size();
+    return producers.size() + (ofTickets == null ? 0 : ofTickets.size());
   }
 
   /** The producers, longest inactive first. */
   Iterable<Map.Entry<Long, ProducerEntry>> entries() {
-    return producers.entrySet();
+    if (ofTickets == null) {
+      return producers.entrySet();
+    }
+    List<Map.Entry<Long, ProducerEntry>> all = new ArrayList<>(producers.entrySet());
+    ofTickets.addTo(all);
+    return all;
   }
 }

@@ -114,6 +114,9 @@ public final class Features {
    */
   public static final String TICKET_CHANGES = "ticketChanges";
 
+  /** All nodes know placeRecords and produceOnce. */
+  public static final String PRODUCE_ONCE = "produceOnce";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

@@ -105,6 +105,7 @@ import io.millrace.protocol.stream.message.OutlineDescribed;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
+import io.millrace.protocol.stream.message.PlaceRecords;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PositionReply;
 import io.millrace.protocol.stream.message.PreviewDeletion;
@@ -113,6 +114,7 @@ import io.millrace.protocol.stream.message.Previewed;
 import io.millrace.protocol.stream.message.ProblemsDescribed;
 import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceIf;
+import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.Produced;
@@ -130,6 +132,7 @@ import io.millrace.protocol.stream.message.RebalanceCluster;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.RecordsDeleted;
 import io.millrace.protocol.stream.message.RecordsEncoded;
+import io.millrace.protocol.stream.message.RecordsPlaced;
 import io.millrace.protocol.stream.message.RecordsRestored;
 import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.RemoveNode;
@@ -205,6 +208,9 @@ public enum MessageType {
   DESCRIBE_KEY_HISTORY(DescribeKeyHistory::new),
   KEY_HISTORY_DESCRIBED(KeyHistoryDescribed::new),
   RECORDS_ENCODED(RecordsEncoded::new),
+  PLACE_RECORDS(PlaceRecords::new),
+  RECORDS_PLACED(RecordsPlaced::new),
+  PRODUCE_ONCE(ProduceOnce::new),
   PRODUCE_TRANSACTION(ProduceTransaction::new),
   TRANSACTION_PRODUCED(TransactionProduced::new),
   SUBSCRIBE(Subscribe::new),

@@ -90,6 +90,8 @@ class AccessControlTest {
           "'type':'getLatestDecoded','topic':'?','key':'k','select':'..'",
           "'type':'encodeRecords','topic':'?','records':[{'value':'1'}]",
           "'type':'initProducer'",
+          "'type':'placeRecords','topic':'?','records':[],'knownPartitions':[]",
+          "'type':'produceOnce','topic':'?','partition':0,'producer':'','sequence':0,'records':[]",
           "'type':'locateKeys','topic':'?','records':[]",
           "'type':'produceIf','topic':'?','records':[],'ifKeyOffset':'-1'",
           "'type':'listBlockingTransactions','topic':'?'",

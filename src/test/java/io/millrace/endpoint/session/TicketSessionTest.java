@@ -2,6 +2,9 @@ package io.millrace.endpoint.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.Needs;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.Identity;
@@ -177,5 +180,28 @@ final class TicketSessionTest {
         .contains("CREDENTIAL_EXPIRED", "unsubscribed", "'requestId':'1'")
         .doesNotContain("hidden", "renewed");
     assertThat(ticket("ann", "a").isSamePerson(ticket("bob", "a"))).isFalse();
+  }
+
+  @Test
+  void shouldStoreARetryOnceAndRefuseTheProducerToOthers() {
+    // given
+    String records = "'topic':'messages','records':[{'key':'a','value':'v'}],";
+    String producer =
+        ask(page("ann"), "placeRecords", records + "'knownPartitions':[]")
+            .replaceAll(".*'producer':'(.*?)'.*", "$1");
+    String write = records + "'partition':0,'sequence':0,'producer':'" + producer + "'";
+    fixture.broker.refusals.add(ErrorCode.UNKNOWN_OUTCOME);
+
+    // when // then
+    assertThat(ask(page("bob"), "produceOnce", write)).contains("PRODUCER_FENCED");
+    assertThat(ask(page("ann"), "produceOnce", write.replace(".", "0.")))
+        .contains("PRODUCER_FENCED");
+    assertThat(ask(page("ann"), "produceOnce", write)).contains("UNKNOWN_OUTCOME");
+    assertThat(ask(page("ann"), "produceOnce", write)).contains("'baseOffset':'0'");
+    assertThat(subscribe(page("bob"), "'topics':['messages']"))
+        .containsOnlyOnce("'name':'author','value':'ann'");
+    ClientAccess other = page("").session.access(Needs.NOTHING, "");
+    assertThat(other.maySendBatch(rooms, 7)).isTrue();
+    assertThat(other.maySendBatch(rooms, Long.parseLong(producer.split("[.]", 2)[0]))).isFalse();
   }
 }

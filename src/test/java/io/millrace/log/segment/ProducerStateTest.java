@@ -8,9 +8,11 @@ import io.millrace.log.AppendOutcome.Refused;
 import io.millrace.log.Batches;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.LogDescription.ActiveProducer;
+import io.millrace.model.TicketProducerIds;
 import io.millrace.record.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ProducerStateTest {
@@ -196,5 +198,31 @@ class ProducerStateTest {
     // then
     assertThat(full).isEqualTo(ProducerMemory.PRODUCER_BYTES + 5 * ProducerMemory.BATCH_BYTES);
     assertThat(memory.bytes()).isZero();
+  }
+
+  @Test
+  void shouldEvictNoServiceForPagesAndRefuseTheRetryOfAnEvictedPage() throws IOException {
+    // given
+    long page = TicketProducerIds.of(1_800_000_000_000L, 0);
+    append(1, 0, 0, 1);
+
+    // when
+    for (int i = 0; i < 10; i++) {
+      append(page + i, 0, 0, 1);
+    }
+    ProducerState restored =
+        ProducerSnapshot.decode(ProducerSnapshot.encode(state, nextOffset), nextOffset, LIMITS, 0);
+
+    // then
+    for (ProducerState each : List.of(state, restored)) {
+      assertThat(each.active()).hasSize(4);
+      assertThat(each.check(batch(1, 0, 1, 1), 0, 0)).isNull();
+      assertThat(each.check(batch(page + 6, 0, 0, 1), 0, 0)).isInstanceOf(Refused.class);
+      assertThat(each.check(batch(page + 7, 0, 0, 1), 0, 0)).isEqualTo(new Duplicate(8, 8, -1));
+      assertThat(each.check(batch(page + 10, 0, 0, 1), 0, 0)).isNull();
+      each.expire(2_000_000_000L);
+      assertThat(each.check(batch(page + 9, 0, 0, 1), 0, 2_000_000_000L))
+          .isInstanceOf(Refused.class);
+    }
   }
 }

@@ -194,7 +194,10 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     if (range == null || range.sizeBytes() < BatchHeader.SIZE_BYTES) {
       return Errors.INVALID_RECORD;
     }
-    if (!call.access().maySendBatch(topic)) {
+    if (call.access().identity().scope() != null
+        && !call.access()
+            .maySendBatch(
+                topic, BatchHeader.producerId(KafkaCall.bytes(call.frame()), range.offset()))) {
       return Errors.TOPIC_AUTHORIZATION_FAILED;
     }
     return call.version() < ZSTD_VERSION && isZstd(call.frame(), range)

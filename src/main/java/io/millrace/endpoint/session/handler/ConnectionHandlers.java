@@ -108,6 +108,9 @@ final class ConnectionHandlers {
                 Features.RESTORE_RECORDS,
                 Features.TICKET_CHANGES,
                 Features.AUTH));
+    if (loop.image().supports(Feature.PERSONAL_TICKETS) && session.identity().ticketKey() != null) {
+      features.add(Features.PRODUCE_ONCE);
+    }
     if (loop.image().supports(Feature.QUEUES)) {
       features.add(Features.QUEUES);
     }

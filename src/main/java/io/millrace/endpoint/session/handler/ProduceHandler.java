@@ -18,8 +18,10 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducedRange;
+import io.millrace.record.BatchHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -33,7 +35,12 @@ final class ProduceHandler implements MessageHandler<Produce> {
     SessionLoop loop = session.loop();
     Acks acks = Acks.ofWire(message.getAcks());
     TopicImage topic = access.requireTopic(Operation.WRITE, message.getTopic());
-    if (!access.maySendBatch(topic)) {
+    ByteBuffer header = message.getBatch();
+    long producerId =
+        header.remaining() < BatchHeader.SIZE_BYTES
+            ? BatchHeader.NO_PRODUCER_ID
+            : BatchHeader.producerId(header, header.position());
+    if (!access.maySendBatch(topic, producerId)) {
       throw new StreamException(
           ErrorCode.TOPIC_AUTHORIZATION_FAILED,
           "this ticket may not write its own batches to '%s'; send plain records"

@@ -49,7 +49,7 @@ final class EndpointProducer {
    * Errors that mean that the partition does not know the producer id, or not with this epoch or
    * sequence.
    */
-  private static final Set<ErrorCode> ID_LOST =
+  static final Set<ErrorCode> ID_LOST =
       EnumSet.of(
           ErrorCode.UNKNOWN_PRODUCER_ID,
           ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,

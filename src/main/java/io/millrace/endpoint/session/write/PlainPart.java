@@ -62,6 +62,11 @@ final class PlainPart {
         record.getKey(), record.getValue(), PlainBatch.headers(record));
   }
 
+  /** The positions of the records in their request. */
+  List<Integer> indexes() {
+    return indexes;
+  }
+
   long sizeBytes() {
     return sizeBytes;
   }

@@ -44,6 +44,11 @@ final class SubjectStamp {
     }
   }
 
+  /** An upper bound for the header's name and value. */
+  static int sizeBytes(TopicImage topic, TicketHolder holder) {
+    return (headerOf(topic) + holder.subject()).getBytes(StandardCharsets.UTF_8).length;
+  }
+
   private static String headerOf(TopicImage topic) {
     return topic.settings().get(TopicSettings.TICKET_SUBJECT_HEADER);
   }

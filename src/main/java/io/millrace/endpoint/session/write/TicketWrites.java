@@ -1,0 +1,185 @@
+package io.millrace.endpoint.session.write;
+
+import io.millrace.bus.request.ProduceRequest;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.KeyPartitions;
+import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.Acks;
+import io.millrace.model.BatchResult;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.StreamException;
+import io.millrace.model.TicketProducerIds;
+import io.millrace.model.access.ClusterKey;
+import io.millrace.model.access.Identity;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.PlaceRecords;
+import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.protocol.stream.message.ProduceOnce;
+import io.millrace.protocol.stream.message.Produced;
+import io.millrace.protocol.stream.message.ProducedRange;
+import io.millrace.protocol.stream.message.RecordsPlaced;
+import io.millrace.record.BatchHeader;
+import io.netty.buffer.ByteBuf;
+import io.vertx.core.Future;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+
+/**
+ * The handlers of the idempotent writes of clients with tickets. The client learns the partitions
+ * first, and then sends each batch with its producer and sequence. A retry is therefore the same
+ * batch on every node, and the log recognizes it. The endpoint keeps no state.
+ *
+ * <p>Threading: its loop's event loop.
+ */
+public final class TicketWrites {
+  /** The lengths, timestamp and offset of a record in a batch. */
+  private static final int RECORD_OVERHEAD_BYTES = 32;
+
+  private final EndpointProducers producers;
+
+  public TicketWrites(EndpointProducers producers) {
+    this.producers = producers;
+  }
+
+  /** Checks records, chooses their partitions, and issues a producer if the client needs one. */
+  public void place(
+      StreamSession session, PlaceRecords message, ByteBuf frame, ClientAccess access) {
+    SessionLoop loop = session.loop();
+    List<PlainRecord> records = message.getRecords();
+    TopicImage topic = WrittenKeys.requireTopic(access, message.getTopic(), records);
+    requireTicket(session, records);
+    Identity owner = access.identity();
+    Runnable release = reserve(frame, records);
+    Request request = Request.begin(session, message, frame.readableBytes());
+    KeyPartitions keys = new KeyPartitions(loop, topic, records, false);
+    Future<List<Integer>> placed =
+        keys.find(loop.requestDeadline())
+            .map(
+                found -> {
+                  keys.assign(found);
+                  return partitionsOf(topic, records);
+                });
+    request.answer(
+        placed.compose(
+            partitions ->
+                new HashSet<>(message.getKnownPartitions()).containsAll(partitions)
+                    ? Future.succeededFuture("")
+                    : newId(loop, access).map(access.producers(topic)::sign)),
+        producer ->
+            new RecordsPlaced(
+                message.getRequestId(),
+                placed.result(),
+                producer,
+                PlainBatch.maxBytes(loop, topic.partitionId(0)) - BatchHeader.SIZE_BYTES,
+                RECORD_OVERHEAD_BYTES + SubjectStamp.sizeBytes(topic, owner.holder())),
+        release);
+  }
+
+  private static Future<Long> newId(SessionLoop loop, ClientAccess access) {
+    return access
+        .controller()
+        .allocateProducerId()
+        .map(id -> TicketProducerIds.of(loop.time().wallClockMs(), id));
+  }
+
+  private List<Integer> partitionsOf(TopicImage topic, List<PlainRecord> records) {
+    List<Integer> partitions = new ArrayList<>(Collections.nCopies(records.size(), 0));
+    split(topic, records)
+        .forEach(part -> part.indexes().forEach(at -> partitions.set(at, part.partition)));
+    return partitions;
+  }
+
+  /** Parts that only hold records: they are never queued, so they need no deadline. */
+  private Collection<PlainPart> split(TopicImage topic, List<PlainRecord> records) {
+    return PlainRequest.split(
+            producers,
+            topic,
+            records,
+            partition -> new PlainPart(partition, Acks.ALL, 0, done -> {}))
+        .values();
+  }
+
+  /** Makes one attempt to append a batch. */
+  public void produce(
+      StreamSession session, ProduceOnce message, ByteBuf frame, ClientAccess access) {
+    SessionLoop loop = session.loop();
+    List<PlainRecord> records = message.getRecords();
+    TopicImage topic = WrittenKeys.admit(access, message.getTopic(), records);
+    requireTicket(session, records);
+    long producerId = access.producers(topic).verify(message.getProducer());
+    records.forEach(record -> record.put("partition", message.getPartition()));
+    PlainBatch batch =
+        PlainBatch.of(
+            new ArrayDeque<>(split(topic, records)),
+            Integer.MAX_VALUE,
+            loop.time().wallClockMs(),
+            true);
+    batch.stamp(producerId, message.getSequence());
+    Runnable release = reserve(frame, records);
+    Request request = Request.begin(session, message, frame.readableBytes());
+    loop.partitions()
+        .produce(
+            new ProduceRequest(
+                List.of(batch.entry(topic.partitionId(message.getPartition()))),
+                Acks.ALL,
+                loop.image().version(),
+                loop.requestDeadline()),
+            reply -> {
+              release.run();
+              answer(request, message, reply.results().get(0));
+            });
+  }
+
+  private static void answer(Request request, ProduceOnce message, BatchResult result) {
+    ErrorCode error = result.error();
+    if (error == ErrorCode.NONE) {
+      ProducedRange range =
+          new ProducedRange(
+              message.getPartition(),
+              result.baseOffset(),
+              message.getRecords().size(),
+              result.logAppendTimeMs(),
+              List.of());
+      request.succeed(new Produced(message.getRequestId(), List.of(range)));
+    } else {
+      request.refuseRecords(
+          message.getTopic(),
+          new StreamException(
+              EndpointProducer.ID_LOST.contains(error) ? ErrorCode.PRODUCER_FENCED : error,
+              "partition %s of '%s': %s"
+                  .formatted(
+                      message.getPartition(),
+                      message.getTopic(),
+                      result.reason().isEmpty() ? error.sentence() : result.reason())));
+    }
+  }
+
+  private static void requireTicket(StreamSession session, List<PlainRecord> records) {
+    session.requireNotDraining();
+    session.loop().image().require(Feature.PERSONAL_TICKETS, "retry the writes of tickets");
+    ClusterKey key = session.identity().ticketKey();
+    if (key == null || records.isEmpty()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          key == null ? "this request needs a ticket" : "the request has no records");
+    }
+  }
+
+  /** Keeps a frame and counts its memory, until the result is run. */
+  private Runnable reserve(ByteBuf frame, List<PlainRecord> records) {
+    long costBytes = PlainRequest.costBytes(frame.readableBytes(), records.size());
+    producers.reserve(costBytes);
+    frame.retain();
+    return () -> {
+      producers.release(costBytes);
+      frame.release();
+    };
+  }
+}
