@@ -36,6 +36,9 @@ final class ShardMaintenance implements ShardListener {
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
+  // Operators suspend retention with a longer interval, which a full disk must not override.
+  private static final long MAX_HURRIED_INTERVAL_MS = 3_600_000;
+
   // The scrubber pauses for so long if all records are still hot.
   private static final long SCRUB_IDLE_NANOS = 10_000_000_000L;
 
@@ -182,8 +185,9 @@ final class ShardMaintenance implements ShardListener {
       checkpoint();
     }
     // On a full disk, writes wait for the space that a shorter retention or a deletion frees.
-    if (now - lastRetentionNanos >= nanos(broker.get(LogSettings.LOG_RETENTION_CHECK_INTERVAL_MS))
-        || logs.isNearlyFull()) {
+    long intervalMs = broker.get(LogSettings.LOG_RETENTION_CHECK_INTERVAL_MS);
+    if (now - lastRetentionNanos >= nanos(intervalMs)
+        || (intervalMs <= MAX_HURRIED_INTERVAL_MS && logs.isNearlyFull())) {
       lastRetentionNanos = now;
       retention.due(time.wallClockMs()).forEach(this::retain);
       afterRetention.accept(hosted.values());

@@ -31,6 +31,7 @@ public final class InMemoryLogs implements PartitionLogs {
   final Map<PartitionId, RecordLoss> lost = new ConcurrentHashMap<>();
   volatile CountDownLatch openings = new CountDownLatch(0);
   volatile boolean failsToOpen;
+  volatile boolean isNearlyFull;
   volatile UnaryOperator<PartitionLog> wrapper = UnaryOperator.identity();
 
   @Override
@@ -49,6 +50,11 @@ public final class InMemoryLogs implements PartitionLogs {
       logs.put(id, log);
       return new OpenedLog(wrapper.apply(log), 0);
     };
+  }
+
+  @Override
+  public boolean isNearlyFull() {
+    return isNearlyFull;
   }
 
   private static void await(CountDownLatch latch) throws IOException {

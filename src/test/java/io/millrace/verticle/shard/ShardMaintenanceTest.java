@@ -40,6 +40,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ShardMaintenanceTest {
   private static final NodeId SELF = new NodeId(0);
@@ -51,25 +53,30 @@ class ShardMaintenanceTest {
   private final InMemoryLogs logs = new InMemoryLogs();
   private final InMemoryLog log = new InMemoryLog();
   private final Vertx vertx = Vertx.vertx();
+  private final TypedBus bus = new TypedBus(vertx);
   private ShardEnvironment environment;
   private ShardMaintenance upkeep;
   private HostedPartition hosted;
 
   @BeforeEach
   void start() {
+    start(100_000);
+  }
+
+  private void start(long retentionCheckMs) {
     environment =
         new ShardEnvironment(
             0,
             1,
             SELF,
-            new TypedBus(vertx),
+            bus,
             logs,
             BrokerSettings.of(
                 Map.of(
                     "log.checkpoint.interval.ms",
                     Integer.toString(CHECKPOINT_MS),
                     "log.retention.check.interval.ms",
-                    "100000")),
+                    Long.toString(retentionCheckMs))),
             time,
             Metrics.NONE,
             new TopicMeters(Metrics.NONE),
@@ -229,6 +236,19 @@ class ShardMaintenanceTest {
     assertThat(isRetentionChecked()).isFalse();
     append();
     assertThat(isRetentionChecked()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"300000, true", "3600000, true", "2147483647, false"})
+  void shouldHurryRetentionOnAFullDiskUnlessItIsPostponed(long intervalMs, boolean isChecked) {
+    // given
+    start(intervalMs);
+
+    // when
+    logs.isNearlyFull = true;
+
+    // then
+    assertThat(isRetentionChecked()).isEqualTo(isChecked);
   }
 
   private boolean isRetentionChecked() {
