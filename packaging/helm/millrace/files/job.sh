@@ -36,12 +36,17 @@ check_nodes() {
 
 # objections: a line for each reason not to stop a node now. A cluster that serves nothing has none.
 objections() {
-  local status node pod
+  local status other node pod
   # The upgrade may also change the password or TLS, which the nodes do not have yet.
   if ! status=$(millrace cluster status --output json "${options[@]}"); then
     ((READY_BEFORE == 0 || READY_BEFORE >= NODES_BEFORE)) || echo "Only $READY_BEFORE of $NODES_BEFORE pods are ready."
     return
   fi
+  # A pod that is cut off from the others knows no controller, and stays ready.
+  for ((pod = 0; pod < NODES; pod++)); do
+    [[ $status == *'"controller":-1,'* ]] || break
+    if other=$(millrace cluster status --output json -b "$RELEASE-$pod.$RELEASE-nodes.$DOMAIN:7070" "${options[@]:2}"); then status=$other; fi
+  done
   [[ $status != *'"controller":-1,'* ]] || return 0
   while read -r node; do
     [[ $node =~ \"($RELEASE-[0-9]+)\.$RELEASE-nodes\. ]] || continue
