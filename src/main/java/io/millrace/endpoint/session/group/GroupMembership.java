@@ -184,7 +184,8 @@ final class GroupMembership {
       refuse(why);
     } else {
       // The id is the client's secret: a client that knows it may end the earlier membership.
-      endsPredecessor = !unknown;
+      // A static member rejoins in its place, since leaving would give its partitions to others.
+      endsPredecessor = !unknown && options.instanceId().isEmpty();
       epoch = MemberRequests.JOINING_EPOCH;
       beat();
     }

@@ -557,6 +557,24 @@ final class GroupStreamTest {
   }
 
   @Test
+  void shouldNotRebalanceWhenAStaticMemberReconnects() {
+    // given
+    fixture.send(member(1).setInstanceId("desk-1").setMemberId("me").build());
+    int epoch = last(taken(Assigned.class)).getMemberEpoch();
+    fixture.session.goaway("the server stops");
+
+    // when
+    SessionFixture.Client again = fixture.another();
+    again.send(member(1).setInstanceId("desk-1").setMemberId("me").setMemberEpoch(epoch).build());
+
+    // then
+    Assigned assigned = last(only(again.transport.take(), Assigned.class));
+    assertThat(assigned.getPositions()).hasSize(2);
+    assertThat(assigned.getMemberEpoch()).isEqualTo(epoch);
+    again.session.onClosed();
+  }
+
+  @Test
   void shouldTryAgainWhileTheCoordinatorIsLoading() {
     // given
     fixture.groups.failures.add(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
