@@ -49,6 +49,7 @@ class LauncherIT {
     // then
     assertThat(errorsOf("serve")).contains("conf/server.yaml are not read; add --config");
     assertThat(errorsOf("serve", "--config", settings.toString())).isEmpty();
+    assertThat(errorsOf("serve", "-c", settings.toString())).isEmpty();
     assertThat(errorsOf("topic", "list")).isEmpty();
   }
 
