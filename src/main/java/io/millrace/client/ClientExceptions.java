@@ -50,10 +50,16 @@ final class ClientExceptions {
     return new StreamException(ErrorCode.CLOSED, "the " + what + " is closed");
   }
 
-  /** The failure of a {@link Serde}, which is the record's fault unless it has a code. */
+  /**
+   * The failure of a {@link Serde}, which is the record's fault unless it has a code, or the
+   * application's class cannot be mapped.
+   */
   static StreamException ofSerde(String what, Exception failure) {
+    // By name, since the application's Jackson is not that of the shaded client.
+    boolean isOfClass = failure.getClass().getSimpleName().equals("InvalidDefinitionException");
+    ErrorCode code = isOfClass ? ErrorCode.INVALID_CONFIG : ErrorCode.INVALID_RECORD;
     return new StreamException(
-        failure instanceof StreamException own ? own.code() : ErrorCode.INVALID_RECORD,
+        failure instanceof StreamException own ? own.code() : code,
         what + ": " + reason(failure),
         failure);
   }

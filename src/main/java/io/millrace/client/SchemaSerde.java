@@ -45,7 +45,8 @@ final class SchemaSerde<T> implements Serde<T> {
     Version latest =
         version("/subjects/" + RegisteredSchemas.segment(subject(topic)) + "/versions/latest");
     JsonValue form = new JsonValue(ByteBuffer.wrap(json.serialize(topic, value)));
-    return SchemaPrefix.write(latest.id(), latest.schema().fromJson(form, MAX_VALUE_BYTES));
+    return SchemaPrefix.write(
+        latest.id(), latest.schema().fromJsonTruncatingTimes(form, MAX_VALUE_BYTES));
   }
 
   @Override

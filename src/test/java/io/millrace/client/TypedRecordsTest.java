@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.ErrorCode;
+import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.LocalTime;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TypedRecordsTest {
   record Order(long id, Instant placed) {}
+
+  record Visit(Instant at, LocalTime opens) {}
 
   private static ConsumerRecord received(ProducerRecord sent) {
     return new ConsumerRecord("orders", 2, 41, 0, sent.key(), sent.value(), sent.headers());
@@ -58,8 +62,51 @@ class TypedRecordsTest {
         .isEqualTo(7);
   }
 
+  @Test
+  void shouldTruncateTimesToThePrecisionOfAnAvroSchema() {
+    // given
+    String schema =
+        """
+        {"type":"record","name":"Visit","fields":[
+          {"name":"at","type":["null",{"type":"long","logicalType":"timestamp-millis"}]},
+          {"name":"opens","type":{"type":"int","logicalType":"time-millis"}}]}
+        """;
+    Serde<Visit> avro =
+        new SchemaSerde<>(
+            path -> JsonObject.of("id", 1, "schema", schema).encode(),
+            false,
+            Serde.json(Visit.class));
+    Visit visit =
+        new Visit(Instant.ofEpochSecond(1, 123_999_999), LocalTime.parse("08:00:00.0019"));
+
+    // when
+    ConsumerRecord record = received(ProducerRecord.of("orders", "k", visit, avro));
+
+    // then
+    assertThat(record.value(avro))
+        .isEqualTo(new Visit(Instant.ofEpochMilli(1_123), LocalTime.parse("08:00:00.001")));
+  }
+
+  @Test
+  void shouldNotBlameTheRecordForAClassThatCannotBeMapped() {
+    ConsumerRecord record = received(ProducerRecord.ofText("orders", "k", "{}"));
+
+    assertThatThrownBy(() -> record.value(Serde.json(Runnable.class)))
+        .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_CONFIG);
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"", "paid", "{} {}", "{\"id\":1.5}", "{\"placed\":\"soon\"}"})
+  @ValueSource(
+      strings = {
+        "",
+        "paid",
+        "7",
+        "[]",
+        "\"paid\"",
+        "{} {}",
+        "{\"id\":1.5}",
+        "{\"placed\":\"soon\"}"
+      })
   void shouldNameTheOffsetOfARecordThatCannotBeDecoded(String value) {
     assertThatThrownBy(
             () ->

@@ -45,7 +45,7 @@ final class AvroScalars {
 
   private AvroScalars() {}
 
-  static AvroForm of(Schema schema) {
+  static AvroForm of(Schema schema, boolean truncatesTimes) {
     LogicalType logical = schema.getLogicalType();
     String name = logical == null ? "" : logical.getName();
     return switch (schema.getType()) {
@@ -57,8 +57,8 @@ final class AvroScalars {
           new Scalar(
               (in, out) -> out.writeBoolean(in.readBoolean()),
               (json, out) -> out.writeBoolean(JsonValues.readBoolean(json)));
-      case INT -> ofInt(name);
-      case LONG -> ofLong(timeOf(schema));
+      case INT -> ofInt(name, truncatesTimes);
+      case LONG -> ofLong(timeOf(schema), truncatesTimes);
       case FLOAT ->
           new Scalar(
               (in, out) -> JsonValues.writeFloat(out, in.readFloat()),
@@ -96,14 +96,14 @@ final class AvroScalars {
     return bytes;
   }
 
-  private static AvroForm ofInt(String logical) {
+  private static AvroForm ofInt(String logical, boolean truncatesTimes) {
     if (logical.equals("date")) {
       return new Scalar(
           (in, out) -> out.writeString(IsoTime.ofDay(in.readInt())),
           (json, out) -> out.writeInt(IsoTime.parseDay(json)));
     }
     if (logical.equals("time-millis")) {
-      IsoTime time = new IsoTime(IsoTime.Kind.TIME, 1_000);
+      IsoTime time = new IsoTime(IsoTime.Kind.TIME, 1_000, truncatesTimes);
       return new Scalar(
           (in, out) -> out.writeString(time.text(in.readInt())),
           (json, out) -> {
@@ -134,9 +134,9 @@ final class AvroScalars {
     };
   }
 
-  private static AvroForm ofLong(@Nullable IsoTime time) {
+  private static AvroForm ofLong(@Nullable IsoTime time, boolean truncatesTimes) {
     return time != null
-        ? ofTime(time)
+        ? ofTime(new IsoTime(time.kind(), time.unitsPerSecond(), truncatesTimes))
         : new Scalar(
             (in, out) -> JsonValues.writeLong(out, in.readLong()),
             (json, out) -> out.writeLong(JsonValues.readLong(json)));

@@ -24,6 +24,7 @@ final class AvroSchema implements ParsedSchema {
   private final List<Schema> referenced;
   private final String canonicalText;
   private volatile @Nullable AvroForm form;
+  private volatile @Nullable AvroForm truncatingForm;
 
   private AvroSchema(Schema schema, List<Schema> referenced) {
     this.schema = schema;
@@ -133,13 +134,27 @@ final class AvroSchema implements ParsedSchema {
 
   @Override
   public byte[] fromJson(JsonValue value, int maxBytes) throws IOException {
+    return encode(form(), value, maxBytes);
+  }
+
+  @Override
+  public byte[] fromJsonTruncatingTimes(JsonValue value, int maxBytes) throws IOException {
+    AvroForm known = truncatingForm;
+    if (known == null) {
+      known = new AvroTypes(true).of(schema);
+      truncatingForm = known;
+    }
+    return encode(known, value, maxBytes);
+  }
+
+  private byte[] encode(AvroForm chosen, JsonValue value, int maxBytes) throws IOException {
     JsonNode json = JsonTree.parseValue(value.json(), maxBytes);
     if (isPlainBytes()) {
       return JsonValues.readBytes(json);
     }
     BoundedOutput bytes = new BoundedOutput(maxBytes);
     BinaryEncoder out = EncoderFactory.get().directBinaryEncoder(bytes, null);
-    form().toAvro(json, out);
+    chosen.toAvro(json, out);
     out.flush();
     return bytes.toByteArray();
   }
@@ -153,7 +168,7 @@ final class AvroSchema implements ParsedSchema {
   private AvroForm form() {
     AvroForm known = form;
     if (known == null) {
-      known = new AvroTypes().of(schema);
+      known = new AvroTypes(false).of(schema);
       form = known;
     }
     return known;

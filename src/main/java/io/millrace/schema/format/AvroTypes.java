@@ -36,6 +36,12 @@ final class AvroTypes {
   /** Records without their fields: a queue, since a chain of them may be thousands long. */
   private final Deque<Schema> unfinished = new ArrayDeque<>();
 
+  private final boolean truncatesTimes;
+
+  AvroTypes(boolean truncatesTimes) {
+    this.truncatesTimes = truncatesTimes;
+  }
+
   AvroForm of(Schema schema) {
     AvroForm form = form(schema);
     while (!unfinished.isEmpty()) {
@@ -53,7 +59,7 @@ final class AvroTypes {
       case ARRAY -> new ArrayForm(form(schema.getElementType()));
       case MAP -> new MapForm(form(schema.getValueType()));
       case UNION -> union(schema);
-      default -> AvroScalars.of(schema);
+      default -> AvroScalars.of(schema, truncatesTimes);
     };
   }
 

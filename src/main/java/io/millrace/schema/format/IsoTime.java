@@ -18,8 +18,9 @@ import java.util.regex.Pattern;
  * stay numbers, as text.
  *
  * @param unitsPerSecond up to a billion
+ * @param truncates true to drop the digits below a unit, which are otherwise refused
  */
-record IsoTime(Kind kind, long unitsPerSecond) {
+record IsoTime(Kind kind, long unitsPerSecond, boolean truncates) {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final Pattern DIGITS = Pattern.compile("-?[0-9]+");
   private static final Pattern EXPORTED =
@@ -37,6 +38,10 @@ record IsoTime(Kind kind, long unitsPerSecond) {
     LOCAL_TIMESTAMP,
     /** Since midnight. */
     TIME
+  }
+
+  IsoTime(Kind kind, long unitsPerSecond) {
+    this(kind, unitsPerSecond, false);
   }
 
   /** The form of days since 1970. */
@@ -149,7 +154,7 @@ record IsoTime(Kind kind, long unitsPerSecond) {
   }
 
   private long units(Instant instant) {
-    if (instant.getNano() % nanosPerUnit() != 0) {
+    if (!truncates && instant.getNano() % nanosPerUnit() != 0) {
       throw new DateTimeException("it has more digits than the schema keeps");
     }
     long fraction = instant.getNano() / nanosPerUnit();

@@ -107,6 +107,11 @@ public interface ParsedSchema {
    */
   byte[] fromJson(JsonValue value, int maxBytes) throws IOException;
 
+  /** The same with times truncated to the schema's precision, as Avro's Java library does. */
+  default byte[] fromJsonTruncatingTimes(JsonValue value, int maxBytes) throws IOException {
+    return fromJson(value, maxBytes);
+  }
+
   /**
    * The same for a row of a table, such as CSV, whose cells get the types that the schema has.
    *
