@@ -32,7 +32,10 @@ public enum AppendOrigin {
    */
   RESUMING_CLIENT,
 
-  /** The same for a client that resends: it has gone back to its first unacknowledged batch. */
+  /**
+   * The same for a client that has gone back to its first unacknowledged batch, or that cannot
+   * safely be told to do so.
+   */
   RESENDING_CLIENT;
 
   /** True if a producer that the log does not know may begin with any sequence. */

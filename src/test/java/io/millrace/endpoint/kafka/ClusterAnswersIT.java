@@ -120,6 +120,26 @@ final class ClusterAnswersIT {
     KafkaBroker.await(cluster.admin().deleteTopics(List.of("handed-over")).all());
   }
 
+  @Test
+  @Order(1)
+  void shouldAcceptTheFirstBatchOfKafkaJsAtANewLeader() throws Exception {
+    // given
+    cluster.createOn("resumed", 1, 2);
+    elect("resumed", 1, 2);
+    try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", cluster.port(2))) {
+      client.setProduceVersion(7);
+      assertThat(send(client, "resumed", 1, 7)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+
+      // when
+      elect("resumed", 2, 1);
+
+      // then: only the producer with a refused batch has to resend
+      assertThat(send(client, "resumed", 1, 8)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+      assertThat(send(client, "resumed", 2, 8)).isEqualTo(Errors.NONE);
+    }
+    KafkaBroker.await(cluster.admin().deleteTopics(List.of("resumed")).all());
+  }
+
   private static void elect(String topic, int leader, int follower) {
     TopicPartition partition = new TopicPartition(topic, 0);
     List<Integer> replicas = List.of(leader, follower);

@@ -19,7 +19,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** A connection whose frames a test writes itself. */
 final class RawKafkaClient implements AutoCloseable {
-  private static final int PRODUCE_VERSION = 9;
+  private int produceVersion = 9;
 
   private final Socket socket = new Socket();
   private final DataOutputStream out;
@@ -68,6 +68,10 @@ final class RawKafkaClient implements AutoCloseable {
     send(frame(api, version, correlationId, body));
   }
 
+  void setProduceVersion(int version) {
+    produceVersion = version;
+  }
+
   /** Appends one batch to one partition of a topic, acks=all; what its answer says of it. */
   ProduceResponseData.PartitionProduceResponse produce(
       int correlationId, String topic, int partition, MemoryRecords batch) throws IOException {
@@ -83,9 +87,9 @@ final class RawKafkaClient implements AutoCloseable {
                         new ProduceRequestData.PartitionProduceData()
                             .setIndex(partition)
                             .setRecords(batch))));
-    send(ApiMessageType.PRODUCE, PRODUCE_VERSION, correlationId, request);
+    send(ApiMessageType.PRODUCE, produceVersion, correlationId, request);
     ProduceResponseData answer =
-        (ProduceResponseData) receive(ApiMessageType.PRODUCE, PRODUCE_VERSION, correlationId);
+        (ProduceResponseData) receive(ApiMessageType.PRODUCE, produceVersion, correlationId);
     return answer.responses().iterator().next().partitionResponses().get(0);
   }
 

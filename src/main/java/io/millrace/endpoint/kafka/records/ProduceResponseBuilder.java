@@ -36,6 +36,9 @@ final class ProduceResponseBuilder {
   private static final long NO_OFFSET = -1;
   private static final long NO_TIMESTAMP = -1;
 
+  /** The highest Produce version of KafkaJS. */
+  private static final int KAFKAJS_VERSION = 7;
+
   private final KafkaCall call;
   private final boolean silent;
   private final ProduceResponseData response = new ProduceResponseData();
@@ -93,9 +96,20 @@ final class ProduceResponseBuilder {
             partition,
             batch,
             Optional.empty(),
-            sequenced == null ? AppendOrigin.CLIENT : sequenced.origin(),
+            sequenced == null ? AppendOrigin.CLIENT : origin(sequenced),
             transaction));
     expected.add(new Expected(slot, sequenced));
+  }
+
+  /**
+   * The origin of a batch. A new leader demands no resend of a client that may be KafkaJS. After an
+   * error for one partition, it gives the sequences of all partitions in the request to other
+   * records, which then pass for duplicates.
+   */
+  private AppendOrigin origin(UnacknowledgedBatches.Batch batch) {
+    return batch.origin() == AppendOrigin.RESUMING_CLIENT && call.version() <= KAFKAJS_VERSION
+        ? AppendOrigin.RESENDING_CLIENT
+        : batch.origin();
   }
 
   void refuse(PartitionProduceResponse slot, Errors error, String reason) {
