@@ -127,8 +127,17 @@ public final class ConsumerComparison {
 
   private Reading withKafka(String group) {
     Reading reading = new Reading();
+    // The server's jar lacks the classes with which Kafka's clients push metrics.
     Map<String, Object> settings =
-        Map.of("bootstrap.servers", kafka, "group.id", group, "auto.offset.reset", "earliest");
+        Map.of(
+            "bootstrap.servers",
+            kafka,
+            "group.id",
+            group,
+            "auto.offset.reset",
+            "earliest",
+            "enable.metrics.push",
+            false);
     try (var consumer =
         new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       consumer.subscribe(List.of(topic));
