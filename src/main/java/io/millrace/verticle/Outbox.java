@@ -4,6 +4,7 @@ import io.millrace.bus.Sender;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.request.Address;
 import io.millrace.bus.request.BusReply;
+import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplyBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,6 +64,27 @@ public final class Outbox {
     post.send(to, new ReplyBatch(replies));
   }
 
+  /**
+   * Sends replies, or else discards them. A follower is then answered without the records, since
+   * all partitions of its fetch would otherwise wait for the timeout.
+   *
+   * @return false if nothing was sent
+   */
+  static boolean deliver(Sender<ReplyBatch> sender, ReplyBatch mail) {
+    if (sender.send(mail)) {
+      return true;
+    }
+    boolean hasRecords = mail.sizeBytes() > 0;
+    List<BusReply> throttled = new ArrayList<>();
+    for (BusReply reply : mail.replies()) {
+      if (hasRecords && reply instanceof ReplicaFetchReply fetched) {
+        throttled.add(fetched.throttled());
+      }
+    }
+    mail.discard();
+    return !throttled.isEmpty() && sender.send(new ReplyBatch(throttled));
+  }
+
   private static final class BusPost implements Post {
     private final TypedBus bus;
     private final Map<Address<ReplyBatch>, Sender<ReplyBatch>> senders = new HashMap<>();
@@ -73,9 +95,8 @@ public final class Outbox {
 
     @Override
     public void send(Address<ReplyBatch> to, ReplyBatch mail) {
-      if (!senders.computeIfAbsent(to, bus::sender).send(mail)) {
+      if (!deliver(senders.computeIfAbsent(to, bus::sender), mail)) {
         senders.remove(to);
-        mail.discard();
       }
     }
   }

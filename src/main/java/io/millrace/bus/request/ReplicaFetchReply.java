@@ -53,6 +53,16 @@ public record ReplicaFetchReply(long correlationId, int heldMs, List<Result> res
           partition, error, reason, -1, fetchOffset, -1, -1, -1, NOT_DIVERGING, Optional.empty());
     }
 
+    private Result throttled() {
+      return slice.isEmpty()
+          ? this
+          : failed(
+              partition,
+              ErrorCode.THROTTLED,
+              "the leader has no room for the reply (replica.fetch.memory.bytes); retry later",
+              fetchOffset);
+    }
+
     /** The size of its batches in bytes. */
     public int recordBytes() {
       return slice.isPresent() ? slice.get().sizeBytes() : 0;
@@ -61,6 +71,12 @@ public record ReplicaFetchReply(long correlationId, int heldMs, List<Result> res
     public void discard() {
       slice.ifPresent(RecordSlice::release);
     }
+  }
+
+  /** A copy in which each partition with batches is told to fetch them again. It owns no slice. */
+  public ReplicaFetchReply throttled() {
+    return new ReplicaFetchReply(
+        correlationId, heldMs, results.stream().map(Result::throttled).toList());
   }
 
   /** The size of all batches in bytes. */
