@@ -99,6 +99,7 @@ final class ReplicaFetchHandler {
     private final List<ReplicaFetchReply.Result> results = new ArrayList<>();
     private Optional<FetchWatch> watch = Optional.empty();
     private long sizeBytes;
+    private long limitBytes;
     private boolean hasNews;
     private boolean readNewHighWatermark;
 
@@ -106,6 +107,7 @@ final class ReplicaFetchHandler {
       this.request = request;
       this.begunNanos = begunNanos;
       this.mayWait = mayWait;
+      this.limitBytes = request.maxBytes();
     }
 
     void run() {
@@ -178,13 +180,14 @@ final class ReplicaFetchHandler {
             .replication()
             .onFetchArrived(request.replica(), request.brokerEpoch(), entry.highWatermark());
       }
-      int most = (int) Math.max(sizeBytes == 0 ? 1 : 0, request.maxBytes() - sizeBytes);
+      int most = (int) Math.max(sizeBytes == 0 ? 1 : 0, limitBytes - sizeBytes);
       ReplicaRead read =
           hosted
               .partition()
               .replication()
               .onReplicaFetch(request.replica(), request.brokerEpoch(), fetch, most);
-      if (read.batches() instanceof ReadOutcome.Cold cold) {
+      // Behind a large batch, a read from disk would mostly find more than fits.
+      if (read.batches() instanceof ReadOutcome.Cold cold && limitBytes == request.maxBytes()) {
         readCold(hosted, entry, read.answer(), cold);
         return false;
       }
@@ -248,7 +251,12 @@ final class ReplicaFetchHandler {
               "cannot read the batch to compare: " + e.getMessage());
           return;
         }
-        if (sizeBytes == 0 || sizeBytes + read.sizeBytes() <= request.maxBytes()) {
+        if (sizeBytes == 0
+            && read.sizeBytes() > Math.max(limitBytes, ReplicaFetchRequest.BASE_BYTES)) {
+          // Without this room, a small write would wait for each large batch of other partitions.
+          limitBytes = read.sizeBytes() + Math.min(limitBytes, ReplicaFetchRequest.BASE_BYTES);
+        }
+        if (sizeBytes == 0 || sizeBytes + read.sizeBytes() <= limitBytes) {
           slice = Optional.of(read);
           sizeBytes += read.sizeBytes();
         } else {
