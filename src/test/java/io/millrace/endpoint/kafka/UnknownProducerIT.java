@@ -10,6 +10,7 @@ import io.millrace.model.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -123,10 +124,13 @@ class UnknownProducerIT {
         send(producer, "t", 1, sequence);
       }
 
-      // then
+      fixture.time.skip(Duration.ofMinutes(3));
+      send(producer, "t", 1, 9);
+
+      // then: by now the client has stored or given up the refused batches
       assertThat(fixture.partitions.origins())
           .extracting(AppendOrigin::allowsAnyFirstSequence)
-          .containsExactly(true, false, true, false);
+          .containsExactly(true, false, true, false, true);
     }
   }
 }

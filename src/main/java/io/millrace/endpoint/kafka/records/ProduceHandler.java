@@ -129,7 +129,8 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
         partition,
         call.frame()
             .nioBuffer(call.frame().readerIndex() + range.offset(), BatchHeader.SIZE_BYTES)
-            .slice());
+            .slice(),
+        loop.nowNanos());
   }
 
   private void send(ProduceRequestData request, ProduceResponseBuilder answer) {

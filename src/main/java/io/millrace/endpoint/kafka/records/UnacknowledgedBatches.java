@@ -5,6 +5,7 @@ import io.millrace.record.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,10 @@ final class UnacknowledgedBatches {
 
   private static final int HALF_OF_ALL_SEQUENCES = 1 << 30;
 
-  private final Map<Key, Integer> lastSequences = new LinkedHashMap<>();
+  /** Kafka's default delivery.timeout.ms, after which a batch is stored elsewhere or given up. */
+  private static final long RESEND_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  private final Map<Key, Batch> lastBatches = new LinkedHashMap<>();
 
   /**
    * A producer's batches for one partition on one connection.
@@ -39,10 +43,11 @@ final class UnacknowledgedBatches {
   record Key(int connection, Object topic, int partition, long producerId, short epoch) {}
 
   /** A batch that has arrived, with the origin under which it is appended. */
-  record Batch(Key key, int sequence, AppendOrigin origin) {}
+  record Batch(Key key, int sequence, AppendOrigin origin, long arrivedNanos) {}
 
   /** Notes a batch before any check can refuse it; null if it has no producer, or a transaction. */
-  @Nullable Batch onArrived(int connection, Object topic, int partition, ByteBuffer header) {
+  @Nullable Batch onArrived(
+      int connection, Object topic, int partition, ByteBuffer header, long nowNanos) {
     long producerId = BatchHeader.producerId(header, 0);
     if (producerId < 0 || BatchHeader.isTransactional(header, 0)) {
       return null;
@@ -50,19 +55,24 @@ final class UnacknowledgedBatches {
     Key key =
         new Key(connection, topic, partition, producerId, BatchHeader.producerEpoch(header, 0));
     int sequence = BatchHeader.baseSequence(header, 0);
-    Integer last = lastSequences.remove(key);
-    lastSequences.put(key, sequence);
-    if (lastSequences.size() > MAX_BATCHES) {
-      lastSequences.remove(lastSequences.keySet().iterator().next());
+    Batch batch =
+        new Batch(key, sequence, origin(lastBatches.remove(key), sequence, nowNanos), nowNanos);
+    lastBatches.put(key, batch);
+    if (lastBatches.size() > MAX_BATCHES) {
+      lastBatches.remove(lastBatches.keySet().iterator().next());
     }
-    if (last == null) {
-      return new Batch(key, sequence, AppendOrigin.RESUMING_CLIENT);
+    return batch;
+  }
+
+  private static AppendOrigin origin(@Nullable Batch last, int sequence, long nowNanos) {
+    if (last == null || nowNanos - last.arrivedNanos() > RESEND_NANOS) {
+      return AppendOrigin.RESUMING_CLIENT;
     }
-    boolean goesBack = ((last - sequence) & Integer.MAX_VALUE) < HALF_OF_ALL_SEQUENCES;
-    return new Batch(key, sequence, goesBack ? AppendOrigin.RESENDING_CLIENT : AppendOrigin.CLIENT);
+    boolean goesBack = ((last.sequence() - sequence) & Integer.MAX_VALUE) < HALF_OF_ALL_SEQUENCES;
+    return goesBack ? AppendOrigin.RESENDING_CLIENT : AppendOrigin.CLIENT;
   }
 
   void onAcknowledged(Batch batch) {
-    lastSequences.remove(batch.key(), batch.sequence());
+    lastBatches.remove(batch.key(), batch);
   }
 }
