@@ -91,6 +91,9 @@ public final class BrokerDecisions {
     // Also if it is registered already: a new controller may hear of it first by a retry.
     if (!(decision instanceof Decision.Refused)) {
       recovery.onRunning(registration.nodeId());
+      if (registration.unclean() && !registration.synced().isEmpty()) {
+        recovery.onSyncedAfterPowerLoss(registration.nodeId());
+      }
     }
     return decision;
   }

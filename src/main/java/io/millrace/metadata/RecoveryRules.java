@@ -38,6 +38,7 @@ final class RecoveryRules {
   private final Map<PartitionId, Round> rounds = new LinkedHashMap<>();
   private final Map<NodeId, Long> runsUntilNanos = new HashMap<>();
   private final LeaderlessPartitions leaderless = new LeaderlessPartitions();
+  private final Set<NodeId> syncedAfterPowerLoss = new LinkedHashSet<>();
   private long nowNanos;
 
   /** The reports on one partition in one leader epoch. */
@@ -69,6 +70,11 @@ final class RecoveryRules {
   /** A broker has registered or sent a heartbeat, and does not stop. */
   void onRunning(NodeId node) {
     runsUntilNanos.put(node, nowNanos + sessionNanos);
+  }
+
+  /** A broker has lost power, and keeps replicas in sync only by their marks. */
+  void onSyncedAfterPowerLoss(NodeId node) {
+    syncedAfterPowerLoss.add(node);
   }
 
   /** A broker stops, or was fenced for its silence. */
@@ -205,6 +211,9 @@ final class RecoveryRules {
   PartitionChanges elections(ClusterImage image) {
     rounds.keySet().removeIf(id -> image.partition(id).flatMap(now -> round(id, now)).isEmpty());
     LeaderElection election = new LeaderElection(image.brokers());
+    if (leaderless.in(image).isEmpty()) {
+      syncedAfterPowerLoss.removeIf(election::isActive);
+    }
     PartitionChanges changes = new PartitionChanges();
     for (PartitionId id : rounds.keySet()) {
       if (changes.exceedPart()) {
@@ -212,7 +221,9 @@ final class RecoveryRules {
       }
       TopicImage topic = image.topic(id.topicId()).orElseThrow();
       PartitionImage partition = topic.partitions().get(id.partition());
-      if (partition.leader().isEmpty() && awaited(image, id).isEmpty()) {
+      if (partition.leader().isEmpty()
+          && awaited(image, id).isEmpty()
+          && !awaitsSecondLog(image, id, election)) {
         PartitionDraft draft = draftForElection(image, topic, partition);
         ReplicaComparison comparison = new ReplicaComparison(draft, election, known(image, id));
         comparison.elect();
@@ -223,6 +234,24 @@ final class RecoveryRules {
       }
     }
     return changes;
+  }
+
+  /**
+   * Returns true while the only candidate rests on its mark as synced, and another may still
+   * return. A volume snapshot has that mark too, and only a second log shows what it lacks.
+   */
+  private boolean awaitsSecondLog(ClusterImage image, PartitionId id, LeaderElection election) {
+    PartitionImage partition = image.partition(id).orElseThrow();
+    List<NodeId> candidates = partition.replicas().stream().filter(partition::mayLead).toList();
+    List<NodeId> reported =
+        candidates.stream()
+            .filter(election::isActive)
+            .filter(known(image, id)::containsKey)
+            .toList();
+    return candidates.size() > 1
+        && reported.size() == 1
+        && syncedAfterPowerLoss.contains(reported.get(0))
+        && nowNanos - round(id, partition).orElseThrow().changedNanos < startNanos;
   }
 
   /** The draft that a comparison begins with. */
