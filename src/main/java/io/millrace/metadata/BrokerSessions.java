@@ -18,6 +18,10 @@ import org.slf4j.LoggerFactory;
  * answer may be slow, isolated or suspended and still believe that it leads, so its session lasts
  * to the end. A new controller gives every broker a full session, and probes all of them at once.
  *
+ * <p>Refusals end no session while another broker has neither reached the new controller nor
+ * refused. After a power cut, that one may have lost records, and the refusing broker must stay in
+ * sync so that its log is waited for.
+ *
  * <p>Invariant: a broker whose heartbeat was answered at {@code t} does not time out before {@code
  * t + session}, since its lease began before {@code t}.
  *
@@ -42,6 +46,7 @@ final class BrokerSessions {
     boolean suspected;
     boolean probing;
     boolean hasEnded;
+    boolean silentSinceElection;
     int refusals;
 
     Session(BrokerImage broker) {
@@ -72,7 +77,10 @@ final class BrokerSessions {
     sessions.clear();
     changedNanos = nowNanos;
     onImage(image, nowNanos);
-    sessions.values().forEach(session -> session.suspected = true);
+    for (Session session : sessions.values()) {
+      session.suspected = true;
+      session.silentSinceElection = true;
+    }
   }
 
   /** Updates the sessions: each broker that is not fenced has one, for its present registration. */
@@ -141,6 +149,7 @@ final class BrokerSessions {
     session.probeAfterNanos = nowNanos + overdueNanos;
     session.suspected = false;
     session.hasEnded = false;
+    session.silentSinceElection = false;
     session.refusals = 0;
   }
 
@@ -168,8 +177,11 @@ final class BrokerSessions {
   Due due(long nowNanos) {
     List<BrokerImage> expired = new ArrayList<>();
     List<BrokerImage> probe = new ArrayList<>();
+    boolean areAllKnown =
+        sessions.values().stream()
+            .noneMatch(session -> session.silentSinceElection && session.refusals < REFUSALS);
     for (Session session : sessions.values()) {
-      if (session.refusals >= REFUSALS || session.endsAtNanos - nowNanos <= 0) {
+      if ((areAllKnown && session.refusals >= REFUSALS) || session.endsAtNanos - nowNanos <= 0) {
         expired.add(session.broker);
         onEnded(session);
       } else if (!session.probing

@@ -69,6 +69,42 @@ class BrokerSessionsTest {
   }
 
   @Test
+  void shouldFenceWhoRefusesOnlyOnceTheOthersHaveReachedTheNewController() {
+    // given
+    BrokerImage other = electedWithOneRefusing();
+    assertThat(sessions.due(now()).expired()).isEmpty();
+
+    // when
+    sessions.onHeartbeat(other.id(), 1, now());
+
+    // then
+    assertThat(sessions.due(now()).expired()).containsExactly(LIFE);
+  }
+
+  @Test
+  void shouldFenceWhoRefusesTogetherWithThoseThatStaySilent() {
+    // given
+    BrokerImage other = electedWithOneRefusing();
+    nowMs += 2_999;
+    assertThat(sessions.due(now()).expired()).isEmpty();
+
+    // when
+    nowMs += 1;
+
+    // then
+    assertThat(sessions.due(now()).expired()).containsExactlyInAnyOrder(LIFE, other);
+  }
+
+  /** Returns a second broker, which is silent. */
+  private BrokerImage electedWithOneRefusing() {
+    BrokerImage other = TestImage.broker(new NodeId(2), 1, false);
+    sessions.onElected(image(LIFE).withBroker(other), now());
+    sessions.onProbed(LIFE, true, now());
+    sessions.onProbed(LIFE, true, now());
+    return other;
+  }
+
+  @Test
   void shouldForgetARefusalOnceTheBrokerIsHeardOf() {
     // given
     sessions.onImage(image(LIFE), now());
