@@ -41,10 +41,14 @@ final class AwaitedNodes {
         && !partition.awaitsAcceptedLoss()
         && partition.replicas().stream().anyMatch(this::isRunning)
         && partition.replicas().stream()
-            .anyMatch(
-                node ->
-                    isDown(node)
-                        && (partition.mayLead(node) || partition.lastKnownInSync().contains(node)));
+            .anyMatch(node -> isDown(node) && mayHaveMore(partition, node));
+  }
+
+  /** If no replica is known to be complete, empty logs also wait for one that was out of sync. */
+  private static boolean mayHaveMore(PartitionImage partition, NodeId node) {
+    return partition.mayLead(node)
+        || partition.lastKnownInSync().contains(node)
+        || partition.replicas().stream().noneMatch(partition::mayLead);
   }
 
   private boolean isDown(NodeId node) {

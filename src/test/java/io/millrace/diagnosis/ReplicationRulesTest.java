@@ -182,6 +182,46 @@ class ReplicationRulesTest {
   }
 
   @Test
+  void shouldGiveOneCommandIfTheNodeWasOutOfSyncBeforeThePowerCut() {
+    // given
+    List<NodeId> none = List.of();
+    List<PartitionImage> waiting =
+        IntStream.range(0, 2)
+            .mapToObj(
+                number ->
+                    new PartitionImage(
+                        number,
+                        Optional.empty(),
+                        1,
+                        1,
+                        List.of(ONE, TWO),
+                        none,
+                        none,
+                        none,
+                        List.of(ONE),
+                        false,
+                        none,
+                        none,
+                        -1,
+                        0))
+            .toList();
+    ClusterImage image =
+        TestImage.of(
+            3,
+            "c",
+            List.of(TestImage.broker(ONE, 1, false), TestImage.broker(TWO, 1, true)),
+            List.of(
+                new TopicImage(
+                    TOPIC, new TopicName("t"), waiting, TopicSettings.of(Map.of()), false)));
+
+    // when
+    Optional<Problem> problem = new AwaitedNodes(image).problem();
+
+    // then
+    assertThat(problem).map(Problem::command).contains("millrace cluster accept-loss 2 --dry-run");
+  }
+
+  @Test
   void shouldGiveOneProblemAndOneCommandForAllPartitionsThatWaitForANode() {
     // given
     List<PartitionImage> waiting =
