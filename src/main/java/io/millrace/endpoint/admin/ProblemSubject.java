@@ -99,8 +99,19 @@ record ProblemSubject(String about) {
               return code == ErrorCode.GROUP_ID_NOT_FOUND || code == ErrorCode.INVALID_GROUP_ID
                   ? groups(services, access)
                       .compose(all -> Future.failedFuture(unknown(code, "group", name(), all)))
-                  : Future.failedFuture(cause);
+                  : Future.failedFuture(explained(cause));
             });
+  }
+
+  /** Adds the next step to the timeout of a group's coordinator. */
+  Throwable explained(Throwable failure) {
+    return StreamException.of(failure).code() == ErrorCode.REQUEST_TIMED_OUT
+        ? new StreamException(
+            ErrorCode.REQUEST_TIMED_OUT,
+            "the coordinator of group '%s' did not answer in time; 'millrace why' shows whether a node is down or partitions have no leader"
+                .formatted(name()),
+            failure)
+        : failure;
   }
 
   private static Future<List<String>> groups(AdminServices services, ClientAccess access) {
