@@ -106,6 +106,43 @@ public final class RecordReader implements AutoCloseable {
     return true;
   }
 
+  /**
+   * Moves to the next record whose key may begin with a prefix. It does not verify the records that
+   * it skips, so {@link #advance} must have accepted the same batch before.
+   *
+   * @return false after the last one
+   */
+  public boolean advanceTo(byte[] keyPrefix) {
+    while (index < count) {
+      index++;
+      readFrame();
+      if (mayHaveKeyPrefix(keyPrefix)) {
+        readRecord();
+        return true;
+      }
+    }
+    return advance();
+  }
+
+  private boolean mayHaveKeyPrefix(byte[] prefix) {
+    ByteBuffer bytes = data;
+    int key = at + 1;
+    // The key follows three numbers, each of which ends with a byte that is not negative.
+    for (int numbers = 3; numbers > 0 && key < end; key++) {
+      numbers -= ~bytes.get(key) >>> 31;
+    }
+    if (prefix.length > end - key) {
+      return false;
+    }
+    // The keys of a topic tend to begin alike.
+    for (int i = prefix.length - 1; i >= 0; i--) {
+      if (bytes.get(key + i) != prefix[i]) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private void readFrame() {
     at = source.require(end, Varints.MAX_INT_BYTES);
     data = source.chunk();

@@ -9,7 +9,10 @@ class RecordReaderFuzzTest {
   private static final int BUDGET_BYTES = 1 << 20;
   private static final int MAX_COUNT = 64;
 
-  /** The first byte chooses the compression, the second the number of records. */
+  /**
+   * The first byte chooses the compression and whether keys are skipped, the second the number of
+   * records.
+   */
   @FuzzTest
   void shouldReadOrRefuseAnyRecords(byte[] data) {
     if (data.length < 2) {
@@ -25,7 +28,7 @@ class RecordReaderFuzzTest {
     batch.putInt(BatchHeader.LAST_OFFSET_DELTA, count - 1);
     long readBytes = 0;
     try (RecordReader reader = RecordReader.of(batch, 0, BUDGET_BYTES)) {
-      while (reader.advance()) {
+      while (data[0] < 0 ? reader.advanceTo(new byte[] {1, 2}) : reader.advance()) {
         readBytes += Math.max(0, reader.keySizeBytes()) + Math.max(0, reader.valueSizeBytes());
         LogRecord.of(reader);
       }

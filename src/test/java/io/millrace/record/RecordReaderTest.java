@@ -78,6 +78,37 @@ class RecordReaderTest {
             e -> assertThat(e.code()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE));
   }
 
+  @ParameterizedTest
+  @EnumSource(CompressionType.class)
+  void shouldSkipToTheKeysWithAPrefix(CompressionType compression) {
+    // given
+    String[] keys = {"ab", null, "a", "", "bb", "ab" + "c".repeat(200), "ac"};
+    SimpleRecord[] records = new SimpleRecord[700];
+    List<Long> expected = new ArrayList<>();
+    for (int i = 0; i < records.length; i++) {
+      String key = keys[i % keys.length];
+      records[i] =
+          new SimpleRecord(
+              1L << (i % 60),
+              key == null ? null : key.getBytes(StandardCharsets.UTF_8),
+              new byte[i % 3 * 100]);
+      if (key != null && key.startsWith("ab")) {
+        expected.add((long) i);
+      }
+    }
+
+    // when
+    List<Long> found = new ArrayList<>();
+    try (RecordReader reader = RecordReader.of(kafkaBatch(compression, records), 0, BUDGET)) {
+      while (reader.advanceTo(new byte[] {'a', 'b'})) {
+        found.add(reader.offset());
+      }
+    }
+
+    // then
+    assertThat(found).isEqualTo(expected);
+  }
+
   @Test
   void shouldGiveTheBrokersTimeToEveryRecordOfAStampedBatch() {
     // given

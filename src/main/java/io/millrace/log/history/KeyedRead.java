@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class KeyedRead {
   private static final Logger LOG = LoggerFactory.getLogger(KeyedRead.class);
   private static final int SCAN_BYTES = 256 << 10;
+  private static final byte[] ANY_KEY = {};
 
   /** The work of looking up one range in a file, as bytes of batches that take as long. */
   private static final int LOOKUP_BYTES = 16 << 10;
@@ -151,7 +152,7 @@ public final class KeyedRead {
     try (SegmentBatches batches = segment.open()) {
       Candidates all = walk(segment, batches, known);
       long before = readBytes;
-      boolean isDone = read(batches, all, all.finish());
+      boolean isDone = read(batches, all, all.finish(), ANY_KEY);
       passedBytes += readBytes - before;
       return isDone;
     }
@@ -216,7 +217,11 @@ public final class KeyedRead {
     long before = position;
     try (SegmentBatches batches =
         segment == null || addresses.length == 0 ? null : segment.open()) {
-      return read(batches, listed, addresses);
+      boolean needsAllRecords =
+          coverage.has(Terms.UNLISTED)
+              || (hint.keys().withEncoded() && coverage.has(Terms.ENCODED));
+      return read(
+          batches, listed, addresses, needsAllRecords ? ANY_KEY : hint.keys().commonPrefix());
     } catch (IOException e) {
       if (segment != null && segment.isCurrent()) {
         index.onUnreadable(part, e);
@@ -268,8 +273,10 @@ public final class KeyedRead {
 
   /**
    * @param batches null if the records are in the object store, or there are no addresses
+   * @param keyPrefix of all wanted records; empty unless the records were verified for the index
    */
-  private boolean read(@Nullable SegmentBatches batches, Candidates candidates, long[] addresses)
+  private boolean read(
+      @Nullable SegmentBatches batches, Candidates candidates, long[] addresses, byte[] keyPrefix)
       throws IOException {
     for (long address : addresses) {
       moveTo(candidates.nearEdge(address), candidates);
@@ -286,7 +293,7 @@ public final class KeyedRead {
       boolean isHidden =
           BatchHeader.isControl(batches.buffer(), batches.at())
               || (isolation == Isolation.COMMITTED && batches.isAborted());
-      if (!isHidden && !addMatches(batches, candidates)) {
+      if (!isHidden && !addMatches(batches, candidates, keyPrefix)) {
         return false;
       }
       moveTo(isBackward ? candidates.baseOffset(address) : batches.nextOffset(), candidates);
@@ -303,13 +310,15 @@ public final class KeyedRead {
   }
 
   /** False if the matches are too large. */
-  private boolean addMatches(SegmentBatches batch, Candidates range) {
+  private boolean addMatches(SegmentBatches batch, Candidates range, byte[] keyPrefix) {
     KeyRanges keys = hint.keys();
     boolean isCompressed = BatchHeader.compressionId(batch.buffer(), batch.at()) != 0;
     try (RecordReader record =
             RecordReader.of(batch.buffer(), batch.at(), index.decompressionBytes());
         RecordBatchBuilder matches = new RecordBatchBuilder(CompressionType.NONE, 512)) {
-      while (record.advance()) {
+      // Each decompressed record counts for the budget.
+      boolean readsAll = isCompressed || keyPrefix.length == 0;
+      while (readsAll ? record.advance() : record.advanceTo(keyPrefix)) {
         budget.workBytes -= isCompressed ? record.valueSizeBytes() : 0;
         if (isWanted(record, keys)
             && record.offset() >= range.fromOffset()

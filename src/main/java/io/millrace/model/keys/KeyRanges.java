@@ -90,6 +90,16 @@ public record KeyRanges(List<Range> ranges, boolean withEncoded) {
         withEncoded || other.withEncoded);
   }
 
+  /** The bytes with which all ranges begin. */
+  public byte[] commonPrefix() {
+    if (ranges.isEmpty()) {
+      return new byte[0];
+    }
+    byte[] first = ranges.get(0).bytes.array();
+    int differing = Arrays.mismatch(first, ranges.get(ranges.size() - 1).bytes.array());
+    return Arrays.copyOf(first, differing < 0 ? first.length : differing);
+  }
+
   /** About its size in a message. */
   public int sizeBytes() {
     return ranges.stream().mapToInt(range -> 2 + range.bytes.size()).sum();
