@@ -133,6 +133,11 @@ public final class Query {
     return Optional.ofNullable(KeyBounds.of(allowed, asked));
   }
 
+  /** Whether it only compares stored keys, so that a scan parses and decodes nothing. */
+  public boolean readsOnlyStoredKeys() {
+    return select == null && where.fields().allMatch(Field.STORED_KEY::equals);
+  }
+
   /** Whether the condition reads nothing but the key. */
   public boolean testsOnlyKeys() {
     return where.fields().allMatch(Field::isOfKey);

@@ -10,6 +10,7 @@ import io.millrace.record.RecordSlice;
 import io.millrace.record.StoredRecords;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * The scans of one event loop, which run on workers, a few at a time and in turn. A reader waits
@@ -21,6 +22,9 @@ public final class Scans {
   private static final int MAX_RUNNING = 2;
   private static final int MAX_SEARCH_READS = 16;
   private static final int MAX_HISTORY_PAGES = 32;
+
+  /** Comparing the keys in so many bytes takes less time than waking a worker. */
+  private static final int MAX_INLINE_BYTES = 32 << 10;
 
   private final SessionLoop loop;
   private final Turns workers = new Turns(MAX_RUNNING);
@@ -60,6 +64,16 @@ public final class Scans {
                     ? loop.readSchemas().compose(read -> attempt(scan, true))
                     : Future.failedFuture(cause))
         .map(timed -> count(scan, timed))
+        .onComplete(done -> scan.records().release());
+  }
+
+  /** The same for the uncompressed result of an index. A short scan is made without a worker. */
+  public Future<Filtered> scanIndexed(Scan scan) {
+    if (scan.records().sizeBytes() > MAX_INLINE_BYTES || !scan.query().readsOnlyStoredKeys()) {
+      return scan(scan);
+    }
+    return Future.succeededFuture(scan)
+        .map(small -> count(small, run(small, (isKey, content, headers) -> Optional.empty())))
         .onComplete(done -> scan.records().release());
   }
 

@@ -177,23 +177,23 @@ final class MatchSearch {
     try {
       return block == null
           ? Future.succeededFuture()
-          : scan(block, loop.visible(isolation, result, slice));
+          : scan(block, loop.visible(isolation, result, slice), result.indexed().isPresent());
     } catch (IOException e) {
       throw new StreamException(ErrorCode.STORAGE_ERROR, "the records could not be read", e);
     }
   }
 
-  private Future<Void> scan(SearchedPartition.Block block, RecordSlice records) {
+  private Future<Void> scan(SearchedPartition.Block block, RecordSlice records, boolean isIndexed) {
     if (block.isScanned() || records.sizeBytes() <= BatchHeader.SIZE_BYTES) {
       block.finish();
       return Future.succeededFuture();
     }
-    return loop.scans()
-        .scan(block.nextScan(query, access, records.retain()))
+    Scan next = block.nextScan(query, access, records.retain());
+    return (isIndexed ? loop.scans().scanIndexed(next) : loop.scans().scan(next))
         .compose(
             filtered -> {
               block.onScanned(filtered);
-              return scan(block, records);
+              return scan(block, records, isIndexed);
             });
   }
 
