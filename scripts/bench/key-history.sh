@@ -54,9 +54,10 @@ folder() {
   mkdir -p "$data"
 }
 
-# client CLASS PORT CASE...
+# client CLASS PORT CASE...: after a failure, the other servers are still measured.
+status=0
 client() {
-  java -Xmx512m -XX:+UseSerialGC -cp "$work/classes:$jar" "$1" "$2" "$server" "$data" "$records" "$seconds" "${@:3}" | tee -a "$work/results.txt"
+  java -Xmx512m -XX:+UseSerialGC -cp "$work/classes:$jar" "$1" "$2" "$server" "$data" "$records" "$seconds" "${@:3}" | tee -a "$work/results.txt" || status=1
   stop
 }
 
@@ -94,3 +95,4 @@ if [[ $cases == *nats* ]]; then
   start 'Server is ready' nats-server --addr 127.0.0.1 --port $((port + 4)) --jetstream --store_dir "$data/data"
   client NatsKeys $((port + 4))
 fi
+exit "$status"

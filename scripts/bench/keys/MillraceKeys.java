@@ -63,7 +63,7 @@ record MillraceKeys(KeyBench bench, Vertx vertx, Map<String, String> settings, A
       }
       case "distinct" -> {
         load("distinct", records, records, BATCH_BYTES, true);
-        read("distinct", records, records, 2);
+        read("distinct", records, records, bench.seconds());
       }
       default -> throw new IllegalArgumentException(name);
     }
@@ -172,6 +172,8 @@ record MillraceKeys(KeyBench bench, Vertx vertx, Map<String, String> settings, A
     Consumer page =
         Consumer.create(vertx, settings)
             .handler(row -> rows.incrementAndGet())
+            .exceptionHandler(System.err::println)
+            .endHandler(ended -> complete.complete(-1))
             .caughtUpHandler(end -> complete.complete(rows.get()));
     page.subscribe(
             Subscription.topics(topic)
