@@ -24,6 +24,8 @@ export const INT = wholeOf(32);
 const AMOUNT = { name: 'a number from 0', fits: (value) => Number(value) >= 0 };
 /** @type {Kind} */
 const CODING = { name: '"schema" or "none"', fits: (value) => value === 'schema' || value === 'none' };
+/** @type {Kind} */
+const DECODING = { name: '"schema", "json" or "none"', fits: (value) => value === 'json' || CODING.fits(value) };
 /** @type {(type: string) => Kind} */
 const ofType = (type) => ({ name: `a ${type}`, fits: (value) => typeof value === type });
 /** @type {(name: string, fits: Kind['fits']) => Kind} */
@@ -32,7 +34,7 @@ export const listOf = (name, fits) => ({ name: `an array of ${name}`, fits: (val
 const allOf = (kind, names) => Object.fromEntries(names.split(' ').map((name) => [name, kind]));
 
 export const CONDITIONS = allOf(WHOLE, 'ifKeyOffset ifEndOffset');
-const OF_STREAMS = { topics: listOf('strings', TEXT.fits), group: TEXT, decode: CODING, ...allOf(WHOLE, 'creditRecords creditBytes') };
+const OF_STREAMS = { topics: listOf('strings', TEXT.fits), group: TEXT, decode: DECODING, ...allOf(WHOLE, 'creditRecords creditBytes') };
 const OF_QUEUES = { ...OF_STREAMS, fromEarliest: ofType('boolean'), onError: ofType('function') };
 /** @type {(least: number) => Kind} */
 const intFrom = (least) => ({ name: `a whole number from ${least} to 2147483647`, fits: (value) => typeof value === 'number' && INT.fits(value) && value >= least });
@@ -46,10 +48,10 @@ const OF_SUBSCRIPTIONS = {
   ...allOf(INT, 'memberEpoch autoCommitIntervalMs maxPollIntervalMs rebalanceTimeoutMs'),
   ...allOf(ofType('function'), 'onGap onCaughtUp onReset'),
 };
-const OF_LOOKUPS = { partition: INT, select: TEXT, decode: CODING };
+const OF_LOOKUPS = { partition: INT, select: TEXT, decode: DECODING };
 /** @type {Kind} */
 const DIRECTION = { name: '"backward" or "forward"', fits: (value) => value === 'backward' || value === 'forward' };
-const OF_HISTORY = { ...allOf(TEXT, 'before after select'), direction: DIRECTION, limit: intFrom(1), decode: CODING };
+const OF_HISTORY = { ...allOf(TEXT, 'before after select'), direction: DIRECTION, limit: intFrom(1), decode: DECODING };
 
 /** The starts that use each kind of position; the first is meant if none is given. */
 const STARTS = { offsets: ['continue', 'offsets', 'table'], timestampMs: ['timestamp'], lastRecords: ['last'], resumeToken: ['resume', 'table'] };

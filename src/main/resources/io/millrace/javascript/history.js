@@ -22,7 +22,7 @@ export async function readHistory(request, topic, key, options) {
   const { records = [], decoded = [], gaps = [] } = reply;
   const found = asked.decode ? decoded.map(parseExactly) : records.map((fields) => ({ ...fields, key }));
   return {
-    records: found.map((fields) => toRecord({ topic, partition: fields.partition, offset: BigInt(fields.offset) }, fields, asked.decode)),
+    records: found.map((fields) => toRecord({ topic, partition: fields.partition, offset: BigInt(fields.offset) }, fields, asked.decode || options.decode === 'json')),
     gaps: gaps.map((gap) => ({ ...gap, topic, fromOffset: BigInt(gap.fromOffset), toOffset: BigInt(gap.toOffset) })),
     previous,
     next: reply.next,

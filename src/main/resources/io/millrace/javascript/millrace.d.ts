@@ -6,6 +6,12 @@ export interface Position {
   offset: bigint;
 }
 
+/** A Position after JSON.stringify and JSON.parse. */
+export type SavedPosition = Omit<Position, 'offset'> & { offset: string };
+
+/** Only closed is final. The state is offline instead of reconnecting while the browser has no network. */
+export type ConnectionState = 'connecting' | 'connected' | 'reconnecting' | 'offline' | 'closed';
+
 /** A text if the bytes are UTF-8; null for a tombstone, or without a key. */
 export type Bytes = string | Uint8Array | null;
 
@@ -24,9 +30,9 @@ export interface ReceivedRecord {
   headers: Header[];
 }
 
-/** The option to read records by their schema. */
+/** The option to read records by their schema, or to parse values that are plain JSON. */
 export interface Decoding {
-  decode: 'schema';
+  decode: 'schema' | 'json';
 }
 
 /**
@@ -118,7 +124,7 @@ export interface Subscription {
    * each key comes first, then onCaughtUp, then every change; the topics need key.index.enable.
    */
   start?: 'earliest' | 'latest' | 'continue' | 'offsets' | 'timestamp' | 'last' | 'table';
-  offsets?: Position[];
+  offsets?: (Position | SavedPosition)[];
   timestampMs?: bigint | number;
   /** So many of the records that this reader gets, in each partition. If the search for them ends early, onGap gets the cause incomplete. */
   lastRecords?: bigint | number;
@@ -129,8 +135,8 @@ export interface Subscription {
   group?: string;
   /** With a group: a permanent name, with which a new process gets the partitions of the last one back. */
   instanceId?: string;
-  /** With schema, records have the members of Decoded. */
-  decode?: 'schema' | 'none';
+  /** With schema or json, records have the members of Decoded. */
+  decode?: 'schema' | 'json' | 'none';
   /** How much may wait in this client: by default 1000 records or 1 MiB. */
   creditRecords?: number;
   creditBytes?: number;
@@ -156,7 +162,7 @@ export interface HistoryOptions {
   limit?: number;
   /** As in a Subscription. */
   select?: string | string[];
-  decode?: 'schema' | 'none';
+  decode?: 'schema' | 'json' | 'none';
 }
 
 export interface HistoryPage<Item = ReceivedRecord> {
@@ -177,7 +183,7 @@ export interface LatestOptions {
   partition?: number;
   /** As in a Subscription. */
   select?: string | string[];
-  decode?: 'schema' | 'none';
+  decode?: 'schema' | 'json' | 'none';
 }
 
 /**
@@ -211,7 +217,7 @@ export interface QueueSubscription {
   /** Whether a new queue begins with the first record, whatever its share.auto.offset.reset says. */
   fromEarliest?: boolean;
   /** As in a Subscription. */
-  decode?: 'schema' | 'none';
+  decode?: 'schema' | 'json' | 'none';
   /** How many records the worker holds, including those that wait for the loop: by default 1. Waiting uses up neither lock nor attempt. */
   creditRecords?: number;
   creditBytes?: number;
@@ -287,7 +293,10 @@ export class MillraceError extends Error {
 }
 
 /** A connection to a broker or cluster, which is made again whenever it ends. */
-export class Millrace {
+export class Millrace extends EventTarget {
+  /** Each change dispatches the event connectionstatechange. */
+  readonly connectionState: ConnectionState;
+
   /** @param urls the HTTP address of a broker, or of several of a cluster: http://127.0.0.1:8080, https://example.com/events/ or, in a page, /events/ */
   constructor(urls: string | URL | (string | URL)[], options?: Options);
 

@@ -38,7 +38,8 @@ function streamUrl(address) {
   return new URL('v1/stream', url);
 }
 
-export class Millrace {
+export class Millrace extends EventTarget {
+  #state = 'connecting';
   #urls;
   #options;
   #socket = null;
@@ -73,7 +74,28 @@ export class Millrace {
     this.#socket?.close();
   };
 
+  /** Attempts continue while the browser is offline, since it can be wrong about that. */
+  #onOffline = () => {
+    const isLocal = this.#urls.every(({ hostname }) => /^(localhost|127\.[\d.]+|\[::1])$/.test(hostname));
+    if (this.#drop && !isLocal) this.#drop('the browser is offline');
+    else if (this.#state !== 'connected') this.#setState('offline');
+  };
+
+  #onOnline = () => {
+    if (this.#state === 'connected') return;
+    this.#drop?.('the network has changed');
+    if (this.#closed) return;
+    this.#tickets?.onDisconnected();
+    clearTimeout(this.#retry);
+    this.#failures = 0;
+    this.#retry = setTimeout(() => this.#connect(), 0);
+    this.#setState('reconnecting');
+  };
+
+  #pageEvents = [['pagehide', this.#leave], ['offline', this.#onOffline], ['online', this.#onOnline]];
+
   constructor(urls, options = {}) {
+    super();
     this.#urls = [urls].flat().map(streamUrl);
     this.#options = clientOptions(options ?? {});
     this.#requests = new Requests(this.#options, (text) => this.#write(text));
@@ -81,8 +103,18 @@ export class Millrace {
     const ticket = this.#options.ticket ?? this.#options.token;
     if (typeof ticket === 'function') this.#tickets = new Tickets(ticket, () => this.#renew());
     else this.#ticket = ticket || null;
-    globalThis.addEventListener?.('pagehide', this.#leave);
+    for (const [type, listener] of this.#pageEvents) globalThis.addEventListener?.(type, listener);
     this.#connect();
+  }
+
+  get connectionState() {
+    return this.#state;
+  }
+
+  #setState(state) {
+    if (state === this.#state || this.#state === 'closed') return;
+    this.#state = state;
+    this.dispatchEvent(new Event('connectionstatechange'));
   }
 
   subscribe(options, surplus) {
@@ -113,7 +145,7 @@ export class Millrace {
     const send = (message) => this.#send({ ...message, streamId });
     const has = (feature) => this.#welcomed?.features.includes(feature) ?? false;
     const reader = new Kind(options, {
-      isDecoded,
+      isDecoded: isDecoded || decode === 'json',
       send,
       has,
       open: (message) => {
@@ -138,7 +170,7 @@ export class Millrace {
     const isDecoded = decode === 'schema';
     const reply = await this.#requests.add({ type: isDecoded ? 'getLatestDecoded' : 'getLatest', ...toLookup(topic, key, isDecoded), ...rest });
     const found = isDecoded ? parseExactly(reply.record ?? 'null') : { ...reply, key };
-    return !found || found.offset < 0 ? null : toRecord({ topic, partition: found.partition, offset: BigInt(found.offset) }, found, isDecoded);
+    return !found || found.offset < 0 ? null : toRecord({ topic, partition: found.partition, offset: BigInt(found.offset) }, found, isDecoded || decode === 'json');
   }
 
   async history(topic, key, options = {}, surplus = undefined) {
@@ -170,12 +202,13 @@ export class Millrace {
     if (this.#closed) return;
     this.#closed = reason;
     clearTimeout(this.#retry);
-    globalThis.removeEventListener?.('pagehide', this.#leave);
+    for (const [type, listener] of this.#pageEvents) globalThis.removeEventListener?.(type, listener);
     for (const reader of this.#readers.values()) reader.end(reason.name === 'CLOSED' ? null : reason);
     for (const client of this.#ofHandlers) client.#end(reason);
     this.#requests.close(reason);
     this.#tickets?.close(reason);
     this.#socket?.close(1000);
+    this.#setState('closed');
   }
 
   async #connect() {
@@ -282,6 +315,7 @@ export class Millrace {
     for (const reader of this.#readers.values()) reader.open();
     this.#requests.onWelcome(welcome);
     this.#tickets?.onAccepted(this.#expiresInMs);
+    this.#setState('connected');
   }
 
   #disconnected(error, code) {
@@ -294,6 +328,7 @@ export class Millrace {
     for (const reader of this.#readers.values()) reader.disconnected();
     this.#requests.onDisconnected(error);
     this.#retry = setTimeout(() => this.#connect(), backoffDelayMs(RETRY_MS, RETRY_MAX_MS, ++this.#failures));
+    this.#setState(globalThis.navigator?.onLine === false ? 'offline' : 'reconnecting');
     this.#options.onDisconnected?.(error);
   }
 
@@ -336,6 +371,9 @@ export class Millrace {
     else this.#end(new MillraceError('AUTHENTICATION_FAILED', 'the server takes passwords only over TLS: use https://'));
   }
 }
+
+/** A copy of a position that JSON.stringify accepts. The offset becomes a string, which subscribe takes too. */
+const savable = (position) => Object.defineProperty({ ...position }, 'toJSON', { value() { return { ...this, offset: String(this.offset) }; } });
 
 const keyOf = ({ topic, partition }) => `${topic}/${partition}`;
 
@@ -396,7 +434,7 @@ class Reader {
   }
 
   get positions() {
-    return [...this.#positions.values()];
+    return Array.from(this.#positions.values(), savable);
   }
 
   open() {
@@ -409,7 +447,7 @@ class Reader {
     this.#isRestarting = false;
     if (this.#memberId) Object.assign(message, { memberId: this.#memberId, memberEpoch: this.#memberEpoch });
     else if (!this.#options.group && this.#wasOpen) {
-      Object.assign(message, { start: start === 'table' ? start : 'continue', offsets: this.positions, timestampMs: null, lastRecords: null, resumeToken: null });
+      Object.assign(message, { start: start === 'table' ? start : 'continue', offsets: [...this.#positions.values()], timestampMs: null, lastRecords: null, resumeToken: null });
     }
     this.#stream.open(message);
   }

@@ -12,7 +12,7 @@ const MAX_DELAY_MS = 3_650 * 86_400_000;
  * @typedef {import('./millrace.js').QueueRecord} QueueRecord
  *
  * @typedef {object} Stream the messages of one stream
- * @property {boolean} isDecoded whether its records come by their schema
+ * @property {boolean} isDecoded whether its records get valueJson
  * @property {(message: object) => void} open sends the subscription, or ends the stream if the server cannot take it
  * @property {(message: object) => void} send drops the message if there is no connection
  * @property {(message: object, traits: import('./requests.js').Traits) => Promise<any>} request waits for a connection

@@ -76,6 +76,12 @@ class JavaScriptPackageIT {
     }
   }
 
+  @Test
+  void shouldRenewTicketsAndRetrySends() throws Exception {
+    Tools.requireNode();
+    run("node", SCRIPTS.resolve("pages.mjs").toString());
+  }
+
   private void run(String... command) throws Exception {
     Path output = folder.resolve("output");
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());

@@ -1,0 +1,32 @@
+/** The hooks of millrace/react. Their types and how to use them: react.d.ts. */
+import { useCallback, useMemo, useSyncExternalStore } from 'react';
+import { streamView, tableView } from './views.js';
+
+/** @typedef {import('./millrace.js').Millrace} Millrace */
+
+/**
+ * Options are compared by value, so a component can write them inline.
+ * @template Options
+ * @param {(client: Millrace, options: Options) => import('./views.js').View} create
+ * @param {Millrace} client
+ * @param {Options} options
+ */
+function useView(create, client, options) {
+  const view = useMemo(() => create(client, options), [client, JSON.stringify(options)]);
+  return useSyncExternalStore(view.subscribe, view.snapshot, view.snapshot);
+}
+
+/** @type {(client: Millrace, options: Parameters<typeof streamView>[1]) => object} */
+export const useStream = (client, options) => useView(streamView, client, options);
+
+/** @type {(client: Millrace, options: Parameters<typeof tableView>[1]) => object} */
+export const useTable = (client, options) => useView(tableView, client, options);
+
+/** @param {Millrace} client */
+export function useConnection(client) {
+  const subscribe = useCallback((/** @type {() => void} */ onChange) => {
+    client.addEventListener('connectionstatechange', onChange);
+    return () => client.removeEventListener('connectionstatechange', onChange);
+  }, [client]);
+  return useSyncExternalStore(subscribe, () => client.connectionState, () => 'connecting');
+}

@@ -1,0 +1,212 @@
+// Renewals, retries and connection states, with a scripted broker and a clock in the test's hand. Run by JavaScriptPackageIT.
+import assert from 'node:assert/strict';
+import { setImmediate as turn } from 'node:timers/promises';
+import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
+import { streamView } from '../../../main/resources/io/millrace/javascript/views.js';
+
+let nowMs = 0;
+const timers = new Set();
+const browser = new EventTarget();
+performance.now = () => nowMs;
+Object.defineProperty(globalThis, 'navigator', { value: { onLine: true } });
+Object.assign(globalThis, {
+  addEventListener: browser.addEventListener.bind(browser),
+  removeEventListener: browser.removeEventListener.bind(browser),
+  setInterval: () => undefined,
+  clearTimeout: (timer) => timers.delete(timer),
+  setTimeout: (action, delayMs) => [...timers.add({ action, dueMs: nowMs + delayMs })].at(-1),
+});
+
+async function pass(ms) {
+  await turn();
+  nowMs += ms;
+  for (const timer of timers) if (timer.dueMs <= nowMs && timers.delete(timer)) timer.action();
+  await turn();
+}
+
+const ticketOf = (subject, ...keys) => `eyJhbGciOiJIUzI1NiJ9.${Buffer.from(JSON.stringify({ sub: 'chat', subject, keys })).toString('base64url')}.x`;
+const outcomes = (calls) => Promise.all(calls.map((call) => call.then(() => 'done', ({ name }) => name)));
+const refusal = (name) => ({ type: 'error', name, message: name });
+
+/** A broker with two partitions, whose network fails as fault says: before a request, or after it. */
+class Broker {
+  features = ['filters', 'keyHistory', 'ticketChanges', 'produceOnce'];
+  ticket = () => ticketOf('ann', 'a', 'b');
+  fault = () => null;
+  sent = [];
+  logs = [[], []];
+  producers = new Map();
+  issued = 0;
+  evicted = 0;
+
+  count = (type) => this.sent.filter((message) => message.type === type).length;
+  tell = (message) => this.socket.onmessage?.({ data: JSON.stringify(message) });
+  cut = () => this.socket.onclose?.({ code: 1006 });
+
+  receive(message) {
+    const fault = this.fault(message);
+    if (fault === 'before') return this.cut();
+    this.sent.push(message);
+    const replies = [this[message.type]?.(message) ?? []].flat();
+    if (fault === 'after') return this.cut();
+    for (const reply of replies) this.tell({ requestId: message.requestId, streamId: message.streamId, ...reply });
+  }
+
+  hello = () => ({ type: 'authentication', mechanisms: ['OAUTHBEARER'] });
+  authenticate = () => [{ type: 'authentication', done: true, expiresInMs: '600000' }, { type: 'welcome', clusterId: 'c', features: this.features }].slice(0, this.socket.logins++ ? 1 : 2);
+  subscribe = () => [{ type: 'subscribed', positions: [{ topic: 't', topicId: 'AAAA', partition: 0, nextOffset: '7' }] }, { type: 'caughtUp' }];
+  subscribeFiltered = this.subscribe;
+  unsubscribe = () => ({ type: 'unsubscribed' });
+  getHistory = ({ cursor }) => ({ records: [{ offset: '1', timestampMs: '1', value: cursor === 'older' ? '1' : '2' }], next: 'older', more: cursor !== 'older' });
+  placeRecords = ({ records }) => ({ partitions: records.map(({ partition }) => partition ?? this.issued % 2), producer: ++this.issued, batchBytes: 200, recordBytes: 0 });
+
+  produceRecords({ records, partition = 0 }) {
+    const count = records.length;
+    return { results: [{ partition, count, indexes: [], baseOffset: this.logs[partition].push(...records.map(({ value }) => value)) - count }] };
+  }
+
+  produceOnce({ producer, partition, sequence, records }) {
+    if (producer <= this.evicted) return refusal('PRODUCER_FENCED');
+    if (records.some(({ value }) => value === 'bad')) return refusal('INVALID_RECORD');
+    const last = this.producers.get(`${producer} ${partition}`);
+    if (last?.sequence === sequence) return last.reply;
+    assert.equal(sequence, last?.next ?? 0);
+    const reply = this.produceRecords({ records, partition });
+    this.producers.set(`${producer} ${partition}`, { sequence, next: sequence + records.length, reply });
+    return reply;
+  }
+
+  /** Loses the reply to the next batch, and runs an action meanwhile. */
+  loseReply(action) {
+    this.fault = ({ type }) => {
+      if (type !== 'produceOnce') return null;
+      this.fault = () => null;
+      queueMicrotask(action);
+      return 'after';
+    };
+  }
+}
+
+async function should(name, body) {
+  const broker = new Broker();
+  class WebSocket {
+    readyState = 1;
+    logins = 0;
+    constructor() {
+      broker.socket = this;
+      queueMicrotask(() => this.onopen?.());
+    }
+    send = (text) => queueMicrotask(() => this.onmessage && broker.receive(JSON.parse(text)));
+    close() {}
+  }
+  const errors = [];
+  const client = new Millrace('https://node.test', { WebSocket, ticket: () => broker.ticket(), onDisconnected: (error) => errors.push(error) });
+  console.log(`should ${name}`);
+  await turn();
+  await body({ client, broker, errors, send: (value) => client.send('t', [{ value, partition: 0 }]) });
+  client.close();
+  assert.equal(timers.size, 0, 'a timer would keep Node alive');
+}
+
+function watch(client) {
+  const told = [];
+  for (const options of [{ start: 'table', onReset: () => told.push('reset') }, { onGap: ({ cause }) => told.push(cause) }]) {
+    client.subscribe({ topics: ['t'], ...options })[Symbol.asyncIterator]().next().then(() => told.push('ended'));
+  }
+  return told;
+}
+
+await should('renew unnoticed, also after a failure of the ticket function', async ({ client, broker, errors }) => {
+  const told = watch(client);
+  broker.ticket = () => undefined;
+  await pass(420_000);
+  broker.ticket = () => ticketOf('ann', 'b', 'a');
+  await pass(130_000);
+  assert.deepEqual([broker.count('authenticate'), broker.count('hello'), told, errors], [2, 1, [], []]);
+});
+
+for (const [subject, isCut, connections] of [['ann', false, 1], ['ann', true, 2], ['bob', false, 2]]) {
+  await should(`reset tables and tell streams of other permissions: ${subject}, ${isCut}`, async ({ client, broker }) => {
+    const told = watch(client);
+    await turn();
+    broker.ticket = () => ticketOf(subject, 'c');
+    if (isCut) broker.cut();
+    await Promise.all([client.renewTicket(), pass(100)]);
+    assert.deepEqual([told.sort(), broker.count('hello')], [['permissions', 'reset'], connections]);
+    assert.deepEqual(broker.sent.slice(-2).map(({ offsets }) => offsets.length), [0, 1]);
+  });
+}
+
+for (const broken of [() => new Promise(() => {}), () => '<html>', () => undefined, () => JSON.parse('')]) {
+  await should(`outlast the ticket function ${broken}`, async ({ client, broker, errors }) => {
+    const { ticket } = broker;
+    broker.ticket = broken;
+    broker.cut();
+    await pass(100);
+    broker.ticket = ticket;
+    await pass(10_000);
+    await pass(200);
+    assert.match(String(errors[1]), /^CONNECTION_LOST: the ticket function/);
+    assert.equal(client.connectionState, 'connected');
+  });
+}
+
+await should('store each record once and in order while connections fail', async ({ client, broker }) => {
+  let seed = 1;
+  broker.fault = ({ requestId }) => requestId && ['before', 'after'][(seed = (seed * 48271) % 2147483647) % 6];
+  const calls = [];
+  for (let i = 0; i < 500; i++) {
+    if (i < 200) calls.push(client.send('t', [{ value: `${2 * i}` }, { value: `${2 * i + 1}`, partition: 1 }]));
+    await pass(100);
+  }
+  (await Promise.all(calls)).flat().forEach(({ partition, offset }, at) => assert.equal(broker.logs[partition][offset], `${at}`));
+  for (const log of broker.logs) assert.deepEqual(log, log.toSorted((a, b) => a - b));
+  assert.equal(broker.logs.flat().length, 400);
+  assert.ok(broker.count('hello') > 50);
+});
+
+await should('fail only the invalid send of a batch, and replace an evicted producer', async ({ broker, send }) => {
+  assert.deepEqual(await outcomes(['a', 'b', 'bad', 'c'].map(send)), ['done', 'done', 'INVALID_RECORD', 'done']);
+  broker.evicted = broker.issued;
+  await send('d');
+  assert.deepEqual(broker.logs[0], ['a', 'b', 'c', 'd']);
+});
+
+for (const [change, next, stored] of [[{ evicted: 1 }, 'done', 'ab'], [{ features: [] }, 'done', 'ab'], [{ ticket: () => ticketOf('bob') }, 'AUTHENTICATION_FAILED', 'a']]) {
+  await should(`not repeat a write after a change of ${Object.keys(change)}`, async ({ broker, send }) => {
+    broker.loseReply(() => Object.assign(broker, change));
+    const calls = outcomes(['a', 'b'].map(send));
+    await pass(100);
+    assert.deepEqual([await calls, broker.logs[0].join('')], [['UNKNOWN_OUTCOME', next], stored]);
+  });
+}
+
+await should('follow the network of the browser', async ({ client }) => {
+  const states = [];
+  client.addEventListener('connectionstatechange', () => states.push(client.connectionState));
+  for (const type of ['offline', 'online']) {
+    navigator.onLine = type === 'online';
+    browser.dispatchEvent(new Event(type));
+  }
+  await pass(0);
+  client.close();
+  assert.deepEqual(states, ['offline', 'reconnecting', 'connected', 'closed']);
+});
+
+await should('continue at positions that were saved as JSON', async ({ client, broker }) => {
+  const reader = client.subscribe({ topics: ['t'] });
+  await turn();
+  client.subscribe({ topics: ['t'], offsets: JSON.parse(JSON.stringify(reader.positions)) });
+  await turn();
+  assert.deepEqual(broker.sent.at(-1).offsets, [{ topic: 't', partition: 0, offset: '7' }]);
+});
+
+await should('join the pages of a key to its live records', async ({ client, broker }) => {
+  const view = streamView(client, { topic: 't', key: 'a' });
+  const stop = view.subscribe(() => {});
+  await pass(16);
+  broker.tell({ type: 'records', streamId: 1, topic: 't', partition: 0, nextOffset: '8', records: [{ offset: '7', timestampMs: '1', value: '3' }] });
+  await Promise.all([view.snapshot().loadOlder(), view.snapshot().loadOlder(), pass(16)]);
+  assert.deepEqual([view.snapshot().records.map(({ valueJson }) => valueJson), view.snapshot().hasOlder], [[1, 2, 3], false]);
+  stop();
+});
