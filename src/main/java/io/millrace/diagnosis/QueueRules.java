@@ -156,7 +156,7 @@ final class QueueRules {
           new Advice(
               Kind.QUEUE_DEAD_LETTERS,
               "has dead letters",
-              "See them with 'millrace queue peek --dead'. Mend the cause and run 'millrace queue redeliver', or give them up with 'millrace queue purge --dead'.");
+              "The console's Dead letters tab shows, redelivers and purges them. Or see them with 'millrace queue peek --dead'. Mend the cause and run 'millrace queue redeliver', or give them up with 'millrace queue purge --dead'.");
       case REMOVED_RECORDS ->
           new Advice(
               Kind.QUEUE_RECORDS_REMOVED,

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.bus.report.ConnectionReport;
 import io.millrace.diagnosis.Readers;
 import io.millrace.endpoint.ConnectionLimits;
 import io.millrace.endpoint.ConnectionMemory;
@@ -20,6 +21,7 @@ import io.millrace.endpoint.schema.SchemaRoutes;
 import io.millrace.endpoint.schema.SchemaServices;
 import io.millrace.endpoint.session.DecodeMemory;
 import io.millrace.endpoint.session.LoopTasks;
+import io.millrace.endpoint.session.NodeSessions;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
@@ -45,14 +47,18 @@ import io.millrace.model.image.NodeSettings;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaParser;
+import io.millrace.verticle.NodeReportVerticle;
 import io.millrace.verticle.restore.NodeRestores;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
@@ -81,6 +87,7 @@ final class Endpoints {
   private final NodeShareSessions shareSessions;
   private final SearchSlots searches = new SearchSlots();
   private final MemberClaims claims = new MemberClaims();
+  private final NodeSessions nodeSessions = new NodeSessions();
   private final TableMemory tableMemory;
   private final NodeProducers producers;
   private final DecodeMemory decodeMemory = new DecodeMemory(Runtime.getRuntime().maxMemory());
@@ -203,14 +210,34 @@ final class Endpoints {
   }
 
   private SessionLoop sessions(RequestMeters meters) {
-    return new SessionLoop(
-        sessionServices(),
-        meters,
-        loop ->
-            new MessageHandlers(
-                new SharedReads(loop, tableMemory),
-                new EndpointProducers(loop, producers),
-                claims));
+    SessionLoop sessions =
+        new SessionLoop(
+            sessionServices(),
+            meters,
+            loop ->
+                new MessageHandlers(
+                    new SharedReads(loop, tableMemory),
+                    new EndpointProducers(loop, producers),
+                    claims));
+    nodeSessions.add(sessions);
+    return sessions;
+  }
+
+  /** The reports on connections, by their names. */
+  Map<String, NodeReportVerticle.Source> reports() {
+    return Map.of(
+        ConnectionReport.NAME,
+        search -> onThisLoop(nodeSessions.list(search)),
+        ConnectionReport.DISCONNECTED,
+        subject -> {
+          access.logins().expireTicketsOf(subject);
+          return onThisLoop(nodeSessions.disconnect(subject));
+        });
+  }
+
+  private Future<JsonObject> onThisLoop(CompletionStage<ConnectionReport> report) {
+    return Future.fromCompletionStage(report, loops.vertx().getOrCreateContext())
+        .map(ConnectionReport::toJson);
   }
 
   /** The dependencies of the sessions on the present event loop. */

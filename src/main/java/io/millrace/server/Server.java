@@ -394,6 +394,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     Map<String, NodeReportVerticle.Source> reports = new HashMap<>(load.reports());
     reports.putAll(diagnosis.reports());
     reports.putAll(restores.reports());
+    reports.putAll(endpoints.reports());
     reports.put(
         JournalReport.NAME,
         topic -> loops.vertx().executeBlocking(() -> journal.report(topic), false));

@@ -21,8 +21,21 @@ function keep(next) {
 
 export const isLoggedIn = () => ticket !== null;
 
+/** A new tab asks the open ones for their ticket, so that it need not be stored beyond them. Logging out ends all that share it. */
+const tabs = new BroadcastChannel(TICKET);
+tabs.onmessage = ({data}) => {
+  if (data.asks && ticket) tabs.postMessage({offered: ticket});
+  else if (data.ended && data.ended === ticket) logOut();
+  else if (data.offered && !ticket) {
+    keep(data.offered);
+    window.dispatchEvent(new Event('logged-in'));
+  }
+};
+if (!ticket && !performance.getEntriesByType('navigation').some((entry) => entry.type === 'reload')) tabs.postMessage({asks: true});
+
 /** Forgets the ticket, and all that the page has shown. */
 export function logOut() {
+  tabs.postMessage({ended: ticket});
   keep(null);
   location.reload();
 }

@@ -6,7 +6,7 @@ import {applyTheme, clock, duration, plural, setView, view} from './format.js';
 
 const SECTIONS = [['overview', 'Overview', '#/'], ['topics', 'Topics', '#/topics'], ['groups', 'Groups', '#/groups'], ['nodes', 'Nodes', '#/nodes'], ['why', 'Why', '#/why']];
 /** Those that a cluster has if it names the feature: the last entry, or else the first. */
-const FEATURES = [['transactions', 'Transactions', '#/transactions'], ['schemas', 'Schemas', '#/schemas'], ['links', 'Links', '#/links'], ['users', 'Users', '#/users'], ['quotas', 'Quotas', '#/quotas', 'users'], ['config', 'Settings', '#/config']];
+const FEATURES = [['transactions', 'Transactions', '#/transactions'], ['schemas', 'Schemas', '#/schemas'], ['links', 'Links', '#/links'], ['connections', 'Connections', '#/connections', 'users'], ['users', 'Users', '#/users'], ['quotas', 'Quotas', '#/quotas', 'users'], ['config', 'Settings', '#/config']];
 const LOOK_MS = 2000;
 const PREFIX_MS = 1200;
 const SETTLE_MS = 2000;
@@ -24,7 +24,7 @@ function place() {
 /** Each page has a file, loaded when it is first shown, and the rest some seconds after the first page. */
 const PAGES = ['overview', 'topics', 'topic', 'groups', 'group', 'nodes', 'why', 'config'];
 /** These are loaded only when they are shown. */
-const ON_DEMAND = ['transactions', 'schemas', 'links', 'users', 'quotas'];
+const ON_DEMAND = ['transactions', 'schemas', 'links', 'connections', 'users', 'quotas'];
 const REST_MS = 3000;
 const load = (page) => import(`./${page}.js`);
 
@@ -191,7 +191,7 @@ function App() {
       else if (e.key === '?') setOpen('help');
     };
     const events = [['hashchange', moved], ['keydown', key], ['view', () => redraw((n) => n + 1)],
-      ['log-in-needed', () => { setLocked(true); setOpen('login'); }], ['logged-in', () => setLocked(false)]];
+      ['log-in-needed', () => { setLocked(true); setOpen('login'); }], ['logged-in', () => { setLocked(false); setOpen((shown) => shown === 'login' ? null : shown); }]];
     events.forEach(([name, run]) => window.addEventListener(name, run));
     return () => events.forEach(([name, run]) => window.removeEventListener(name, run));
   }, []);

@@ -2,20 +2,21 @@
 import {html, useState, useSubmit, Dialog, Failed, topicAddress} from './ui.js';
 import {request} from './api.js';
 
-const KEPT = [['86400000', '1 day'], ['604800000', '7 days'], ['2592000000', '30 days'], ['-1', 'ever']];
+const KEPT = [['86400000', '1 day'], ['604800000', '7 days'], ['2592000000', '30 days'], ['-1', 'ever'], ['table', 'ever, the latest of each key (a table)']];
+const TABLE = {'cleanup.policy': 'compact', 'key.index.enable': 'true', 'key.history.enable': 'true'};
 
 export function CreateTopic({close}) {
   const [name, setName] = useState('');
   const [partitions, setPartitions] = useState(6);
   const [retention, setRetention] = useState('604800000');
   const {submit, error} = useSubmit(async () => {
-    await request('POST', `v1/topics/${encodeURIComponent(name || ' ')}`, {partitions: Number(partitions), settings: {'retention.ms': retention}});
+    await request('POST', `v1/topics/${encodeURIComponent(name || ' ')}`, {partitions: Number(partitions), settings: retention === 'table' ? TABLE : {'retention.ms': retention}});
     close();
     location.hash = topicAddress(name);
   });
   return html`<${Dialog} title="Create a topic" close=${close}><form class="stack" onSubmit=${submit}>
     <label><span>Name</span><input value=${name} onInput=${(e) => setName(e.target.value)} autofocus autocomplete="off" spellcheck="false" placeholder="flights.arrivals" /></label>
-    <label><span>Partitions</span><input type="number" min="1" max="1000" value=${partitions} onInput=${(e) => setPartitions(e.target.value)} /><small>As many members of a group can read at once. More can be added, not taken away.</small></label>
+    <label><span>Partitions</span><input type="number" min="1" max="1000" value=${partitions} onInput=${(e) => setPartitions(e.target.value)} /><small>As many members of a group can read at once. ${retention === 'table' ? 'A table keeps this number.' : 'More can be added, not taken away.'}</small></label>
     <label><span>Records are kept for</span><select value=${retention} onChange=${(e) => setRetention(e.target.value)}>${KEPT.map(([ms, text]) => html`<option value=${ms}>${text}</option>`)}</select></label>
     <${Failed} error=${error} />
     <p class="actions"><button class="main">Create</button></p></form><//>`;

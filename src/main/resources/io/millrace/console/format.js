@@ -82,6 +82,6 @@ export function instant(text) {
 
 /** `6 h` as milliseconds; anything else as it is. */
 export function milliseconds(text) {
-  const m = /^\s*(\d+)\s*(s|min|h|d|days?)\s*$/.exec(text);
-  return m ? String(m[1] * UNIT_MS[m[2][0]]) : text;
+  const m = /^\s*(\d+)\s*(ms|s|min|h|d|days?)\s*$/.exec(text);
+  return m ? String(m[2] === 'ms' ? m[1] : m[1] * UNIT_MS[m[2][0]]) : text;
 }

@@ -20,7 +20,7 @@ function Value({job}) {
   const {answer, error} = useAnswer(nameOf(job), 0, () => read(job.topic, job.partition, job.offset, 1, 'schema'));
   const record = answer?.records[0];
   if (error) return html`<${Warn}><${Text} of=${error.message} /><//>`;
-  return record?.offset === job.offset ? html`<bdi>${decode(record).line}</bdi>` : UNKNOWN;
+  return record?.offset === job.offset ? html`${decode(record, 'key').line && html`<b><bdi>${decode(record, 'key').line}</bdi></b> `}<bdi>${decode(record).line}</bdi>` : UNKNOWN;
 }
 
 /**
@@ -64,7 +64,8 @@ export default function Jobs({name, dead, changed}) {
   /** @type {[string, string, (job: Json) => unknown][]} */
   const columns = [
     ['Record', '', (job) => html`<a href=${recordAddress(job.topic, job.partition, job.offset)}><${Text} of=${job.topic} /> <b>${job.partition}</b> at ${count(job.offset)}</a>`],
-    ['Value', 'p2', (job) => html`<${Value} job=${job} />`],
+    ['Key and value', 'p2', (job) => html`<${Value} job=${job} />`],
+    ['Reason', 'p2 wraps', (job) => job.reason ? html`<${Text} of=${job.reason} />` : UNKNOWN],
     ['State', 'p2', (job) => job.dueMs ? `${job.state} until ${clock(job.dueMs, true, false)}` : job.state],
     ['Deliveries', 'num p3', (job) => count(job.deliveryCount)],
     [' ', 'num w14', (job) => html`${dead && button('Redeliver', 'redeliver', job)} ${!['locked', 'moving'].includes(job.state) && button('Purge', 'purge', job)}`],

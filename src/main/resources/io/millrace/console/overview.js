@@ -30,7 +30,7 @@ export default function Overview() {
   const started = c && Math.min(...c.brokers.map((b) => b.startedMs ?? Infinity));
   return html`
     <div class="title"><h1 tabindex="-1">${health.answer?.sentence || 'The state of the cluster is not known'}</h1>
-      <p class="soft">${c && html`${plural(c.brokers.length, 'node')} · <a href="#/topics">${plural(topics.answer?.count ?? c.topicCount, 'topic')}</a> · ${plural(c.partitionCount, 'partition')}${Number.isFinite(started) && ` · up for ${ago(started)}`}`}</p></div>
+      <p class="soft">${c && html`${plural(c.brokers.length, 'node')} · <a href="#/topics">${plural(topics.answer?.count ?? c.topicCount, 'topic')}</a> · ${plural(topics.answer?.partitionCount ?? c.partitionCount, 'partition')}${Number.isFinite(started) && ` · up for ${ago(started)}`}`}</p></div>
     <${Failed} error=${health.error} /><${Missing} nodes=${topics.answer?.missing} away=${c?.brokers} />
     ${health.answer?.problems.length > 0 && html`<section aria-label="Needs attention"><${Problems} problems=${health.answer.problems} /></section>`}
     ${topics.answer?.count === 0 ? html`<${FirstSteps} />` : html`

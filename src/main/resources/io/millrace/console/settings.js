@@ -71,9 +71,9 @@ function Remove({topic, groups, what, close}) {
 }
 
 function Change({topic, setting, close}) {
-  const [value, setValue] = useState(setting.value);
+  const [typed, look] = useState(setting.value);
+  const value = setting.kind === 'ms' ? milliseconds(typed) : typed;
   const effect = usePreview(value === setting.value ? null : topicPath(topic.name), {[setting.name]: value});
-  const look = (typed) => setValue(setting.kind === 'ms' ? milliseconds(typed) : typed);
   const save = async (next) => {
     await request('PATCH', topicPath(topic.name), {settings: {[setting.name]: next}});
     say(`${setting.name} is changed.`);
@@ -86,7 +86,7 @@ function Change({topic, setting, close}) {
     <p>${setting.text}</p>
     <label><span>Value${unit}</span>
       ${setting.choices ? html`<select value=${value} onChange=${(e) => look(e.target.value)}>${setting.choices.map((c) => html`<option value=${c}>${c}</option>`)}</select>`
-        : html`<input value=${value} aria-invalid=${!!effect.error} onInput=${(e) => look(e.target.value)} autofocus spellcheck="false" />`}<small>${effect.error ? ' ' : inWords({...setting, value})}</small></label>
+        : html`<input value=${typed} aria-invalid=${!!effect.error} onInput=${(e) => look(e.target.value)} autofocus spellcheck="false" />`}<small>${effect.error ? ' ' : inWords({...setting, value})}</small></label>
     <${Deletes} of=${effect} />
     ${!setting.isDefault && html`<${ResetDeletes} path=${topicPath(topic.name)} name=${setting.name} />`}
     <${Failed} error=${error} />

@@ -1,6 +1,6 @@
 // One topic: its figures, its partitions, and the tabs that have files of their own.
 import {html, useRef, useState, useAnswer, useLinked, Awaited, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Warn, linkAddress, topicAddress} from './ui.js';
-import {kept, useGroups, useTopics} from './answers.js';
+import {kept, recordCount, useGroups, useTopics} from './answers.js';
 import {Chart} from './chart.js';
 import {bytes, count, duration, plural, short} from './format.js';
 import {GroupTable} from './groups.js';
@@ -26,7 +26,7 @@ export default function Topic({name, tab = 'records', query, turn}) {
   return html`
     <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>${t.mirror ? html`<p class="soft">A read-only mirror of <${Text} of=${t.mirror.sourceTopic} />${t.mirror.source && html` at <${Text} of=${t.mirror.source} />`}, by the link <a href=${linkAddress(t.mirror.link)}><${Text} of=${t.mirror.link} /></a>: <${Warn} when=${t.mirror.state !== 'copying'}>${t.mirror.state}<//>.</p>`
       : html`<button onClick=${() => setLike({})}>Write a record</button>`}</div>
-    <${Facts} facts=${[['Records/s', short(t.recordsInPerSecond)], ['Bytes/s', bytes(t.bytesInPerSecond)], ['Size', bytes(t.sizeBytes)], ['Kept', kept(t)], ['Partitions', `${t.partitionCount} × ${plural(replicas, 'replica')}`]]} />
+    <${Facts} facts=${[['Records', recordCount(t)], ['Records/s', short(t.recordsInPerSecond)], ['Bytes/s', bytes(t.bytesInPerSecond)], ['Size', bytes(t.sizeBytes)], ['Kept', kept(t)], ['Partitions', `${t.partitionCount} × ${plural(replicas, 'replica')}`]]} />
     <${Tabs} label="About this topic" current=${tab === 'timeline' ? 'records' : tab} tabs=${tabs.map(([id, label, rest]) => [id, label, topicAddress(name, rest)])} />
     <${Failed} error=${error} again=${again} />
     ${tab === 'records' && html`<${Records} key=${turn} topic=${t} query=${query} writeLike=${!t.mirror && setLike} />`}

@@ -1,12 +1,13 @@
 // All topics: the server finds and sorts them.
 import {html, useEffect, useState, useSteady, Awaited, Failed, Missing, OnDemand, Table, TopicLink, Warn} from './ui.js';
-import {kept, useTopics} from './answers.js';
+import {kept, recordCount, useTopics} from './answers.js';
 import {CreateTopic} from './create.js';
 import {bytes, count, plural, short} from './format.js';
 
 const COLUMNS = [
   ['Topic', '', (t) => html`<${TopicLink} name=${t.name} />${t.underReplicated > 0 && html` <${Warn}>${count(t.underReplicated)} short of a replica<//>`}`, 'name'],
   ['Partitions', 'num p2 w8', (t) => count(t.partitionCount), 'partitionCount'],
+  ['Records', 'num wide p2', recordCount],
   ['Records/s', 'num', (t) => short(t.recordsInPerSecond), 'recordsInPerSecond'],
   ['Bytes/s', 'num p3', (t) => bytes(t.bytesInPerSecond), 'bytesInPerSecond'],
   ['Size', 'num', (t) => bytes(t.sizeBytes), 'sizeBytes'],
@@ -20,7 +21,7 @@ export default function Topics({query}) {
   const [limit, setLimit] = useState(100);
   const [create, setCreate] = useState(false);
   const [restore, setRestore] = useState(false);
-  const {answer, error, stale} = useTopics({search, sort, limit, internal}, 5000);
+  const {answer, error, stale} = useTopics({search, sort, limit, internal, records: true}, 5000);
   useEffect(() => { history.replaceState(null, '', `#/topics${search && `?search=${encodeURIComponent(search)}`}`); }, [search]);
   const rows = useSteady(stale ? undefined : answer?.topics, `${sort} ${search} ${internal}`) || answer?.topics;
   if (!answer && !error) return html`<${Awaited} title="Topics" />`;

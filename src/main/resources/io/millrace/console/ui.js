@@ -225,6 +225,7 @@ function remedies({id = '', subject = '', record: r, todo = '', command = ''}) {
   const [, link] = /^millrace link describe (\S+)$/.exec(command) || [];
   if (link) return [['Open the link', linkAddress(link)]];
   if (r) return [['Open the record', recordAddress(r.topic, r.partition, r.offset)], ['Skip it…', groupAddress(subject.slice('group '.length), `?skip=${r.topic}:${r.partition}:${r.offset}`)]];
+  if (id.startsWith('queue-dead-letters:')) return [['Redeliver or purge them…', groupAddress(subject.slice('group '.length), '/dead')]];
   if (id.startsWith('open-transaction:')) return [['Abort it…', topic ? topicAddress(topic, '/partitions') : '#/transactions']];
   return topic && (todo + command).includes('accept-loss') ? [['Accept the loss…', topicAddress(topic, `/partitions?loss=${subject.split(' ')[2]}`)]] : [];
 }

@@ -303,6 +303,7 @@ paths:
           description: name, partitionCount, sizeBytes, recordsInPerSecond or bytesInPerSecond. With a - before it, the largest comes first.
           schema: {type: string, default: name}
         - {name: limit, in: query, schema: {type: integer, minimum: 0, maximum: 10000, default: 100}}
+        - {name: records, in: query, description: Adds recordCount to each topic., schema: {type: boolean, default: false}}
         - name: internal
           in: query
           description: Whether to list internal topics too.
@@ -318,6 +319,7 @@ paths:
                 properties:
                   topics: {type: array, items: {$ref: '#/components/schemas/Topic'}}
                   count: {type: integer, description: All that were found.}
+                  partitionCount: {type: integer, description: Of all that were found.}
                   missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
         default: {$ref: '#/components/responses/Failure'}
 
@@ -1011,6 +1013,62 @@ paths:
                 properties:
                   redelivered: {$ref: '#/components/schemas/Long'}
                   partitions: {type: array, items: {$ref: '#/components/schemas/QueueResult'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/connections:
+    get:
+      operationId: listConnections
+      tags: [access]
+      summary: List the WebSocket, TCP and event-stream connections of all nodes
+      parameters:
+        - {name: search, in: query, description: 'A part of the user, subject, client id or address.', schema: {type: string}}
+      responses:
+        '200':
+          description: The 200 oldest connections, with up to 20 subscriptions each.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [count, connections, missing]
+                properties:
+                  count: {type: integer, description: All that were found.}
+                  connections:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        node: {type: integer}
+                        user: {type: string}
+                        subject: {type: string}
+                        clientId: {type: string}
+                        address: {type: string}
+                        sinceMs: {$ref: '#/components/schemas/Long'}
+                        subscriptions:
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              topic: {type: string}
+                              lag: {$ref: '#/components/schemas/Long', description: 'The offsets that are yet to be sent or skipped; -1 if unknown.'}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      operationId: disconnectSubject
+      tags: [access]
+      summary: Disconnect the pages of a subject
+      parameters:
+        - {name: subject, in: query, required: true, schema: {type: string}}
+      responses:
+        '200':
+          description: The number of closed connections.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [disconnected, missing]
+                properties:
+                  disconnected: {type: integer}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/tickets:
@@ -2349,6 +2407,7 @@ components:
         sizeBytes: {$ref: '#/components/schemas/Long', description: Of all replicas.}
         recordsInPerSecond: {type: number, description: Over the last seconds.}
         bytesInPerSecond: {type: number}
+        recordCount: {$ref: '#/components/schemas/Long', description: 'The offsets in all partitions, including compacted records and markers.'}
         underReplicated: {type: integer}
         retentionMs: {$ref: '#/components/schemas/Long'}
         compact: {type: boolean}

@@ -137,7 +137,7 @@ class ConsoleTasksIT {
   void shouldShowRedeliverAndPurgeTheRecordsOfAQueue() throws Exception {
     // given
     create("mail", 1);
-    write("mail", 7, i -> JsonObject.of("value", "mail-" + i));
+    write("mail", 7, i -> JsonObject.of("key", "to-" + i, "value", "mail-" + i));
     StartedQueue.in(broker, "senders", "mail");
 
     // when
@@ -151,7 +151,7 @@ class ConsoleTasksIT {
     console.assertUsable("queue");
     StartedQueue.rejectFirst(broker, "senders", "mail");
     console.visit("#/groups/senders/dead");
-    page.awaitText("mail-0");
+    page.awaitText("to-0 mail-0");
     console.assertUsable("dead-letters");
     console.click("Redeliver…");
     console.click("Redeliver the dead letter");

@@ -288,6 +288,7 @@ class OpenApiIT {
     }
     call("live", "ready", "caughtUp", "getMetrics", "listProblems", "listEvents", "getHistory");
     call("issueTicket", "{}", 201);
+    call("listConnections", "disconnectSubject?subject=ann", "listTopics?records=true");
     names.put("file", "any/app.js");
     call("whoami", "getConsole", "getConsoleFile", "getClient", "getDescription");
   }

@@ -15,7 +15,9 @@ import io.millrace.model.group.OpaqueBytes;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +59,8 @@ public final class Tickets {
   private static final String WRITE_KEYS = "writeKeys";
   private static final String STORED = "stored";
   private static final String PASSWORD = "password";
+  private static final String ISSUED = "issuedMs";
+  private static final int MAX_EXPIRED_SUBJECTS = 10_000;
   private static final String LABEL = "label";
   private static final String GROUPS = "groups";
 
@@ -69,6 +73,7 @@ public final class Tickets {
   private final Supplier<AccessImage> access;
   private final boolean readsGroups;
   private final TimeSource time;
+  private final Map<String, Long> expiredMsBySubject = new LinkedHashMap<>();
 
   /**
    * @param access the newest image
@@ -104,6 +109,7 @@ public final class Tickets {
     claims.setExpirationTime(NumericDate.fromMilliseconds(expiresAtMs));
     if (holder.isNamed() || scope.needsPersonalTickets()) {
       PersonalClaims.write(claims, scope, holder);
+      claims.setClaim(ISSUED, time.wallClockMs());
     } else {
       writeScope(claims, scope);
     }
@@ -174,11 +180,30 @@ public final class Tickets {
         .toList();
   }
 
+  /** Lets the tickets that a subject has got so far expire on this node, until it restarts. */
+  public synchronized void expire(String subject) {
+    expiredMsBySubject.remove(subject);
+    expiredMsBySubject.put(subject, time.wallClockMs());
+    if (expiredMsBySubject.size() > MAX_EXPIRED_SUBJECTS) {
+      expiredMsBySubject.remove(expiredMsBySubject.keySet().iterator().next());
+    }
+  }
+
+  private synchronized boolean isExpiredEarly(JwtClaims claims) throws MalformedClaimException {
+    return claims.getClaimValue(ISSUED) instanceof Number issuedMs
+        && issuedMs.longValue()
+            <= expiredMsBySubject.getOrDefault(
+                PersonalClaims.holder(claims).subject(), Long.MIN_VALUE);
+  }
+
   /** Who the ticket is from, and what it allows. */
   LoginReply check(String ticket) {
     for (ClusterKey key : keys()) {
       try {
         JwtClaims claims = claims(ticket, key.value());
+        if (isExpiredEarly(claims)) {
+          return new LoginReply.Refused(ErrorCode.CREDENTIAL_EXPIRED, EXPIRED);
+        }
         return readsGroups && !claims.hasClaim(GROUPS)
             ? new LoginReply.Refused(
                 ErrorCode.CREDENTIAL_EXPIRED,

@@ -281,7 +281,8 @@ public final class ClientAccess {
         .reason();
   }
 
-  void auditChange(Object change, boolean allowed) {
+  /** Writes a change to the audit log. */
+  public void auditChange(Object change, boolean allowed) {
     client.audit().onChange(request, change, allowed);
   }
 

@@ -197,6 +197,11 @@ public final class ClientLogins {
     return ticket;
   }
 
+  /** See {@link Tickets#expire}. */
+  public void expireTicketsOf(String subject) {
+    authenticator.tickets().expire(subject);
+  }
+
   /** A ticket as the audit log shows it. */
   private record IssueTicket(Scope scope, TicketHolder holder, long validMs, String label) {}
 

@@ -39,6 +39,7 @@ final class ConsoleFiles {
           "app.js",
           "chart.js",
           "config.js",
+          "connections.js",
           "console.css",
           "create.js",
           "diff.js",

@@ -184,6 +184,7 @@ public final class HttpEndpoint extends ListenerVerticle {
             BodyLimit.of(settings, ListenerSettings.SOCKET_REQUEST_MAX_BYTES)));
     routes.add(new KeyRoutes(loop, listener.memory().outgoing()));
     routes.add(new WorkerRoutes(loop, bodies, listener.memory().outgoing()));
+    routes.add(new ConnectionRoutes(loop.admin()));
     routes.add(new TicketRoutes(listener.logins(), bodies));
     routes.add(new ConsoleRoutes(settings.get(ListenerSettings.CONSOLE_TRACE_URL)));
   }

@@ -15,6 +15,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.TimeSource;
+import io.millrace.model.access.Operation;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
@@ -23,8 +24,10 @@ import io.millrace.model.transaction.BlockingTransaction;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -105,11 +108,53 @@ final class TopicDescriptions {
                   .result()
                   .forEach(
                       one -> addBlocking(described.getJsonObject(one.partition()), one, access));
+              putRecordCount(row.result(), offsets.result().results());
               JsonObject description = row.result().put("partitions", described);
               return access.allows(DESCRIBE_CONFIGS, TOPIC, topic.name().value())
                   ? description.put("settings", settings.of(topic))
                   : description;
             });
+  }
+
+  /** Adds the number of records to each row of a {@link TopicListing}. */
+  Future<JsonObject> withRecordCounts(JsonObject list, ClientAccess access) {
+    List<OffsetsRequest.Entry> entries = new ArrayList<>();
+    List<Consumer<List<OffsetResult>>> rows = new ArrayList<>();
+    for (Object each : list.getJsonArray("topics")) {
+      JsonObject row = (JsonObject) each;
+      TopicImage topic = access.topic(Operation.DESCRIBE, row.getString("name"));
+      if (topic != null) {
+        int first = entries.size();
+        topic
+            .partitions()
+            .forEach(
+                one ->
+                    entries.add(
+                        new OffsetsRequest.Entry(
+                            topic.partitionId(one.partition()), OffsetsRequest.LATEST)));
+        rows.add(all -> putRecordCount(row, all.subList(first, first + topic.partitions().size())));
+      }
+    }
+    return entries.isEmpty()
+        ? Future.succeededFuture(list)
+        : partitions
+            .offsets(
+                new OffsetsRequest(
+                    entries, imageVersion.getAsLong(), time.monotonicNanos() + timeoutNanos))
+            .map(
+                reply -> {
+                  rows.forEach(row -> row.accept(reply.results()));
+                  return list;
+                });
+  }
+
+  private static void putRecordCount(JsonObject topic, List<OffsetResult> ends) {
+    if (ends.stream().allMatch(end -> end.error() == ErrorCode.NONE)) {
+      topic.put(
+          "recordCount",
+          JsonReply.number(
+              ends.stream().mapToLong(end -> end.highWatermark() - end.logStartOffset()).sum()));
+    }
   }
 
   private static JsonArray partitions(TopicImage topic, OffsetsReply offsets, LogsReply logs) {

@@ -67,7 +67,7 @@ final class TopicListing {
 
   /** Whether a request asks for more than the names of all topics. */
   static boolean isAskedBy(HttpServerRequest request) {
-    return List.of("search", "sort", "limit", "internal").stream()
+    return List.of("search", "sort", "limit", "internal", "records").stream()
         .anyMatch(request.params()::contains);
   }
 
@@ -111,6 +111,9 @@ final class TopicListing {
                   .forEach(row -> rows.add(json(row, access)));
               return new JsonObject()
                   .put("count", found.size())
+                  .put(
+                      "partitionCount",
+                      found.stream().mapToInt(topic -> topic.partitions().size()).sum())
                   .put("topics", rows)
                   .put("missing", JsonReply.nodes(all.missing()));
             });

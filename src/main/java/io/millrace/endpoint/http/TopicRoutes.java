@@ -76,7 +76,7 @@ final class TopicRoutes implements HttpRoutes {
     resources
         .at("/v1/topics")
         .on(HttpMethod.GET, Needs.to(DESCRIBE, TOPIC).and(DESCRIBE_CONFIGS, TOPIC), this::list)
-        .taking("search", "sort", "limit", "internal")
+        .taking("search", "sort", "limit", "internal", "records")
         .end();
     resources
         .at("/v1/topics/:topic")
@@ -140,7 +140,16 @@ final class TopicRoutes implements HttpRoutes {
 
   private void list(RoutingContext context, ClientAccess access) {
     if (TopicListing.isAskedBy(context.request())) {
-      JsonReply.answer(context, listing.list(context.request(), access));
+      boolean countsRecords = Boolean.parseBoolean(context.request().getParam("records"));
+      JsonReply.answer(
+          context,
+          listing
+              .list(context.request(), access)
+              .compose(
+                  list ->
+                      countsRecords
+                          ? descriptions.withRecordCounts(list, access)
+                          : Future.succeededFuture(list)));
       return;
     }
     JsonArray topics = new JsonArray();

@@ -1,5 +1,7 @@
 package io.millrace.endpoint.session;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * The timeouts that detect a dead client. A client that does not read cannot answer pings and must
  * not be disconnected for that; the kernel's keep-alive detects a dead machine. So the short
@@ -38,6 +40,10 @@ public final class Liveness {
     this.startedNanos = nowNanos;
     this.heardNanos = nowNanos;
     this.pingedNanos = nowNanos;
+  }
+
+  long ageMs(long nowNanos) {
+    return TimeUnit.NANOSECONDS.toMillis(nowNanos - startedNanos);
   }
 
   void heard(long nowNanos) {

@@ -1,6 +1,9 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.model.PartitionId;
+import io.millrace.protocol.stream.message.Position;
 import io.vertx.core.Future;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,11 @@ public interface OpenStream {
   /** The token with which a client continues the stream; null if there is none yet. */
   default @Nullable String resumeToken() {
     return null;
+  }
+
+  /** The positions in its partitions; none before it has started, and for a queue. */
+  default Map<PartitionId, Position> positions() {
+    return Map.of();
   }
 
   /** Follows a change of topics or rights. */

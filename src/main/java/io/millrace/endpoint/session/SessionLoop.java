@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.avro.specific.SpecificRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -176,6 +177,11 @@ public final class SessionLoop implements AutoCloseable {
     for (StreamSession session : List.copyOf(sessions)) {
       session.goaway(cause);
     }
+  }
+
+  /** The sessions that are more than one HTTP request, the oldest first. */
+  Stream<StreamSession> connections() {
+    return sessions.stream().filter(session -> session.transport().isLasting());
   }
 
   /** The number of open sessions. */

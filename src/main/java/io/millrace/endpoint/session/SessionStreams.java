@@ -170,6 +170,10 @@ public final class SessionStreams {
         });
   }
 
+  List<OpenStream> all() {
+    return List.copyOf(open.values());
+  }
+
   /** Ends each stream with an error. */
   void endAll(ErrorCode code, String reason) {
     for (int id : List.copyOf(open.keySet())) {

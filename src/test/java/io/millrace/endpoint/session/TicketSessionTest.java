@@ -2,6 +2,7 @@ package io.millrace.endpoint.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bus.report.ConnectionReport;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
@@ -20,6 +21,7 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Produce;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
@@ -203,5 +205,30 @@ final class TicketSessionTest {
     ClientAccess other = page("").session.access(Needs.NOTHING, "");
     assertThat(other.maySendBatch(rooms, 7)).isTrue();
     assertThat(other.maySendBatch(rooms, Long.parseLong(producer.split("[.]", 2)[0]))).isFalse();
+  }
+
+  @Test
+  void shouldListTheLagOfASubjectAndDisconnectOnlyThatSubject() {
+    // given
+    NodeSessions node = new NodeSessions();
+    node.add(fixture.loop);
+    SessionFixture.Client ann = page("ann");
+    SessionFixture.Client anna = page("anna");
+    subscribe(ann, "'topics':['rooms']");
+    ann.transport.writable = false;
+    fixture.broker.appendKeyed(rooms, 0, "a=1", "b=1");
+
+    // when
+    var listed = node.list("ann").toCompletableFuture();
+    var closed = node.disconnect("ann").toCompletableFuture();
+    fixture.tasks.runAll();
+
+    // then
+    assertThat(listed.join().connections())
+        .map(ConnectionReport.Connection::subscriptions)
+        .containsExactly(List.of(new ConnectionReport.Subscription("rooms", 2)), List.of());
+    assertThat(closed.join().count()).isOne();
+    assertThat(ann.transport.closedWith).isEqualTo(CloseCode.CREDENTIAL_EXPIRED);
+    assertThat(anna.transport.closedWith).isNull();
   }
 }

@@ -16,6 +16,7 @@ import io.millrace.endpoint.session.read.SubscribedTopics;
 import io.millrace.endpoint.session.read.TableStart;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
@@ -23,6 +24,7 @@ import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -262,6 +264,11 @@ public final class StreamSubscription implements OpenStream {
     changes.fail(
         new StreamException(ErrorCode.UNKNOWN_STREAM, "stream " + stream.id() + " is closed"));
     return group == null ? Future.succeededFuture() : group.finish(forGood);
+  }
+
+  @Override
+  public Map<PartitionId, Position> positions() {
+    return stream.isOpen() ? stream.positionsByPartition() : Map.of();
   }
 
   public RecordStream stream() {

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -186,6 +187,12 @@ public final class RecordStream {
   public List<Position> positions() {
     settle();
     return cursors.positions();
+  }
+
+  public Map<PartitionId, Position> positionsByPartition() {
+    settle();
+    return cursors.all().stream()
+        .collect(Collectors.toMap(cursor -> cursor.partition, StreamCursor::toMessage));
   }
 
   public ResumeToken resumeToken() {

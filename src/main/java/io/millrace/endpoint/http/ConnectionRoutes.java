@@ -1,0 +1,53 @@
+package io.millrace.endpoint.http;
+
+import io.millrace.endpoint.HttpRoutes;
+import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.admin.AdminServices;
+import io.millrace.endpoint.admin.ConnectionAdmin;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.RoutingContext;
+
+/** Routes that list the connections of all nodes, and disconnect a subject. */
+final class ConnectionRoutes implements HttpRoutes {
+  private final AdminServices admin;
+
+  ConnectionRoutes(AdminServices admin) {
+    this.admin = admin;
+  }
+
+  @Override
+  public void mount(Resources resources) {
+    resources
+        .at("/v1/connections")
+        .on(HttpMethod.GET, ConnectionAdmin.TO_LIST, this::list)
+        .taking("search")
+        .on(HttpMethod.DELETE, ConnectionAdmin.TO_DISCONNECT, this::disconnect)
+        .taking("subject")
+        .end();
+  }
+
+  private void list(RoutingContext context, ClientAccess access) {
+    JsonReply.answer(
+        context,
+        new ConnectionAdmin(admin, access)
+            .list(context.request().getParam("search", ""))
+            .map(
+                found -> found.report().toJson().put("missing", JsonReply.nodes(found.missing()))));
+  }
+
+  private void disconnect(RoutingContext context, ClientAccess access) {
+    JsonReply.answer(
+        context,
+        new ConnectionAdmin(admin, access)
+            .disconnect(context.request().getParam("subject", ""))
+            .map(
+                done ->
+                    JsonObject.of(
+                        "disconnected",
+                        done.report().count(),
+                        "missing",
+                        JsonReply.nodes(done.missing()))));
+  }
+}

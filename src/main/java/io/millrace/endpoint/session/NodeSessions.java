@@ -1,0 +1,144 @@
+package io.millrace.endpoint.session;
+
+import io.millrace.bus.report.ConnectionReport;
+import io.millrace.bus.report.ConnectionReport.Connection;
+import io.millrace.bus.report.ConnectionReport.Subscription;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
+import io.millrace.model.OffsetResult;
+import io.millrace.model.PartitionId;
+import io.millrace.protocol.stream.message.Position;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The sessions of all event loops of this node, for its {@link ConnectionReport}.
+ *
+ * <p>Threading: thread-safe. Each loop looks at its own sessions, and results complete on any.
+ */
+public final class NodeSessions {
+  private static final long OFFSETS_WAIT_MS = 500;
+  private static final int MAX_SUBSCRIPTIONS = 20;
+  private static final int MAX_CLIENT_ID = 100;
+
+  private final List<SessionLoop> loops = new CopyOnWriteArrayList<>();
+
+  public void add(SessionLoop loop) {
+    loops.add(loop);
+  }
+
+  /** The connections whose user, subject, client id or address contains a text. */
+  public CompletionStage<ConnectionReport> list(String search) {
+    return onEachLoop(loop -> list(loop, search));
+  }
+
+  /** Closes the connections with a subject's tickets, as if those had expired. */
+  public CompletionStage<ConnectionReport> disconnect(String subject) {
+    return onEachLoop(
+        loop -> {
+          List<StreamSession> own =
+              loop.connections()
+                  .filter(each -> each.identity().holder().subject().equals(subject))
+                  .toList();
+          own.forEach(
+              each ->
+                  each.login()
+                      .refuse(
+                          ErrorCode.CREDENTIAL_EXPIRED,
+                          "an administrator has disconnected this subject"));
+          return Future.succeededFuture(new ConnectionReport(own.size(), List.of()));
+        });
+  }
+
+  private CompletionStage<ConnectionReport> onEachLoop(
+      Function<SessionLoop, Future<ConnectionReport>> task) {
+    List<Future<ConnectionReport>> parts = new ArrayList<>();
+    for (SessionLoop loop : loops) {
+      Promise<SessionLoop> turn = Promise.promise();
+      parts.add(turn.future().compose(task));
+      loop.tasks().later(() -> turn.complete(loop));
+    }
+    return Future.all(parts).map(all -> ConnectionReport.merge(all.list())).toCompletionStage();
+  }
+
+  private static Future<ConnectionReport> list(SessionLoop loop, String search) {
+    List<StreamSession> found =
+        loop.connections()
+            .filter(
+                each ->
+                    Stream.of(
+                            each.identity().principal().name(),
+                            each.identity().holder().subject(),
+                            each.origin().clientId(),
+                            each.peer())
+                        .anyMatch(text -> text.contains(search)))
+            .toList();
+    List<StreamSession> listed = found.stream().limit(ConnectionReport.MAX_LISTED).toList();
+    List<PartitionId> partitions =
+        listed.stream()
+            .flatMap(NodeSessions::streams)
+            .flatMap(positions -> positions.keySet().stream())
+            .distinct()
+            .toList();
+    Future<List<OffsetResult>> asked =
+        partitions.isEmpty()
+            ? Future.succeededFuture(List.of())
+            : loop.clients()
+                .endOffsets(partitions, Isolation.UNCOMMITTED, loop.inMs(OFFSETS_WAIT_MS));
+    return asked.map(
+        results -> {
+          Map<PartitionId, Long> ends = new HashMap<>();
+          for (int at = 0; at < results.size(); at++) {
+            if (results.get(at).error() == ErrorCode.NONE) {
+              ends.put(partitions.get(at), results.get(at).offset());
+            }
+          }
+          return new ConnectionReport(
+              found.size(), listed.stream().map(each -> describe(each, ends)).toList());
+        });
+  }
+
+  private static Stream<Map<PartitionId, Position>> streams(StreamSession session) {
+    return session.streams().all().stream().limit(MAX_SUBSCRIPTIONS).map(OpenStream::positions);
+  }
+
+  private static Connection describe(StreamSession session, Map<PartitionId, Long> ends) {
+    SessionLoop loop = session.loop();
+    String clientId = session.origin().clientId();
+    return new Connection(
+        loop.services().nodeId().getAsInt(),
+        session.identity().principal().name(),
+        session.identity().holder().subject(),
+        clientId.substring(0, Math.min(MAX_CLIENT_ID, clientId.length())),
+        session.peer(),
+        loop.time().wallClockMs() - session.liveness.ageMs(loop.nowNanos()),
+        streams(session)
+            .flatMap(positions -> lags(positions, ends))
+            .limit(MAX_SUBSCRIPTIONS)
+            .toList());
+  }
+
+  private static Stream<Subscription> lags(
+      Map<PartitionId, Position> positions, Map<PartitionId, Long> ends) {
+    Map<String, Long> byTopic = new TreeMap<>();
+    positions.forEach(
+        (partition, position) -> {
+          Long end = ends.get(partition);
+          byTopic.merge(
+              position.getTopic(),
+              end == null ? -1 : Math.max(0, end - position.getNextOffset()),
+              (sum, lag) -> sum < 0 || lag < 0 ? -1 : sum + lag);
+        });
+    return byTopic.entrySet().stream()
+        .map(topic -> new Subscription(topic.getKey(), topic.getValue()));
+  }
+}
