@@ -293,7 +293,7 @@ class ConsoleIT {
     page.awaitText("Open trace");
 
     // then
-    assertThat(page.eval("document.querySelector('.value-head a').href"))
+    assertThat(page.eval("document.querySelector('.value-head a[target]').href"))
         .isEqualTo("https://traces.example.org/trace/4bf92f3577b34da6a3ce929d0e0e4736");
   }
 
