@@ -116,7 +116,7 @@ class IgnoredParametersIT {
     assertThat(
             send("POST", "tickets", "{'topics':['t'],'operations':['read'],'keyPrefix':'a'}")
                 .body())
-        .contains("known are keyPrefixes");
+        .contains("known are consumerByteRate, keyPrefixes");
   }
 
   @Test
