@@ -44,5 +44,6 @@ await_that 120 'three nodes vote' cluster_says 1 '(.voters | length) >= 3'
 pids=()
 for i in "${nodes[@]}"; do pids+=("$(node_pid "$i")"); done
 java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp target/millrace.jar:target/test-classes io.millrace.process.FailoverBenchmark \
-  "127.0.0.1:$(node_port 1 kafka),127.0.0.1:$(node_port 2 kafka)" "${scenario[@]}" "${pids[@]}" 2>"$NODES_DIR/client.log" || { tail -n 20 "$NODES_DIR/client.log" >&2; exit 1; }
+  "127.0.0.1:$(node_port 1 kafka),127.0.0.1:$(node_port 2 kafka)" "${scenario[@]}" "${pids[@]}" &>"$NODES_DIR/client.log" || { tail -n 20 "$NODES_DIR/client.log" >&2; exit 1; }
+grep ' topics x ' "$NODES_DIR/client.log"
 run_held=yes
