@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
-import { streamView } from '../../../main/resources/io/millrace/javascript/views.js';
+import { streamView, tableView } from '../../../main/resources/io/millrace/javascript/views.js';
 
 let nowMs = 0;
 const timers = new Set();
@@ -210,3 +210,21 @@ await should('join the pages of a key to its live records', async ({ client, bro
   assert.deepEqual([view.snapshot().records.map(({ valueJson }) => valueJson), view.snapshot().hasOlder], [[1, 2, 3], false]);
   stop();
 });
+
+for (const [create, options] of [[tableView, { topic: 't' }], [streamView, { topic: 't', key: 'a' }]]) {
+  await should(`load a refused ${create.name} when the permissions change, unless it is stopped`, async ({ client, broker }) => {
+    broker.subscribeFiltered = () => refusal('TOPIC_AUTHORIZATION_FAILED');
+    const views = [create(client, options), create(client, options)];
+    const stops = views.map((view) => view.subscribe(() => {}));
+    await pass(16);
+    assert.equal(views[0].snapshot().error.name, 'TOPIC_AUTHORIZATION_FAILED');
+    stops[1]();
+    broker.subscribeFiltered = broker.subscribe;
+    broker.ticket = () => ticketOf('ann', 'c');
+    await client.renewTicket();
+    await pass(16);
+    const { error, isLoading } = views[0].snapshot();
+    assert.deepEqual([error, isLoading, broker.count('subscribeFiltered')], [null, false, 3]);
+    stops[0]();
+  });
+}

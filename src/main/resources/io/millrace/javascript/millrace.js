@@ -65,6 +65,9 @@ export class Millrace extends EventTarget {
   /** A renewal that is under way. If it changes the permissions, it keeps the welcome, so that nothing is sent meanwhile. */
   #renewal = null;
 
+  /** True from a ticket with other permissions until the broker has accepted it. */
+  #hasNewPermissions = false;
+
   /** Each worker with a handler has a client of its own, since its locks outlast a lost connection and those of a loop do not. */
   #ofHandlers = new Set();
   #features = [];
@@ -268,6 +271,7 @@ export class Millrace extends EventTarget {
     // One person's unsent message must not be written in the name of the next.
     if (last.subject && last.subject !== next.subject) this.#writes.cancel(new MillraceError('AUTHENTICATION_FAILED', 'the new ticket is for another subject'));
     if (isChanged) for (const reader of this.#readers.values()) reader.permissionsChanged?.();
+    this.#hasNewPermissions ||= isChanged;
     return { isOtherPerson, isChanged };
   }
 
@@ -316,6 +320,8 @@ export class Millrace extends EventTarget {
     this.#requests.onWelcome(welcome);
     this.#tickets?.onAccepted(this.#expiresInMs);
     this.#setState('connected');
+    if (this.#hasNewPermissions) this.dispatchEvent(new Event('permissionschange'));
+    this.#hasNewPermissions = false;
   }
 
   #disconnected(error, code) {

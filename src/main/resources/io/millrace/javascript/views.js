@@ -66,8 +66,23 @@ export const tableView = (client, { topic, decode = 'json', ...query }) => toVie
       if (!isLoading) show();
     }
   };
-  read().catch((error) => publish(() => ({ rows: [], isLoading: false, error })));
-  return () => reader?.close();
+  let hasFailed = false;
+  const start = () => read().catch((error) => {
+    hasFailed = true;
+    publish(() => ({ rows: [], isLoading: false, error }));
+  });
+  const retry = () => {
+    if (!hasFailed) return;
+    hasFailed = false;
+    onReset();
+    start();
+  };
+  start();
+  client.addEventListener('permissionschange', retry);
+  return () => {
+    client.removeEventListener('permissionschange', retry);
+    reader?.close();
+  };
 });
 
 /**
@@ -113,9 +128,11 @@ function followKey(client, { topic, key, pageSize = 50, decode = 'json', select 
   read().catch((failure) => {
     [records, hasOlder, isLoading, error] = [[], false, false, failure];
     show();
+    if (!isStopped) client.addEventListener('permissionschange', restart);
     isStopped = true;
   });
   return () => {
+    client.removeEventListener('permissionschange', restart);
     isStopped = true;
     reader?.close();
   };
