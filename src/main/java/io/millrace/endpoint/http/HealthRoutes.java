@@ -17,6 +17,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -51,7 +52,7 @@ final class HealthRoutes implements HttpRoutes {
     resources
         .at("/health/caught-up")
         .on(HttpMethod.GET, Needs.NOTHING, (context, access) -> caughtUp(context))
-        .taking("current")
+        .checkingItself(List.of("current")) // Probes may add any query.
         .end();
     resources.at("/metrics").on(HttpMethod.GET, Needs.to(DESCRIBE, CLUSTER), this::metrics).end();
   }

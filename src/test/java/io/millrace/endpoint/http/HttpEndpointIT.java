@@ -36,6 +36,7 @@ class HttpEndpointIT {
     server.state.toReady();
     HttpResponse<String> ready = server.get("/health/ready");
     HttpResponse<String> caughtUp = server.get("/health/caught-up");
+    HttpResponse<String> withQuery = server.get("/health/caught-up?key=balancer");
     server.state.toStopping();
     HttpResponse<String> stopping = server.get("/health/ready");
 
@@ -46,6 +47,7 @@ class HttpEndpointIT {
     assertThat(ready.statusCode()).isEqualTo(200);
     assertThat(notCaughtUp.statusCode()).isEqualTo(503);
     assertThat(caughtUp.statusCode()).isEqualTo(200);
+    assertThat(withQuery.statusCode()).isEqualTo(200);
     assertThat(stopping.statusCode()).isEqualTo(503);
   }
 
