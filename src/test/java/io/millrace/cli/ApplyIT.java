@@ -80,9 +80,9 @@ class ApplyIT {
       String ofWindows =
           "\uFEFF" + written.replaceAll("(?m): (-?\\d+)$", ": \"$1\"").replace("\n", "\r\n");
       apply(first, ofWindows).succeeded();
-      CommandResult export = first.talk("export");
-      assertThat(export.err()).hasLineCount(1).contains("replication-factor: 1");
-      String exported = export.out();
+      String single =
+          "topic orders has replication-factor: 1, and so a single replica in any cluster";
+      String exported = first.talk("export").warned(single);
       second.done("cluster", "require-login", login);
 
       // when
@@ -90,7 +90,9 @@ class ApplyIT {
 
       // then
       assertThat(plan).asString().startsWith("+ acls");
-      assertThat(second.talk("export", login).out()).isEqualTo(exported).doesNotContain("cret");
+      assertThat(second.talk("export", login).warned(single))
+          .isEqualTo(exported)
+          .doesNotContain("cret");
       for (String text : List.of(written, exported)) {
         assertThat(apply(first, text, "--prune", "--dry-run").succeeded())
             .asString()
@@ -163,30 +165,50 @@ class ApplyIT {
 
   @Test
   void shouldShowEachValueAndDeleteRecordsOnlyWithTheFlag() throws IOException {
-    // given
-    apply(broker, "topics: {logs: {partitions: 1, settings: {retention.ms: -1}}}").succeeded();
-    String before = broker.done("export");
-    String shorter = "topics: {logs: {partitions: 2, settings: {retention.ms: 1000}}}";
+    try (CommandBroker own = new CommandBroker(folder.resolve("shorter"))) {
+      // given
+      apply(own, "topics: {other: {}, logs: {partitions: 1, settings: {retention.ms: -1}}}")
+          .succeeded();
+      String before = own.done("export");
+      String shorter = "topics: {logs: {partitions: 2, settings: {retention.ms: 1000}}}";
 
-    // when
-    CommandResult plan = apply(broker, shorter, "--dry-run", "--allow-deletion");
-    List<CommandResult> refused =
-        List.of(
-            apply(broker, shorter),
-            apply(broker, "topics: {logs: }", "--prune"),
-            apply(broker, "settings: {log.retention.ms: 1000}"));
+      // when
+      CommandResult plan = apply(own, shorter, "--dry-run", "--allow-deletion");
+      List<CommandResult> refused =
+          List.of(
+              apply(own, shorter),
+              apply(own, "topics: {logs: }", "--prune"),
+              apply(own, "settings: {log.retention.ms: 1000}"));
 
-    // then
-    assertThat(plan.exitCode()).isEqualTo(ExitCode.DIFFERS);
-    assertThat(plan.out())
-        .contains(
-            "partitions: 1 -> 2",
-            "retention.ms: -1 -> 1000",
-            "! topic logs deletes records older than 1000 ms");
-    assertThat(refused).allSatisfy(each -> assertThat(each.err()).contains("add --allow-deletion"));
-    assertThat(broker.done("export")).isEqualTo(before);
-    apply(broker, shorter, "--allow-deletion").succeeded();
-    assertThat(apply(broker, shorter, "--dry-run").exitCode()).isZero();
+      // then
+      assertThat(plan.exitCode()).isEqualTo(ExitCode.DIFFERS);
+      assertThat(plan.out())
+          .contains(
+              "partitions: 1 -> 2",
+              "retention.ms: -1 -> 1000",
+              "! topic logs deletes records older than 1000 ms");
+      assertThat(refused)
+          .allSatisfy(each -> assertThat(each.err()).contains("add --allow-deletion"));
+      assertThat(own.done("export")).isEqualTo(before);
+      apply(own, shorter, "--allow-deletion").succeeded();
+      apply(own, shorter, "--dry-run").warned("note: only the cluster has these topics: other");
+    }
+  }
+
+  @Test
+  void shouldWarnOfADeletionThatCannotBeUndone() throws IOException {
+    try (CommandBroker own = new CommandBroker(folder.resolve("final"), "log.trash.ms", "0")) {
+      // given
+      apply(own, "topics: {logs: }").succeeded();
+      String warning =
+          "warning: a deletion from logs cannot be undone from the trash: log.trash.ms is 0";
+
+      // when // then
+      apply(own, "settings: {log.retention.ms: 9000}", "--allow-deletion").warned(warning);
+      apply(own, "topics: {logs: {settings: {retention.ms: 1000}}}", "--allow-deletion")
+          .warned(warning);
+      apply(own, "topics: {logs: {settings: {retention.ms: -1}}}").succeeded();
+    }
   }
 
   @Test
@@ -281,7 +303,8 @@ class ApplyIT {
   @Test
   void shouldExportNothingInSilenceThatANewClusterRefuses() throws IOException {
     try (CommandBroker own =
-        new CommandBroker(folder.resolve("odd"), "allow.everyone.if.no.acl.found", "true")) {
+            new CommandBroker(folder.resolve("odd"), "allow.everyone.if.no.acl.found", "true");
+        CommandBroker empty = new CommandBroker(folder.resolve("empty"))) {
       // given
       own.done("acl", "add", "eve", "read", "*.pay");
       CommandResult first = own.talk("export");
@@ -294,7 +317,7 @@ class ApplyIT {
       CommandResult second = own.talk("export");
 
       // then
-      assertThat(apply(broker, first.out()).exitCode()).isZero();
+      apply(empty, first.out()).succeeded();
       assertThat(second.err())
           .hasLineCount(3)
           .contains(

@@ -19,10 +19,14 @@ final class CommandBroker implements AutoCloseable {
    * @param more names and values of other settings
    */
   CommandBroker(Path data, String... more) {
+    // Deletions must not warn just because this machine's disk is nearly full.
     server =
         Server.open(
             BrokerSettings.of(
-                SettingPairs.over(SettingPairs.ofBroker(data, "kafka.port", "-1"), more)));
+                SettingPairs.over(
+                    SettingPairs.ofBroker(
+                        data, "kafka.port", "-1", "log.trash.min.free.percent", "0"),
+                    more)));
   }
 
   String address() {

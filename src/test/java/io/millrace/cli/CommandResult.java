@@ -29,6 +29,13 @@ public record CommandResult(int exitCode, byte[] bytes, String err) {
     return bytes;
   }
 
+  /** Standard output of a command that must have succeeded, with exactly these warnings. */
+  public String warned(String... lines) {
+    assertThat(err.lines()).containsExactly(lines);
+    assertThat(exitCode).isZero();
+    return out();
+  }
+
   /** Standard output of a command that must have succeeded, and may have said what it deletes. */
   public String deleted() {
     assertThat(err.lines()).allMatch(line -> line.startsWith("deletes from "));

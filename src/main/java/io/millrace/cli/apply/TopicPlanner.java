@@ -140,14 +140,19 @@ final class TopicPlanner {
     RetentionSteps steps = new RetentionSteps(new TopicName(topic), own, oldDefaults, newDefaults);
     plan.noteTopic(topic, steps.after());
     if (knowsDefaults) {
-      steps
-          .losses()
-          .forEach(loss -> plan.addDeletion("topic %s deletes %s".formatted(topic, loss)));
+      steps.losses().forEach(loss -> onDeletion(topic, "deletes " + loss));
     } else if (!own.ofRetention().stream().allMatch(own::keepsMore)) {
-      plan.addDeletion(
-          "topic %s may delete records; that depends on defaults that you may not describe"
-              .formatted(topic));
+      onDeletion(topic, "may delete records; that depends on defaults that you may not describe");
     }
+  }
+
+  /** Notes a deletion of records, with a warning if the trash would not keep them. */
+  private void onDeletion(String topic, String effect) {
+    plan.addDeletion("topic " + topic + " " + effect);
+    Replies.unless(
+            ErrorCode.UNSUPPORTED_VERSION,
+            () -> admin.previews().undoWarnings(new TopicName(topic)).await())
+        .ifPresent(warnings -> warnings.forEach(plan::warn));
   }
 
   private void addPartitions(Topic topic, TopicDetails present) {
@@ -209,7 +214,7 @@ final class TopicPlanner {
     if (deletesNow
         && knowsDefaults
         && new RetentionSteps(topic.name(), own, oldDefaults, oldDefaults).losses().isEmpty()) {
-      plan.addDeletion("topic %s deletes records".formatted(topic.name()));
+      onDeletion(topic.name().value(), "deletes records");
     }
     Plan.Stage stage =
         new RetentionSteps(topic.name(), own, oldDefaults, newDefaults)
