@@ -37,7 +37,8 @@ class ReadmeIT {
     steps.addAll(steps(Readme.APPLICATIONS));
     steps.addAll(steps(Path.of("docs/command-line.md")));
     assertThat(steps).hasSizeGreaterThanOrEqualTo(STEPS_AT_LEAST);
-    try (BrokerProcess broker = BrokerProcess.start(folder.resolve("data"))) {
+    try (BrokerProcess broker =
+        BrokerProcess.start(folder.resolve("data"), "log.trash.min.free.percent=0")) {
       for (Step step : steps) {
         // when
         Outcome outcome = run(step.at(broker));

@@ -144,6 +144,7 @@ class RecoveryPageIT {
 
   private void removeADeadNode() throws Exception {
     stop(3);
+    assertThat(follow("A node is not coming back", 1)).contains("partitions that got a leader");
     assertThat(follow("A node is down", 1)).contains("orders");
     follow("A node is down", 1);
     assertThat(online("cluster", "nodes", "--output", "json").out()).doesNotContain("\"nodeId\":3");
@@ -217,7 +218,10 @@ class RecoveryPageIT {
   }
 
   private void startAlone(Path data) {
-    running.put(1, new KafkaBroker(data, "node.id", "1", "tcp.port", port(1, 0)));
+    running.put(
+        1,
+        new KafkaBroker(
+            data, "node.id", "1", "tcp.port", port(1, 0), "log.trash.min.free.percent", "0"));
   }
 
   /** Starts nodes side by side, since each waits for the others. */
