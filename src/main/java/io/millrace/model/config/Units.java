@@ -75,8 +75,9 @@ public final class Units {
     if (unitMs != null) {
       return sum(text, MILLISECONDS, unitMs).orElse(text);
     }
+    // Kubernetes writes Gi for GiB.
     return NAME_OF_SIZE.matcher(name).matches()
-        ? sum(text.toLowerCase(Locale.ROOT), BYTES, 1).orElse(text)
+        ? sum(text.toLowerCase(Locale.ROOT).replaceAll("i(?!b)", "ib"), BYTES, 1).orElse(text)
         : text;
   }
 

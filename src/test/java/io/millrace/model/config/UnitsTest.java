@@ -16,6 +16,7 @@ class UnitsTest {
     "retention.ms,250ms,250",
     "retention.ms,-1,-1",
     "retention.bytes,10GiB,10737418240",
+    "retention.bytes,10Gi,10737418240",
     "retention.bytes,10 GB,10000000000",
     "segment.bytes,1.5mib,1572864"
   })
