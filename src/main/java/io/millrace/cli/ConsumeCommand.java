@@ -300,10 +300,13 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
         .caughtUpHandler(end -> caughtUp.set(true))
         .gapHandler(
             gap -> {
-if (gap.cause().equals("incomplete")) {
- err.printf("millrace: %s-%d may have more matches before offset %d; the search for the last ones ended early%n", gap.topic(), gap.partition(), gap.toOffset());
- return; }
-err.printf(
+              if (gap.cause().equals("incomplete")) {
+                err.printf(
+                    "millrace: %s-%d may have more matches before offset %d; the search for the last ones ended early%n",
+                    gap.topic(), gap.partition(), gap.toOffset());
+                return;
+              }
+              err.printf(
                   "millrace: %s-%d has no records from offset %d to %d any more (%s)%n",
                   gap.topic(), gap.partition(), gap.fromOffset(), gap.toOffset(), gap.cause());
             });
