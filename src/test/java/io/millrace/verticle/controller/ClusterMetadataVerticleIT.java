@@ -126,7 +126,7 @@ class ClusterMetadataVerticleIT {
                     record.own()),
                 record,
                 true,
-                directory -> Optional.empty(),
+                directory -> Optional.of(new BrokerEndpoint(BrokerListener.BUS, directory, 7801)),
                 endpoint -> Future.succeededFuture(false),
                 listener -> {},
                 metrics,
