@@ -254,7 +254,7 @@ public final class StoreProblems implements ProblemSource {
       }
       return noBackup(
           "no topic is tiered, so nothing is written to the object store",
-          "Set remote.storage.enable=true for the topics that a restore must bring back.");
+          "Set remote.storage.enable=true for the topics that a restore must bring back. If the store has the backup of a lost cluster, run 'millrace cluster restore' first.");
     } else if (!hasUrl
         && status.backup().isPresent()
         && !RemoteSettings.urlOf(settings).isEmpty()) {

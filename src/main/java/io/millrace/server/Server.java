@@ -327,7 +327,6 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         .problems(image())
         .forEach(problem -> LOG.warn("{} {}", problem.text(), problem.todo()));
     journal.onReady();
-    var unused = backup.foreignBackupMs(image()); // So that the first "why" knows it.
   }
 
   @Override

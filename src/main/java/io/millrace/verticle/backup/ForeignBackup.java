@@ -6,8 +6,10 @@ import io.millrace.tier.backup.Catalog;
 import io.millrace.tier.backup.Catalogs;
 import java.io.IOException;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,9 +22,13 @@ public final class ForeignBackup {
   private static final Logger LOG = LoggerFactory.getLogger(ForeignBackup.class);
   private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** Less than the time that a node has for its report. */
+  private static final long FIRST_WAIT_MS = 500;
+
   private final Supplier<ObjectStore> store;
   private final BackupThreads threads;
   private final TimeSource time;
+  private final CompletableFuture<@Nullable Void> firstListing = new CompletableFuture<>();
   private volatile OptionalLong newestMs = OptionalLong.empty();
   private volatile boolean isLooking;
   private long dueNanos;
@@ -34,14 +40,22 @@ public final class ForeignBackup {
     this.dueNanos = time.monotonicNanos();
   }
 
-  /** The time of the backup that the last listing has found; begins the next one if it is due. */
-  public synchronized OptionalLong newestMs() {
+  /**
+   * The time of the backup that the last listing has found. It begins the next listing if that is
+   * due, and blocks briefly for the first one.
+   */
+  public OptionalLong newestMs() {
+    lookIfDue();
+    firstListing.completeOnTimeout(null, FIRST_WAIT_MS, TimeUnit.MILLISECONDS).join();
+    return newestMs;
+  }
+
+  private synchronized void lookIfDue() {
     if (!isLooking && time.monotonicNanos() - dueNanos >= 0) {
       isLooking = true;
       dueNanos = time.monotonicNanos() + INTERVAL_NANOS;
       threads.start("backup-search", this::look);
     }
-    return newestMs;
   }
 
   private void look() {
@@ -51,6 +65,7 @@ public final class ForeignBackup {
       LOG.warn("cannot look for backups in the object store: {}", e.getMessage());
     } finally {
       isLooking = false;
+      firstListing.complete(null);
     }
   }
 }
