@@ -120,7 +120,7 @@ class LostDisksIT {
         new CommandBroker(folder.resolve("next"), "remote.storage.url", store)) {
       Await.until(
           () -> {
-            Await.require(next.talk("why").out().contains("millrace cluster restore"), "no advice");
+            Await.require(next.talk("why").out().contains("which is not restored"), "no advice");
             return next;
           });
       next.done("cluster", "restore", "--force");
