@@ -12,14 +12,14 @@
 #
 # A case loads its data, and reports that ingest, unless an earlier run has loaded it. FRESH=yes loads again.
 # Environment:  RECORDS (10000000; a multiple of 5000)   READ_SECONDS (5, after a warm-up)   WORK (target/key-history)
-#               MILLRACE_JAR   OLD_JAR   PORT (33100, and the next four)
+#               MILLRACE_JAR   OLD_JAR   PORT (23100, and the next four)
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 cases=${*:-read tables ${OLD_JAR:+old} large distinct postgres nats}
 [[ "$cases " =~ ^((read|tables|old|large|distinct|postgres|nats)\ +)+$ ]] || { sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"; exit 2; }
 records=${RECORDS:-10000000}
 seconds=${READ_SECONDS:-5}
-port=${PORT:-33100}
+port=${PORT:-23100}
 jar=${MILLRACE_JAR:-$root/target/millrace.jar}
 work=${WORK:-$root/target/key-history}/$records
 PATH=$(find /usr/lib/postgresql -maxdepth 2 -name bin 2>/dev/null | sort -V | tail -n 1 || :):$PATH:/usr/sbin # Where Debian has them.
