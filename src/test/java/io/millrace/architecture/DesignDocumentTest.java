@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DesignDocumentTest {
 
   private static final Path DESIGN = Path.of("DESIGN.md");
-  private static final Path PACKAGES = Path.of("docs/reference/packages.md");
+  private static final Path PACKAGES = Path.of("docs/development/packages.md");
   private static final Path AS_IT_SHOULD_BE = Path.of("target/package-table.md");
   private static final Path MAIN = Path.of("src/main/java/io/millrace");
   private static final Path TESTS = Path.of("src/test/java/io/millrace");
@@ -106,10 +106,10 @@ class DesignDocumentTest {
       strings = {
         "DESIGN.md",
         "CONTRIBUTING.md",
-        "docs/design-notes.md",
-        "docs/reference/fault-tests.md",
-        "docs/reference/raft-library.md",
-        "docs/testing.md"
+        "docs/development/design-notes.md",
+        "docs/development/fault-tests.md",
+        "docs/development/raft-library.md",
+        "docs/development/testing.md"
       })
   void shouldNameOnlyClassesThatExist(String page) throws IOException {
     // given
