@@ -48,7 +48,7 @@ record ClusterHealth(
     return problems.stream()
         .filter(problem -> problem.id().startsWith(NO_CONTROLLER))
         .findFirst()
-        .map(problem -> problem.text() + " All else is old or unknown.");
+        .map(problem -> problem.text() + " Other information may be stale or missing.");
   }
 
   /** The reasons why not all is well, as sentences; empty if it is. */
@@ -61,11 +61,11 @@ record ClusterHealth(
       boolean isDrained =
           node.draining() && node.replicas() == 0 && !cluster.voters().contains(node.nodeId());
       if (node.fenced() && !isDrained) {
-        faults.add("Node " + node.nodeId() + " is not heard of.");
+        faults.add("Node " + node.nodeId() + " is down.");
       }
     }
     if (!cluster.learners().isEmpty() && !isPair(cluster)) {
-      faults.add("These nodes do not vote yet: " + cluster.learners() + ".");
+      faults.add("These nodes are not voters yet: " + cluster.learners() + ".");
     }
     if (cluster.offlinePartitions() > 0) {
       faults.add("Partitions without a leader: " + cluster.offlinePartitions() + ".");

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "why",
     description = {
-      "Say what is wrong in the cluster, why, and what to do.",
-      "Or ask about one thing: group G, topic T, partition T 3, node 2, client C."
+      "Diagnose the cluster: list its problems, their causes and how to fix them.",
+      "To diagnose one resource, name it: group G, topic T, partition T 3, node 2, client C."
     },
     sortOptions = false)
 final class WhyCommand extends Subcommand implements Callable<Integer> {
@@ -32,7 +32,7 @@ final class WhyCommand extends Subcommand implements Callable<Integer> {
   @Parameters(
       arity = "0..*",
       paramLabel = "SUBJECT",
-      description = "What to explain; everything that is wrong if there is none.")
+      description = "The resource to diagnose. Default: the whole cluster.")
   private List<String> subject = List.of();
 
   @Override
@@ -63,7 +63,7 @@ final class WhyCommand extends Subcommand implements Callable<Integer> {
     }
     if (!found.missing().isEmpty()) {
       out.println();
-      out.println("These nodes did not answer: " + found.missing());
+      out.println("These nodes did not respond: " + found.missing());
     }
     return ExitCode.OK;
   }

@@ -92,7 +92,7 @@ final class AwaitedNodes {
             Kind.NO_LEADER,
             down.stream().map(node -> "node " + node).toList(),
             Problem.SINCE_SEEN,
-            "%s have no leader, and wait for %s."
+            "%s have no leader and are waiting for %s."
                 .formatted(Quantities.count(partitions, "partition"), nodes),
             cause(down),
             List.of(

@@ -112,7 +112,8 @@ public final class ClusterNotes {
                 Quantities.bytes(sum.bytesPerSecond())),
         "The next move waits for " + moves.get(0).waitsFor() + ".",
         states,
-        "Nothing, while the bytes that are left fall. Otherwise start the nodes that are down, and see whether replication.throttle.bytes.per.sec is too low.",
+        "No action is needed while the remaining bytes decrease. Otherwise start the nodes that"
+            + " are down, and check whether replication.throttle.bytes.per.sec is too low.",
         "millrace cluster moves",
         List.of(resource));
   }
@@ -137,7 +138,7 @@ public final class ClusterNotes {
             "Topic %s has %s with several replicas in one rack and none in another."
                 .formatted(topic.name(), Quantities.count(exposed.size(), "partition")),
             topic.placedByHand()
-                ? "Its replicas were placed by hand."
+                ? "Its replicas were assigned manually."
                 : "Its replicas were placed before the racks were set, or while a rack was down.",
             List.of(new Evidence("racks", String.valueOf(racks))),
             "Start the nodes that are down. Then rebalance the cluster until nothing moves.",
@@ -166,10 +167,11 @@ public final class ClusterNotes {
         Kind.LEARNER,
         List.of("node " + node),
         Problem.SINCE_SEEN,
-        "Node " + node + " does not vote yet.",
-        "A node becomes a voter once it has copied the metadata, and enough nodes run for an odd number of voters.",
+        "Node " + node + " is not a voter yet.",
+        "A node becomes a voter once it has replicated the metadata log and enough nodes are"
+            + " running for an odd number of voters.",
         List.of(),
-        "Start the nodes that are down, and stop no voter meanwhile.",
+        "Start the nodes that are down. Do not stop a voter in the meantime.",
         "millrace cluster nodes",
         List.of(Resource.CLUSTER));
   }
@@ -189,13 +191,14 @@ public final class ClusterNotes {
             Kind.UPGRADE_PENDING,
             holding.stream().map(node -> "node " + node).toList(),
             Problem.SINCE_SEEN,
-            "The metadata stays at version %s, so the features of version %s are off."
+            "The metadata stays at version %s, so the features of version %s are disabled."
                 .formatted(version, Feature.latestVersion()),
-            "An earlier release, or metadata.version.max, holds it on "
+            "An older release or metadata.version.max blocks the upgrade on "
                 + ReplicationRules.nodes(holding)
                 + ".",
             List.of(),
-            "Restart each of these nodes with the new release and without that setting. After the last one, there is no way back.",
+            "Restart each of these nodes with the new release and without that setting. After"
+                + " the last one, you cannot downgrade.",
             "",
             List.of(Resource.CLUSTER)));
   }

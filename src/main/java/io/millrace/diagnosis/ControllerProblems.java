@@ -43,7 +43,8 @@ public record ControllerProblems(NodeId self, Supplier<List<DecisionFailure>> fa
         "The controller, node %s, cannot %s.".formatted(self, failed.get(0).action()),
         "Its last attempt failed: %s.".formatted(failed.get(0).cause()),
         failed.stream().map(each -> new Evidence(each.action(), each.cause())).toList(),
-        "Check the log and the disk of that node. If the failure lasts, restart it, so that another voter takes over.",
+        "Check the log and the disk of that node. If the failure persists, restart it, so that"
+            + " another voter takes over.",
         "millrace cluster status",
         List.of(Resource.CLUSTER));
   }
@@ -74,7 +75,9 @@ public record ControllerProblems(NodeId self, Supplier<List<DecisionFailure>> fa
             List.of(
                 new Evidence(
                     "controller", image.controller().map(NodeId::toString).orElse("none"))),
-            "Nothing, if it ends within seconds. A controller of an older release does not finish a failover: start the stopped node, or upgrade the controller.",
+            "No action is needed if this resolves within seconds. A controller of an older"
+                + " release does not finish a failover: start the stopped node, or upgrade the"
+                + " controller.",
             "millrace cluster nodes",
             List.of(Resource.CLUSTER)));
   }

@@ -76,10 +76,11 @@ public record DiskStatus(
             : "Node %s cannot use its replicas of %s partitions.".formatted(node, offline.size()),
         "Their log cannot be opened, or a write failed: %s.".formatted(reasons.get(first)),
         evidence,
-        "If space or open files are short, provide them: the replica returns by itself. Otherwise"
-            + " repair the disk or do what the cause says, then restart the node: it goes on with what it has. Delete"
-            + " nothing, since this may be the last copy. 'millrace log export' prints what can still be read from a"
-            + " partition's folder.",
+        "If the node is out of disk space or file descriptors, free some: the replica recovers"
+            + " automatically. Otherwise repair the disk or fix the cause above, then restart the"
+            + " node, which continues with the data it has. Do not delete anything, because this"
+            + " may be the last copy. 'millrace log export' prints the readable records of a"
+            + " partition's directory.",
         "millrace cluster nodes",
         List.of(Resource.CLUSTER));
   }
@@ -104,12 +105,13 @@ public record DiskStatus(
         List.of("node " + node),
         Problem.SINCE_SEEN,
         usableBytes == 0
-            ? "The disk of node %s is full: it takes no more records.".formatted(node)
+            ? "The disk of node %s is full, so it rejects writes.".formatted(node)
             : "The disk of node %s is %s %% full.".formatted(node, usedPercent),
         otherBytes > recordBytes
-            ? "Most of what is on it, %s, is not Millrace's, or is in offline or set-aside replicas."
+            ? ("Most of the used space, %s, belongs to other programs or to offline or stray"
+                    + " replicas.")
                 .formatted(bytes(otherBytes))
-            : "Its topics keep %s of records.".formatted(bytes(recordBytes)),
+            : "Its topics hold %s of records.".formatted(bytes(recordBytes)),
         evidence,
         "Enlarge the disk, or delete records. Writes resume within seconds. A lower retention.ms or retention.bytes frees only whole segments"
             + " (segment.bytes, 1 GiB by default), and retention.bytes never frees a partition's newest one."

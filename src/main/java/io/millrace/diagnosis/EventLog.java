@@ -95,9 +95,9 @@ public final class EventLog {
       return Optional.of("joined the cluster");
     } else if (before.get().fenced() != now.fenced()) {
       return Optional.of(
-          now.fenced() ? "is away" : served.contains(now.id()) ? "is back" : "is ready");
+          now.fenced() ? "is down" : served.contains(now.id()) ? "is back" : "is ready");
     } else if (before.get().draining() != now.draining()) {
-      return Optional.of(now.draining() ? "is being drained" : "may have replicas again");
+      return Optional.of(now.draining() ? "is being drained" : "can host replicas again");
     }
     return Optional.empty();
   }
@@ -140,12 +140,12 @@ public final class EventLog {
     if (!moved.isEmpty()) {
       String name = now.name().value();
       PartitionImage first = now.partitions().get(moved.get(0).partition());
-      String leader = first.leader().map(node -> "node " + node + " leads").orElse("nobody leads");
+      String leader = first.leader().map(node -> "node " + node + " leads").orElse("no node leads");
       add(
           "leader",
           moved.size() == 1
               ? "%s partition %s of %s".formatted(leader, first.partition(), name)
-              : "%s partitions of %s have other leaders".formatted(moved.size(), name),
+              : "%s partitions of %s changed leaders".formatted(moved.size(), name),
           Resource.topic(name));
     }
   }

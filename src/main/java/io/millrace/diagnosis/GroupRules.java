@@ -60,29 +60,29 @@ public final class GroupRules {
     return problem(
         group,
         Kind.REBALANCE,
-        "Group %s is dividing its partitions anew; until that is done, some are not read."
+        "Group %s is rebalancing. Some partitions are not consumed until it finishes."
             .formatted(group.groupId()),
         group.rebalanceCause().isEmpty()
-            ? "Its members have not agreed yet on who reads what."
+            ? "Its members have not agreed on a partition assignment yet."
             : sentence(group.rebalanceCause()),
         List.of(
             new Evidence("state", group.state().toString()),
             new Evidence("members", String.valueOf(group.members().size()))),
-        "If it waits for a member, look at that one: it takes long over the records of its last"
-            + " poll, or hangs. Once it is stopped, the others go on without it.");
+        "If the rebalance is waiting for a member, check that consumer: it is stuck, or still"
+            + " processing its last poll. If you stop it, the others continue without it.");
   }
 
   private static Problem withoutMembers(GroupStatus group, long nowMs) {
     return problem(
         group,
         Kind.NO_MEMBERS,
-        "Nobody reads for group %s; %s.".formatted(group.groupId(), unread(group)),
+        "Group %s has no active consumers. %s.".formatted(group.groupId(), unread(group)),
         group.rebalanceCause().isEmpty()
-            ? "It has no members, only positions."
-            : sentence(group.rebalanceCause()) + " Since then it has no members.",
+            ? "It has committed offsets but no members."
+            : sentence(group.rebalanceCause()) + " The group has been empty since then.",
         evidence(group, nowMs),
-        "Nothing, if it runs only from time to time. Otherwise start its consumers again: they go"
-            + " on where they stopped.");
+        "No action is needed if the application runs only occasionally. Otherwise restart its"
+            + " consumers, which resume from their committed offsets.");
   }
 
   /** Records that were deleted before the group read them. */
@@ -98,7 +98,7 @@ public final class GroupRules {
     evidence.add(
         new Evidence(
             "partition " + most.partition().partition(),
-            "its position is %,d, the first record there is %,d"
+            "the committed offset is %,d, the log start offset is %,d"
                 .formatted(most.position(), most.position() + most.deleted())));
     if (most.retentionMs() >= 0) {
       evidence.add(new Evidence("retention.ms", duration(most.retentionMs())));
@@ -113,10 +113,10 @@ public final class GroupRules {
                     group.groupId(),
                     count(missed.stream().mapToLong(Unread::deleted).sum(), "record"),
                     String.join(", ", topics(missed))),
-            "They were deleted before it read them, by the topic's retention or by somebody.",
+            "Retention or a user deleted them before the group consumed them.",
             evidence,
-            "They are gone. So that it does not happen again, keep records for longer (retention.ms,"
-                + " retention.bytes), or see to it that the group is read in time.",
+            "To prevent this, increase the topic's retention (retention.ms, retention.bytes) or"
+                + " keep the group's lag lower.",
             ShellCommand.of("millrace topic describe", topic),
             resources(group)));
   }
@@ -190,18 +190,18 @@ public final class GroupRules {
                 evidence.add(
                     new Evidence(
                         "kept in " + first.partition().topic(),
-                        "%s: the first unread record is deleted in %s"
+                        "%s: the oldest unconsumed record expires in %s"
                             .formatted(
                                 duration(first.retentionMs()),
                                 duration(first.firstMs() + first.retentionMs() - nowMs)))));
     return evidence;
   }
 
-  /** The lag as a clause, with the records behind open transactions beside it. */
+  /** The lag and the records behind open transactions, as a sentence without its full stop. */
   static String unread(GroupStatus group) {
     long waiting = group.behindTransaction();
-    return areRecords(group.unreadRecords())
-        + " unread"
+    return "Its lag is "
+        + count(group.unreadRecords(), "record")
         + (waiting == 0
             ? ""
             : ", and " + areRecords(waiting) + " held back by an open transaction");

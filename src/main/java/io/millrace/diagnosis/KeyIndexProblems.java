@@ -61,13 +61,18 @@ public final class KeyIndexProblems implements ProblemSource {
         subjects(topic, partition),
         Problem.SINCE_SEEN,
         "Node %s has dropped the key index of partition %s %s, so lookups and ifKeyOffset %s."
-            .formatted(self, topic, partition, leads ? "are refused" : "fail if it comes to lead"),
+            .formatted(
+                self,
+                topic,
+                partition,
+                leads ? "are rejected" : "will fail if it becomes the leader"),
         "The index could not grow within the node's key.index.memory.bytes and state.memory.bytes.",
         List.of(
             new Evidence("keys when it was dropped", String.valueOf(status.droppedKeys())),
             new Evidence("key.index.memory.bytes", bytes(limitBytes))),
-        "Raise the heap, of which indexes get a quarter by default, or turn off other topics'"
-            + " indexes. After deleting keys, turn key.index.enable off and on again.",
+        "Increase the heap, of which key indexes get a quarter by default, or disable the"
+            + " indexes of other topics. After deleting keys, turn key.index.enable off and on"
+            + " again.",
         "millrace topic describe " + topic,
         List.of(Resource.topic(topic.value())));
   }
@@ -77,12 +82,14 @@ public final class KeyIndexProblems implements ProblemSource {
         Problem.Kind.KEY_INDEX_INCOMPLETE,
         subjects(topic, partition),
         Problem.SINCE_SEEN,
-        "The key index of partition %s %s on node %s answers only for keys written from offset %s on."
+        ("The key index of partition %s %s on node %s covers only keys written at offset %s or"
+                + " later.")
             .formatted(topic, partition, self, batch.nextOffset()),
         "It cannot read a batch: " + batch.cause() + ".",
         List.of(new Evidence("first offset of the batch", String.valueOf(batch.baseOffset()))),
-        "Let the codec load or raise decompression.max.bytes, and restart the node. If the batch is"
-            + " damaged, write the keys again and delete the records up to its end.",
+        "Make sure that the compression codec can load, or raise decompression.max.bytes, and"
+            + " restart the node. If the batch is corrupt, write the keys again and delete the"
+            + " records up to its end.",
         "millrace topic describe " + topic,
         List.of(Resource.topic(topic.value())));
   }
@@ -94,7 +101,7 @@ public final class KeyIndexProblems implements ProblemSource {
         Problem.SINCE_SEEN,
         "Node %s is building the key index of partition %s %s, so lookups and ifKeyOffset wait."
             .formatted(self, topic, partition),
-        "An index reads the whole log after a start, and when it is turned on.",
+        "The index is built from the whole log at startup, and when it is enabled.",
         List.of(
             new Evidence("offsets left to read", String.valueOf(status.unreadRecords())),
             new Evidence("keys so far", String.valueOf(status.keys()))),

@@ -91,7 +91,7 @@ final class LagRules {
   }
 
   private static String text(GroupStatus group, long nowMs) {
-    return "Group %s is %s behind; %s."
+    return "Group %s is %s behind. %s."
         .formatted(group.groupId(), duration(group.behindMs(nowMs)), GroupRules.unread(group));
   }
 
@@ -112,8 +112,8 @@ final class LagRules {
         group,
         Kind.NOT_COMMITTING,
         reader.clientId(),
-        "Group %s reads records, but does not commit how far it is.".formatted(group.groupId()),
-        "Client %s has committed nothing for %s in %s, and asks for further records all the time."
+        "Group %s is consuming records but not committing offsets.".formatted(group.groupId()),
+        "Client %s has not committed for %s in %s, although it keeps fetching."
             .formatted(nameOf(group, one), duration(one.unmovedMs()), partition),
         List.of(
             new Evidence("partition", partition),
@@ -122,11 +122,11 @@ final class LagRules {
                 ? new Evidence("committed", "nothing")
                 : new Evidence(
                     "committed", "%,d".formatted(one.position()), Optional.of(next(one)))),
-        "Let it commit once it has processed records: enable.auto.commit=true, or a commit in its"
-            + " code. If it does, it hangs while it processes them. "
+        "Commit offsets after processing: set enable.auto.commit=true, or commit in the"
+            + " application. If it already does, the consumer is stuck processing records. "
             + (one.position() < 0
-                ? "After a restart it begins where its auto.offset.reset says."
-                : "After a restart it reads %s again."
+                ? "After a restart, auto.offset.reset decides where it starts."
+                : "After a restart it will reprocess %s."
                     .formatted(count(reader.offset() - one.position(), "record"))));
   }
 
@@ -149,8 +149,8 @@ final class LagRules {
     if (!quota.isEmpty()) {
       return new Explanation(
           slowest.clientId(),
-          "%s is slowed down by its quota %s.".formatted(slowest.name(), quota),
-          "Give it a larger quota, if it may read faster: 'millrace quota list' shows all.");
+          "%s is throttled by its quota %s.".formatted(slowest.name(), quota),
+          "To let it consume faster, raise its quota. 'millrace quota list' shows all quotas.");
     }
     Optional<Explanation> stuck =
         group.members().stream()
@@ -163,33 +163,33 @@ final class LagRules {
     if (isLong(unmovedMs)) {
       return new Explanation(
           slowest.clientId(),
-          "%s has stopped: it is still a member, but has committed nothing for %s%s."
+          "%s has stalled: it is still a member, but has not committed for %s%s."
               .formatted(
                   slowest.name(),
                   duration(unmovedMs),
                   reader.filter(one -> one.silentMs() >= ACTIVE_MS).isPresent()
-                      ? ", nor asked for records"
+                      ? " and is not fetching"
                       : ""),
-          "Look at this consumer: it probably hangs over a record, or waits for something else."
-              + " Once it is stopped, the other members take over its partitions.",
+          "Check this consumer: it is probably stuck on a record or blocked by another system."
+              + " If you stop it, the other members take over its partitions.",
           stalled(its));
     }
     int members = group.members().size();
     if (members > 1 && total(group, isReadBy(slowest)) >= MOST * group.unreadRecords()) {
       return new Explanation(
           slowest.clientId(),
-          "One of its %s members is slow: %s has nearly all of the unread records."
+          "One of its %s members is slow: %s accounts for nearly all of the lag."
               .formatted(members, slowest.name()),
-          "Look at this consumer: long garbage collections, or a slow database behind it. Or stop"
-              + " it: the others take over its partitions.");
+          "Check this consumer for long garbage collection pauses or a slow downstream system."
+              + " If you stop it, the other members take over its partitions.");
     }
     return new Explanation(
         "",
         (members == 1
-                ? "Its only member, " + slowest.name() + ", reads"
-                : "All of its " + members + " members read")
-            + " slower than records are written.",
-        "Add members, up to one for each partition, or make them process records faster.");
+                ? "Its only member, " + slowest.name() + ", consumes"
+                : "All of its " + members + " members consume")
+            + " more slowly than records are produced.",
+        "Add consumers, up to one per partition, or speed up their processing.");
   }
 
   /**
@@ -218,7 +218,7 @@ final class LagRules {
     return Optional.of(
         new Explanation(
             member.clientId(),
-            "%s is stuck in %s%s: it has not got further for %s, while it keeps up in %s."
+            "%s is stuck in %s%s: it has made no progress for %s, but keeps up in %s."
                 .formatted(
                     member.name(),
                     at,
@@ -227,8 +227,9 @@ final class LagRules {
                         : " and in " + count(stalled.size() - 1, "more partition"),
                     duration(longest.unmovedMs()),
                     count(others, "other partition")),
-            "Look at this consumer's log: it probably fails or hangs on this record, or on one that"
-                + " it has read with it. '%s' shows the record."
+            "Check this consumer's log: it is probably failing or stuck on this record, or on"
+                + " another"
+                + " from the same poll. '%s' shows the record."
                     .formatted(ShellCommand.of(show, at.partition().topic().value())),
             stalled));
   }
@@ -272,7 +273,7 @@ final class LagRules {
       evidence.add(
           new Evidence(
               member.name(),
-              "%s unread in %s"
+              "lag of %s in %s"
                   .formatted(
                       count(total(group, isReadBy(member)), "record"),
                       count(partitions, "partition"))));
@@ -292,9 +293,9 @@ final class LagRules {
         Kind.GROUP_BEHIND,
         List.of("group " + group.groupId()),
         Problem.SINCE_SEEN,
-        "Group %s waits for a transaction; %s."
+        "Group %s is blocked by a transaction. %s."
             .formatted(group.groupId(), GroupRules.unread(group)),
-        "It reads committed records, and the transaction of %s in %s is still open."
+        "It consumes with read_committed, and the transaction of %s in %s is still open."
             .formatted(
                 transactionalId.isEmpty() ? "an unknown producer" : transactionalId,
                 blocked.topic()),

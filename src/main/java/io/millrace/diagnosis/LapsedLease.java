@@ -40,7 +40,7 @@ public record LapsedLease(
             : "No lease from a controller since " + since;
     if (namesNodes && !silent.isEmpty()) {
       text +=
-          (silent.size() == 1 ? "; voter %s is silent" : "; voters %s are silent")
+          (silent.size() == 1 ? "; voter %s is unreachable" : "; voters %s are unreachable")
               .formatted(list(silent));
     }
     return new Problem(
@@ -49,17 +49,22 @@ public record LapsedLease(
         sinceMs,
         text + ".",
         (lacksMajority
-                ? "This node reaches no majority of the voters: they are down, or it is cut off from them."
-                : "A majority of the voters answers, but they have no controller yet, or it has fenced this node.")
-            + " Without a lease it serves no partition, and what it says of the cluster may be old.",
+                ? "This node cannot reach a majority of the voters: they are down, or the"
+                    + " network is partitioned."
+                : "A majority of the voters is reachable, but they have not elected a controller"
+                    + " yet, or the controller has fenced this node.")
+            + " Without a lease it serves no partitions, and its view of the cluster may be"
+            + " stale.",
         namesNodes
             ? List.of(new Evidence("voters", list(voters)), new Evidence("silent", list(silent)))
             : List.of(),
         lacksMajority
-            ? "Ask another node. If none has a controller, start the silent voters again, with their disks. Only if"
-                + " the disks of a majority are lost for good, stop this node and run 'millrace cluster recover --data DIR', which"
-                + " first tells what may be lost. Delete nothing."
-            : "Nothing, if it ends within seconds. Otherwise look at the end of this node's log, and at the load of the voters' machines.",
+            ? "Ask another node. If none has a controller, restart the unreachable voters with"
+                + " their existing disks. Only if a majority has permanently lost its disks,"
+                + " stop this node and run 'millrace cluster recover --data DIR', which first"
+                + " reports the possible data loss. Do not delete anything."
+            : "No action is needed if this resolves within seconds. Otherwise check this node's"
+                + " log and the load on the voters' machines.",
         "millrace cluster status",
         List.of());
   }

@@ -66,7 +66,8 @@ public record LinkProblems(
         topic,
         "Mirror %s of link %s has stopped.".formatted(topic.name(), mirror.link()),
         Sentences.sentence(mirror.reason()),
-        "Its records are kept. Delete the topic to copy it anew, or take it as it is with 'millrace link failover %s --topic %s'."
+        ("Its records are kept. Delete the topic to mirror it again from the start, or make it"
+                + " writable as it is with 'millrace link failover %s --topic %s'.")
             .formatted(mirror.link(), topic.name()));
   }
 
@@ -87,7 +88,7 @@ public record LinkProblems(
         mirror.state() == MirrorState.PAUSED
             ? "It is paused."
             : worst.reason().isEmpty()
-                ? "The source has more than was copied so far, or does not answer."
+                ? "The source has records that are not copied yet, or is not responding."
                 : Sentences.sentence(worst.reason());
     return Optional.of(
         ofMirror(
@@ -100,7 +101,8 @@ public record LinkProblems(
                     Quantities.duration(worst.behindMs(nowMs)),
                     Quantities.count(lag, "record")),
             cause,
-            "A failover now would lose these records. The mirror goes on by itself once the cause is gone."));
+            "A failover now would lose these records. The mirror catches up automatically once"
+                + " the cause is fixed."));
   }
 
   /** What the source had deleted before the first record was copied is nothing to report. */
@@ -113,14 +115,15 @@ public record LinkProblems(
                 ofMirror(
                         Kind.MIRROR_MISSED_RECORDS,
                         topic,
-                        "Mirror %s lacks offsets %s to %s of partition %s."
+                        "Mirror %s is missing offsets %s to %s of partition %s."
                             .formatted(
                                 topic.name(),
                                 gap.fromOffset(),
                                 gap.endOffset() - 1,
                                 gap.partition()),
                         "The source deleted them before they were copied.",
-                        "Let the source keep records for longer than the link may be behind.")
+                        "Set the source's retention longer than the link's greatest expected"
+                            + " lag.")
                     .since(gap.foundMs()));
   }
 
@@ -139,14 +142,14 @@ public record LinkProblems(
         ofLink(
             Kind.LINK_INCOMPLETE,
             link,
-            "Link %s does not copy all topics, settings and offsets from %s."
+            "Link %s is not copying all topics, settings and offsets from %s."
                 .formatted(link.name(), link.source()),
             Sentences.sentence(
                 status.problem().isEmpty()
                     ? subject(notes.get(0).name()) + ": " + notes.get(0).value()
                     : status.problem()),
             notes,
-            "The link tries again by itself. Change it with 'millrace link alter'."));
+            "The link retries automatically. To change its settings, run 'millrace link alter'."));
   }
 
   private static String subject(String key) {
@@ -160,10 +163,11 @@ public record LinkProblems(
             ofLink(
                 Kind.LINK_INCOMPLETE,
                 link,
-                "The promotion of link %s has begun, and waits.".formatted(link.name()),
+                "The promotion of link %s has started and is blocked.".formatted(link.name()),
                 Sentences.sentence(status.waitsFor()),
                 List.of(),
-                "It switches by itself once the cause is gone. Call it off with 'millrace link resume %s'."
+                ("It completes automatically once the cause is fixed. To cancel it, run 'millrace"
+                        + " link resume %s'.")
                     .formatted(link.name())));
   }
 
@@ -171,13 +175,14 @@ public record LinkProblems(
     return ofLink(
         Kind.SOURCE_STILL_WRITTEN,
         link,
-        "The source of link %s is still written to, though it has ended for %s."
+        "The source of link %s still receives writes, although mirroring has ended for %s."
             .formatted(
                 link.name(),
                 String.join(", ", topics.subList(0, Math.min(MAX_NAMED, topics.size())))),
-        "A producer still has the old address, and its records are not copied.",
+        "A producer still uses the old cluster's address, and its records are not copied.",
         List.of(),
-        "Move it here, and send its records again from the source's offsets that the link shows.");
+        "Point the producer at this cluster, and resend its records from the source offsets that"
+            + " the link shows.");
   }
 
   private static Problem ofMirror(

@@ -73,9 +73,9 @@ public final class ListenerProblems implements ProblemSource {
         .map(
             at ->
                 problem(
-                    "Node %s lacks the listener %s of node %s."
+                    "Node %s is missing the listener %s of node %s."
                         .formatted(other.id(), at.name(), self),
-                    "Give all nodes the same names in listeners."));
+                    "Configure the same listener names on all nodes."));
   }
 
   private Problem problem(String text, String todo) {

@@ -39,17 +39,18 @@ public final class MissingReplicas implements ProblemSource {
         "Topic %s has partitions with %s of its %s replicas."
             .formatted(topic.name(), fewest, factor),
         hasTooFewNodes
-            ? "Without those that are drained, the cluster has only %s."
-                .formatted(count(nodes, "node"))
-            : "The replicas are still being added, or the nodes that could take them are away.",
+            ? "Excluding drained nodes, the cluster has only %s.".formatted(count(nodes, "node"))
+            : "The replicas are still being added, or the nodes that could host them are down.",
         List.of(
             new Evidence("replication factor", String.valueOf(factor)),
             new Evidence("partitions with fewer", String.valueOf(lacking.size()))),
         hasTooFewNodes
-            ? "Add a node, or cancel a drain with 'millrace cluster drain N --cancel': the replicas come back by themselves."
-                + " To live with fewer copies, run 'millrace topic alter %s --replication-factor %s'."
+            ? "Add a node, or cancel a drain with 'millrace cluster drain N --cancel'. The"
+                + " missing replicas are then added automatically."
+                + (" To accept fewer replicas, run 'millrace topic alter %s"
+                        + " --replication-factor %s'.")
                     .formatted(topic.name(), fewest)
-            : "Start the nodes that are away. The replicas come back by themselves.",
+            : "Start the nodes that are down. The missing replicas are then added automatically.",
         "millrace cluster nodes",
         List.of(Resource.topic(topic.name().value())));
   }

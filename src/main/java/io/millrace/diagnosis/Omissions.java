@@ -26,7 +26,7 @@ public final class Omissions {
         "Node %s did not examine %s.".formatted(node, what),
         cause,
         List.of(),
-        "Ask again. A question about one group examines only that group: 'millrace why group G'.",
+        "Try again, or examine a single group with 'millrace why group G'.",
         "",
         List.of());
   }
@@ -37,10 +37,10 @@ public final class Omissions {
         Kind.NODE_UNKNOWN,
         subjects(node, about),
         Problem.SINCE_SEEN,
-        "The state of node %s is not known.".formatted(node),
+        "The state of node %s is unknown.".formatted(node),
         cause,
         List.of(),
-        "Ask again. If it stays so, look at the end of that node's log, and at its disk.",
+        "Try again. If the problem persists, check that node's log and disk.",
         "millrace cluster nodes",
         List.of());
   }

@@ -97,7 +97,7 @@ public final class PendingMoves {
     if (!partition.isMoving()) {
       return canBegin(partition)
           ? new Step(QUEUED, sizeBytes, 0, "its turn (cluster.balance.moves.max)")
-          : new Step(WAITING, sizeBytes, 0, "a running node that can take the replica");
+          : new Step(WAITING, sizeBytes, 0, "a running node that can host the replica");
     }
     List<NodeId> behind = new ArrayList<>(partition.targetReplicas());
     behind.removeAll(partition.inSyncReplicas());

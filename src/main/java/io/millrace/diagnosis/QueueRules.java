@@ -32,8 +32,22 @@ final class QueueRules {
   private static final Advice SCHEDULES_OFF =
       new Advice(
           Kind.QUEUE_INVALID_DUE_TIME,
-          "ignores the header deliver-at, so scheduled jobs run at once",
+          "ignores the deliver-at header, so scheduled jobs run immediately",
           "Set share.schedule.enable=true with 'millrace queue set', unless this queue is meant to get them early.");
+  private static final Advice DEAD_LETTERS_REFUSED =
+      new Advice(
+          Kind.QUEUE_DEAD_LETTERS_REFUSED,
+          "cannot write its dead letters",
+          "The records are kept and the write is retried. The dead-letter topic must exist,"
+              + " be writable and have errors.deadletterqueue.group.enable=true. 'millrace"
+              + " queue set --dead-letter-topic' sets that up.");
+  private static final Advice HAS_DEAD_LETTERS =
+      new Advice(
+          Kind.QUEUE_DEAD_LETTERS,
+          "has dead letters",
+          "Inspect them in the console's Dead letters tab or with 'millrace queue peek"
+              + " --dead'. Fix the cause and run 'millrace queue redeliver', or discard them"
+              + " with 'millrace queue purge --dead'. The console can do both too.");
 
   private final long delayMs;
 
@@ -81,7 +95,8 @@ final class QueueRules {
               new Advice(
                   Kind.NO_WORKERS,
                   "has no workers for " + count(counts.waiting(), "waiting record"),
-                  "Nothing, if its workers run only from time to time, or ask over HTTP. Otherwise start them again."),
+                  "No action is needed if its workers run only occasionally or poll over HTTP."
+                      + " Otherwise restart them."),
               "It has no members, and no record is locked.",
               group.queue()));
     } else if (isLate
@@ -96,11 +111,11 @@ final class QueueRules {
               group,
               new Advice(
                   Kind.QUEUE_BEHIND,
-                  "is behind by " + duration(QueueDescription.behindMsOf(group.queue())),
+                  "has a backlog of " + duration(QueueDescription.behindMsOf(group.queue())),
                   "Start more workers: any number can share a partition."),
               counts.locked() == 0
-                  ? "Its workers have taken none of the records that wait."
-                  : "Its workers have not reached the records that wait.",
+                  ? "Its workers have not acquired any of the waiting records."
+                  : "Its workers have not reached the waiting records yet.",
               group.queue()));
     }
     return problems;
@@ -112,56 +127,54 @@ final class QueueRules {
       case LOCK_LIMIT ->
           new Advice(
               Kind.QUEUE_LOCK_LIMIT,
-              "gives out no more records until some are acknowledged",
-              "Let workers take fewer records at once, or raise share.partition.max.record.locks.");
+              "delivers no more records until some are acknowledged",
+              "Have workers fetch fewer records at a time, or raise"
+                  + " share.partition.max.record.locks.");
       case EXPIRED_LOCKS ->
           new Advice(
               Kind.QUEUE_LOCKS_EXPIRE,
-              "has locks that end without an acknowledgement",
-              "Look at that worker: it hangs, has crashed, or needs longer. Let it renew its locks or take fewer records, or raise share.record.lock.duration.ms.");
+              "has locks that expire without an acknowledgement",
+              "Check that worker: it is stuck, has crashed or needs more time. Have it renew its"
+                  + " locks or fetch fewer records, or raise share.record.lock.duration.ms.");
       case KEY_WINDOW ->
           new Advice(
               Kind.QUEUE_KEY_WINDOW,
-              "looks no further, since records that wait for their keys fill its window",
-              "See with 'millrace queue peek' which record holds up its key, and finish or purge it; or raise share.key.window.");
+              "is blocked, because its window is full of records waiting for their keys",
+              "Find the record that blocks its key with 'millrace queue peek', and process or"
+                  + " purge it. Alternatively, raise share.key.window.");
       case STATE_LIMIT ->
           new Advice(
               Kind.QUEUE_STATE_LIMIT,
-              "looks at no new records, since its state is at the limit",
-              "Nothing is lost. Finish or purge delayed records, or raise share.state.max.bytes and state.memory.bytes.");
-      case DEAD_LETTER_TOPIC ->
-          new Advice(
-              Kind.QUEUE_DEAD_LETTERS_REFUSED,
-              "cannot write its dead letters",
-              "They are kept and tried again. The topic must exist, take writes, and have errors.deadletterqueue.group.enable=true, as after 'millrace queue set --dead-letter-topic'.");
+              "reads no new records, because its state has reached the size limit",
+              "No records are lost. Process or purge delayed records, or raise"
+                  + " share.state.max.bytes and state.memory.bytes.");
+      case DEAD_LETTER_TOPIC -> DEAD_LETTERS_REFUSED;
       case STATE_WRITE ->
           new Advice(
               Kind.QUEUE_STATE_UNWRITTEN,
-              "cannot store its state, and so gives out nothing",
-              "See to it that the partitions of "
+              "cannot store its state, so it delivers no records",
+              "Make sure that the partitions of "
                   + InternalTopics.SHARE_STATE
-                  + " have a leader and enough replicas in sync.");
+                  + " have a leader and enough in-sync replicas.");
       case UNREADABLE ->
           new Advice(
               Kind.QUEUE_UNREADABLE,
               "cannot read its records",
-              "Look at the log of the partition's leader. To go on without these records, purge them.");
+              "Check the server log of the partition's leader. To skip these records, purge"
+                  + " them.");
       case INVALID_DUE_TIME ->
           new Advice(
               Kind.QUEUE_INVALID_DUE_TIME,
-              "gets records whose deliver-at is no time",
+              "receives records whose deliver-at is not a valid time",
               "Correct the header in the producer.");
       case IGNORED_DUE_TIME -> SCHEDULES_OFF;
-      case DEAD_LETTERS ->
-          new Advice(
-              Kind.QUEUE_DEAD_LETTERS,
-              "has dead letters",
-              "The console's Dead letters tab shows, redelivers and purges them. Or see them with 'millrace queue peek --dead'. Mend the cause and run 'millrace queue redeliver', or give them up with 'millrace queue purge --dead'.");
+      case DEAD_LETTERS -> HAS_DEAD_LETTERS;
       case REMOVED_RECORDS ->
           new Advice(
               Kind.QUEUE_RECORDS_REMOVED,
               "has lost records that it had not finished",
-              "'millrace why topic' tells what has removed them. Retention by time waits for queues up to the topic's queue.retention.ms.");
+              "'millrace why topic' shows what deleted them. Time-based retention waits for"
+                  + " queues only up to the topic's queue.retention.ms.");
       case RETENTION ->
           new Advice(
               Kind.QUEUE_RETENTION,
@@ -171,7 +184,8 @@ final class QueueRules {
           new Advice(
               Kind.QUEUE_COMPACTED,
               "has unfinished records in a compacted topic",
-              "Nothing, if only the last record of each key matters. Otherwise set the topic's cleanup.policy=delete.");
+              "No action is needed if only the latest record of each key matters. Otherwise set"
+                  + " the topic's cleanup.policy=delete.");
       case EARLIER_REMOVALS, GONE_DEAD_LETTERS, MOVED_KEYS -> null;
     };
   }

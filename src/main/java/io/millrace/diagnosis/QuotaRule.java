@@ -27,21 +27,22 @@ public final class QuotaRule {
         Kind.CLIENT_SLOWED,
         names.stream().map(name -> "client " + name).toList(),
         nowMs - pauses.sinceAgoMs(),
-        "Client %s is slowed down by its quota.".formatted(String.join(" of user ", names)),
+        "Client %s is throttled by its quota.".formatted(String.join(" of user ", names)),
         cause(pauses.limit()),
         List.of(
             new Evidence("had to pause", count(pauses.count(), "time")),
             new Evidence("last", duration(pauses.lastAgoMs()) + " ago")),
-        "Nothing, if it may wait. Otherwise give it a larger quota, or none: 'millrace quota set'"
-            + " and 'millrace quota delete' take the names in this list.",
+        "No action is needed if the throttling is intended. Otherwise raise the quota with"
+            + " 'millrace quota set' or remove it with 'millrace quota delete'. The command below"
+            + " lists the quotas.",
         "millrace quota list",
         List.of(Resource.CLUSTER));
   }
 
   private static String cause(RateLimit limit) {
     return switch (limit.key()) {
-          case PRODUCER_BYTE_RATE -> "It writes more";
-          case CONSUMER_BYTE_RATE -> "It reads more";
+          case PRODUCER_BYTE_RATE -> "It produces more";
+          case CONSUMER_BYTE_RATE -> "It consumes more";
           case REQUEST_PERCENTAGE -> "Its requests take more time";
           case CONTROLLER_MUTATION_RATE -> "It creates or deletes partitions faster";
           case CONNECTION_CREATION_RATE -> "It opens connections faster";
@@ -54,9 +55,9 @@ public final class QuotaRule {
     String number = rate == Math.rint(rate) ? String.valueOf((long) rate) : String.valueOf(rate);
     return switch (limit.key()) {
       case PRODUCER_BYTE_RATE, CONSUMER_BYTE_RATE ->
-          Quantities.bytes(Math.round(rate)) + " a second";
+          Quantities.bytes(Math.round(rate)) + " per second";
       case REQUEST_PERCENTAGE -> number + " % of a thread";
-      case CONTROLLER_MUTATION_RATE, CONNECTION_CREATION_RATE -> number + " a second";
+      case CONTROLLER_MUTATION_RATE, CONNECTION_CREATION_RATE -> number + " per second";
     };
   }
 }

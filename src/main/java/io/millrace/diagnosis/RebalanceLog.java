@@ -116,7 +116,7 @@ public final class RebalanceLog {
             Kind.REBALANCES_OFTEN,
             List.of("group " + groupId),
             firstMs,
-            "Group %s rebalances again and again: %s times in %s."
+            "Group %s rebalances repeatedly: %s times in %s."
                 .formatted(groupId, recent.size(), duration(nowMs - firstMs)),
             sentence("%s times, %s".formatted(causes.get(0).getValue(), cause)),
             evidence,
@@ -131,15 +131,15 @@ public final class RebalanceLog {
 
   private static String todo(String cause) {
     if (cause.contains("no heartbeat")) {
-      return "Look at this client: it, or its network, stands still for longer than its"
-          + " session.timeout.ms. Long garbage collections and too little CPU do that.";
+      return "Check this client: it or its network pauses for longer than its session.timeout.ms."
+          + " Common causes are long garbage collections and CPU starvation.";
     } else if (cause.contains("poll timeout")
         || cause.contains("did not rejoin")
         || cause.contains("did not revoke")) {
-      return "It takes too long over the records of one poll: make it faster, lower its"
-          + " max.poll.records, or raise its max.poll.interval.ms.";
+      return "The consumer takes too long between polls. Speed up its processing, lower"
+          + " max.poll.records, or raise max.poll.interval.ms.";
     }
-    return "Look at the log of this client: it may crash and be started again. Nothing, if somebody"
-        + " is deploying it.";
+    return "Check this client's log: it may be crashing and restarting. No action is needed during"
+        + " a deployment.";
   }
 }

@@ -160,7 +160,7 @@ public final class Refusals {
     Resource topic = Resource.topic(partition.topic().value());
     add(
         new Refusal(Kind.RECORDS_MISSED, clientId, address, "read " + partition.partition(), topic),
-        "%s of partition %s had been deleted before it asked for them, at offset %s"
+        "%s of partition %s had been deleted before it fetched them, at offset %s"
             .formatted(count(logStartOffset - offset, "record"), partition.partition(), offset));
   }
 
@@ -294,9 +294,9 @@ public final class Refusals {
 
   private static Wording ofHttpRequest(String client, String reason) {
     return new Wording(
-        "HTTP requests of %s are refused.".formatted(client),
+        "HTTP requests from %s are rejected.".formatted(client),
         sentence(reason),
-        "If these requests are yours, change that setting on every node.",
+        "If these requests are legitimate, change that setting on every node.",
         "millrace config list --all");
   }
 
@@ -310,21 +310,21 @@ public final class Refusals {
 
   private static Wording ofTransactionalId(String client, String reason) {
     return new Wording(
-        "Client %s gets no new transactional id.".formatted(client),
+        "Client %s cannot register a new transactional id.".formatted(client),
         sentence(reason),
-        "Finished ids stay until they expire. 'millrace config set' changes the expiry at once; keep"
-            + " it longer than any producer is idle or down.",
+        "Unused ids are kept until they expire. 'millrace config set' changes the expiration"
+            + " without a restart. Keep it longer than any producer is idle or down.",
         "millrace config list");
   }
 
   private static Wording ofRecords(String client, Refusal refusal, String reason) {
     String topic = refusal.resource().name();
     return new Wording(
-        "Topic %s refuses records of client %s.".formatted(topic, client),
+        "Topic %s rejects records from client %s.".formatted(topic, client),
         sentence(reason),
         refusal.what().equals(READ_ONLY)
-            ? "Let the producer write elsewhere while that is so."
-            : "Change what the producer sends; or the topic's settings, if such records are welcome.",
+            ? "Send the records to another topic while this one is read-only."
+            : "Fix the producer's records, or change the topic's settings to accept them.",
         ShellCommand.of("millrace topic describe", topic));
   }
 
@@ -332,8 +332,8 @@ public final class Refusals {
     return new Wording(
         "Client %s missed records of topic %s.".formatted(client, topic),
         sentence(reason),
-        "They are gone. So that it does not happen again, keep records for longer (retention.ms,"
-            + " retention.bytes), or make the consumer faster.",
+        "To prevent this, increase the topic's retention (retention.ms, retention.bytes) or"
+            + " speed up the consumer.",
         ShellCommand.of("millrace topic describe", topic));
   }
 
@@ -343,13 +343,13 @@ public final class Refusals {
         user.isEmpty() || !reason.contains("password")
             ? ""
             : isUser.test(user)
-                ? " There is a user %s, so it is the password.".formatted(user)
-                : " There is no user %s.".formatted(user);
+                ? " User %s exists, so the password is wrong.".formatted(user)
+                : " User %s does not exist.".formatted(user);
     return new Wording(
-        "Client %s cannot log in.".formatted(client),
+        "Client %s failed to authenticate.".formatted(client),
         sentence(reason) + found,
-        "Correct the user name and password, or the token, in the client's settings. 'millrace user"
-            + " set-password' gives a user another password.",
+        "Correct the user name and password, or the token, in the client's settings. 'millrace"
+            + " user set-password' changes a user's password.",
         "millrace user list");
   }
 
@@ -363,7 +363,7 @@ public final class Refusals {
           default -> type + ":" + resource.name();
         };
     return new Wording(
-        "User %s may not %s the %s."
+        "User %s is not authorized to %s the %s."
             .formatted(
                 user,
                 refusal.what().replace('_', ' '),
@@ -371,7 +371,7 @@ public final class Refusals {
                     ? type
                     : type.replace('-', ' ') + " " + resource.name()),
         "No ACL allows it.",
-        "If it is to do this, allow it: the command below with 'add' in place of 'explain'.",
+        "To grant the permission, run the command below with 'add' in place of 'explain'.",
         ShellCommand.of("millrace acl explain", user, refusal.what(), named));
   }
 }

@@ -99,7 +99,9 @@ public final class RemovalHistory {
     Map<String, String> byTime = new LinkedHashMap<>();
     int leftOut = Math.max(0, groups.size() - MAX_SENTENCES);
     if (leftOut > 0) {
-      byTime.put("earlier", "The nodes' folders journal/ have " + leftOut + " more.");
+      byTime.put(
+          "earlier",
+          "The deletion log in each node's journal/ directory has " + leftOut + " more.");
     }
     for (List<Line> group : groups.subList(leftOut, groups.size())) {
       byTime.merge(time(lastMs(group)), sentence(group), (one, next) -> one + " " + next);
@@ -170,12 +172,12 @@ public final class RemovalHistory {
                   + event.reason()
                   + (group.get(0).hasOffsets() ? " " + ranges(group) : "");
           case REMOVED ->
-              "Offsets %s left the log of %s (%s) and %s"
+              "Offsets %s were removed from the log of %s (%s) and %s"
                   .formatted(ranges(group), nodes, event.reason(), fate(event.fate()));
           case EVICTED ->
-              "Offsets %s left the trash of %s (%s)"
+              "Offsets %s were removed from the trash of %s (%s)"
                   .formatted(ranges(group), nodes, event.reason());
-          case GAP -> "The journal of %s has a gap: %s".formatted(nodes, event.reason());
+          case GAP -> "The deletion log of %s has a gap: %s".formatted(nodes, event.reason());
         };
     long firstMs = group.stream().mapToLong(line -> line.entry().firstMs()).min().orElseThrow();
     return text
@@ -187,7 +189,7 @@ public final class RemovalHistory {
     return switch (label) {
       case "hidden" -> "stayed hidden in their segment";
       case "deleted" -> "were not kept";
-      default -> "went to " + label + "/";
+      default -> "moved to " + label + "/";
     };
   }
 

@@ -88,19 +88,21 @@ public final class ReplicationRules {
         Kind.NODE_AWAY,
         List.of("node " + node),
         Problem.SINCE_SEEN,
-        "Node %s is away; until it is back, %s a replica less."
+        "Node %s is down. Until it returns, %s one replica fewer."
             .formatted(
                 node,
                 summary.of(node).outOfSync() == 1
                     ? "1 partition has"
                     : count(summary.of(node).outOfSync(), "partition") + " have"),
-        "The other nodes do not hear of it: it was stopped, has crashed, or cannot be reached.",
+        "The cluster receives no heartbeats from it: it was stopped, has crashed or is"
+            + " unreachable.",
         List.of(
             new Evidence("replicas on it", String.valueOf(summary.of(node).replicas())),
             new Evidence("partitions that nobody leads now", String.valueOf(summary.offline()))),
-        ("Nothing, if it is being restarted. Otherwise look at the end of its log, and start it"
-                + " again. If its disk is lost, start an empty node with node.id=%1$s, which the others fill. Or add"
-                + " another node, and then run 'millrace cluster forget %1$s'.")
+        ("No action is needed during a restart. Otherwise check its log and start it again. If"
+                + " its disk is lost, start an empty node with node.id=%1$s, which replicates the"
+                + " data from the others. Alternatively, add a new node and then run 'millrace"
+                + " cluster forget %1$s'.")
             .formatted(node),
         NODES,
         List.of(Resource.CLUSTER));
@@ -132,11 +134,13 @@ public final class ReplicationRules {
         Kind.NO_LEADER,
         topic,
         partition,
-        "can be neither read nor written: its leader cannot use its log.",
-        "Node %s leads it, and no other node can; the log cannot be opened, or its disk failed."
+        "is offline: its leader cannot use its log.",
+        ("Node %s is the only eligible leader, and its log cannot be opened or its disk has"
+                + " failed.")
             .formatted(partition.leader().map(NodeId::toString).orElse("?")),
-        ("Repair the disk of that node, then restart it. 'millrace why node %s' has the error. If files are lost or damaged for good,"
-                + " 'millrace topic accept-loss %s --partition %s' goes on without their records.")
+        ("Repair the disk of that node, then restart it. 'millrace why node %s' shows the error."
+                + " If files are permanently lost or corrupt, 'millrace topic accept-loss %s"
+                + " --partition %s' continues without their records.")
             .formatted(
                 partition.leader().map(NodeId::toString).orElse("?"),
                 topic.name(),
@@ -149,10 +153,11 @@ public final class ReplicationRules {
         Kind.NO_LEADER,
         topic,
         partition,
-        "has no leader: nobody can read or write it.",
+        "has no leader, so it is unavailable for reads and writes.",
         AwaitedNodes.cause(down),
-        ("Start %s. If you cannot, '%s' gives up those records in all topics, and"
-                + " 'millrace topic accept-loss %s --partition %s' only in this partition. --dry-run lists the offsets.")
+        ("Start %s. If you cannot, '%s' accepts the loss of those records in all topics, and"
+                + " 'millrace topic accept-loss %s --partition %s' only in this partition. --dry-run"
+                + " lists the offsets.")
             .formatted(
                 nodes(down), AwaitedNodes.command(down), topic.name(), partition.partition()));
   }
@@ -173,17 +178,18 @@ public final class ReplicationRules {
         Kind.NO_LEADER,
         topic,
         partition,
-        "has no leader: nobody can read or write it.",
+        "has no leader, so it is unavailable for reads and writes.",
         able.size() == 1
-            ? "All of its records are only on %s, which %s."
+            ? "A complete copy of its records exists only on %s, which %s."
                 .formatted(
                     nodes(able),
-                    isAnyBack ? "cannot use its log, or has only just returned" : "is away")
-            : "All of its records are only on %s, which %s."
+                    isAnyBack ? "cannot use its log, or has only just returned" : "is down")
+            : "A complete copy of its records exists only on %s, which %s."
                 .formatted(
                     nodes(able),
-                    isAnyBack ? "cannot use their logs, or have only just returned" : "are away"),
-        "Start %s again, or repair %s. A node that refuses to start says what it needs. Only if that data is lost for good, give up its last records"
+                    isAnyBack ? "cannot use their logs, or have only just returned" : "are down"),
+        ("Restart %s, or repair %s. A node that fails to start logs the reason. Only if that data"
+                    + " is permanently lost, accept the loss of the latest records")
                 .formatted(
                     able.size() == 1 ? "that node" : "one of them",
                     able.size() == 1 ? "its disk" : "a disk")
@@ -202,15 +208,18 @@ public final class ReplicationRules {
       cause = "No replica is known to have all of its acknowledged records.";
     } else if (others.isEmpty()) {
       cause =
-          "All of its records were only on %s, and the data directory there is another one now."
+          ("A complete copy of its records existed only on %s, whose data directory has been"
+                  + " replaced.")
               .formatted(nodes(emptied));
     } else {
       cause =
-          "It was last in sync on %s, and the data directory there is another one now. What is on %s may lack the last records."
+          ("It was last in sync on %s, whose data directory has been replaced. The data on %s may"
+                  + " be missing the latest records.")
               .formatted(nodes(emptied), nodes(others));
     }
     String todo =
-        "If a disk that has them can be brought back, do that first. Otherwise %s goes on %s; --dry-run tells what is lost."
+        ("If you can recover a disk that has the records, do that first. Otherwise %s continues"
+                + " %s. --dry-run shows what would be lost.")
             .formatted(
                 acceptLoss,
                 others.isEmpty() ? "without them" : "with the longest log of a running node");
@@ -218,7 +227,7 @@ public final class ReplicationRules {
         Kind.NO_LEADER,
         topic,
         partition,
-        "has no leader: nobody can read or write it.",
+        "has no leader, so it is unavailable for reads and writes.",
         cause,
         away.isEmpty()
             ? todo
@@ -242,22 +251,24 @@ public final class ReplicationRules {
                 partition.inSyncReplicas().size(),
                 partition.replicas().size(),
                 isTooFew
-                    ? ", and refuses records with acks=all: min.insync.replicas is " + needed + "."
+                    ? ", and rejects writes with acks=all: min.insync.replicas is " + needed + "."
                     : "."),
         !away.isEmpty()
-            ? "Its other %s on %s, away now."
+            ? "Its other %s on %s, currently down."
                 .formatted(away.size() == 1 ? "replica is" : "replicas are", nodes(away))
             : isNew
-                ? "Its new replica on " + nodes(missing) + " is still copying its records."
-                : "Its replica on %s lags: that node, its disk or its network is too slow, or it has"
+                ? "Its new replica on " + nodes(missing) + " is still catching up."
+                : ("Its replica on %s is lagging: that node, its disk or its network is too slow,"
+                            + " or it has")
                         .formatted(nodes(missing))
-                    + " just come back.",
+                    + " just restarted.",
         !away.isEmpty()
-            ? "Start " + nodes(away) + " again. The replica catches up by itself."
+            ? "Restart " + nodes(away) + ". The replica catches up automatically."
             : isNew
-                ? "Nothing: it is in sync as soon as it has them all."
-                : "Nothing, if it has just come back. Otherwise see what keeps that machine busy, and"
-                    + " look at its log.");
+                ? "No action is needed. The replica joins the in-sync replicas once it has"
+                    + " caught up."
+                : "No action is needed if the node has just restarted. Otherwise check its log"
+                    + " and the load on its machine.");
   }
 
   private static Problem problem(

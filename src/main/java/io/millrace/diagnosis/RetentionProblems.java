@@ -30,7 +30,7 @@ public final class RetentionProblems implements ProblemSource {
                   (name, text) -> {
                     String own = declared.settings().getOrDefault(name, text);
                     if (!own.equals(text)) {
-                      shorter.add(new Evidence(name, "%s here, %s counts".formatted(own, text)));
+                      shorter.add(new Evidence(name, "%s here, %s applies".formatted(own, text)));
                     }
                   });
               if (!shorter.isEmpty()) {
@@ -47,9 +47,11 @@ public final class RetentionProblems implements ProblemSource {
         Problem.SINCE_SEEN,
         "The clock of node %s is more than an hour ahead of the cluster's, or no other node has confirmed it since its start."
             .formatted(node),
-        "So that nothing expires early, the node deletes no records by time and does not compact, and no offsets or transactional ids expire.",
+        "To keep data from expiring early, the node suspends time-based retention, compaction,"
+            + " and the expiration of offsets and transactional ids.",
         List.of(),
-        "Compare the clocks of all nodes, and correct the wrong one. If all other nodes are away, start or forget them.",
+        "Compare the clocks of all nodes, and correct the wrong one. If all other nodes are"
+            + " down, start or forget them.",
         "millrace cluster nodes",
         List.of(Resource.CLUSTER));
   }
@@ -59,10 +61,11 @@ public final class RetentionProblems implements ProblemSource {
         Kind.RETENTION_DIFFERS,
         List.of("node " + node),
         Problem.SINCE_SEEN,
-        "Node %s is set to keep less than another node: %s."
+        "Node %s is configured to retain less than another node: %s."
             .formatted(
                 node, shorter.stream().map(Evidence::name).collect(Collectors.joining(", "))),
-        "It may have started without its settings file. All nodes go by the value that keeps most, also by that of a stopped node.",
+        "It may have started without its configuration file. All nodes apply the value that"
+            + " retains the most, even if it comes from a stopped node.",
         shorter,
         "Start all nodes with the same values. Remove a node that will not return with 'millrace cluster forget N'.",
         "millrace cluster nodes",

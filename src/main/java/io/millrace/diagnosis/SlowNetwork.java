@@ -64,10 +64,13 @@ public record SlowNetwork(NodeId self, Function<NodeId, Optional<PeerTraffic.Loa
                     count(replicas, "lagging replica"),
                     ReplicationRules.nodes(leaders),
                     bytes(bytesPerSecond)),
-            "The link is full, or its round trip is long: fetches spend most of their time on the network.",
+            "The link is saturated or has high latency: fetches spend most of their time on the"
+                + " network.",
             evidence,
-            "Nothing, if producers write less than that: the replicas catch up. Otherwise add bandwidth, or compress in the producers."
-                + " If the link is faster than shown, check the CPU load of both nodes, and raise replica.fetch.response.max.bytes and replica.fetch.memory.bytes.",
+            "No action is needed if producer throughput is lower than that: the replicas catch"
+                + " up. Otherwise add bandwidth, or enable compression in the producers. If the"
+                + " link is faster than shown, check the CPU load of both nodes, and raise"
+                + " replica.fetch.response.max.bytes and replica.fetch.memory.bytes.",
             "millrace cluster nodes",
             List.of(Resource.CLUSTER)));
   }

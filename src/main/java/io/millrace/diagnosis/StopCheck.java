@@ -89,7 +89,7 @@ public final class StopCheck {
   private Optional<String> harm(TopicImage topic, PartitionImage partition) {
     if (partition.leader().isEmpty()) {
       return partition.mayLead(node) || partition.lastKnownInSync().contains(node)
-          ? Optional.of("may need this node to get a leader again. 'millrace why' says more.")
+          ? Optional.of("may need this node to get a leader again. 'millrace why' has the details.")
           : Optional.empty();
     } else if (!partition.inSyncReplicas().contains(node)) {
       return Optional.empty();
@@ -102,8 +102,8 @@ public final class StopCheck {
     }
     return Optional.of(
         (left == 0
-                ? "would have no replica in sync. "
-                : "would fall below min.insync.replicas, and refuse records with acks=all. ")
+                ? "would have no in-sync replica. "
+                : "would fall below min.insync.replicas, and reject writes with acks=all. ")
             + (partition.replicas().size() > needed
                 ? "Wait until the other replicas are in sync."
                 : "Waiting does not help: raise the replication factor, or drain the node."));

@@ -83,10 +83,11 @@ public final class StoreProblems implements ProblemSource {
     return problem(
             Kind.STORE_FAILS,
             status.uploads(),
-            "Requests of node %s to the object store fail.".formatted(self),
+            "Requests from node %s to the object store are failing.".formatted(self),
             failure.cause(),
             List.of(),
-            "Mend the store or the node's remote.storage settings; requests are repeated until then. Writes and local reads go on, and disks fill up.")
+            "Fix the object store or the node's remote.storage settings. Requests are retried"
+                + " until then. Writes and local reads continue, so the disks fill up.")
         .since(failure.sinceMs());
   }
 
@@ -99,24 +100,32 @@ public final class StoreProblems implements ProblemSource {
     String todo;
     switch (upload.stall()) {
       case LEADING -> {
-        text = "can be neither read nor written: node %s must first read from the object store.";
+        text = "is offline: node %s must first read from the object store.";
         todo =
-            "Mend the store, or put the object back. To go on without all that only the store has of this topic, set remote.log.delete.on.disable=true and remote.storage.enable=false.";
+            "Fix the object store, or restore the object. To continue without this topic's"
+                + " remote data, set remote.log.delete.on.disable=true and"
+                + " remote.storage.enable=false.";
       }
       case UPLOADS -> {
         text = "is not uploaded: node %s cannot read the list of its objects.";
         todo =
-            "Put the object back, and check that all nodes have the same store. Or give up what only the store has: after 'millrace topic delete-records' up to that offset, the rest is uploaded again.";
+            "Restore the object, and check that all nodes use the same object store."
+                + " Alternatively, discard the records that exist only there: after 'millrace"
+                + " topic delete-records' up to that offset, the rest is uploaded again.";
       }
       case HISTORY -> {
-        text = "has lost records in the object store, as node %s has found.";
+        text = "has lost records in the object store, as detected by node %s.";
         todo =
-            "A leader that still has them uploads them again. Otherwise put the object back from the bucket's versions, its archive or a copy, or let a replica lead that has the records. To give them up with all older ones, run 'millrace topic delete-records'.";
+            "A leader that still has the records uploads them again. Otherwise restore the"
+                + " object from the bucket's versions, its archive or a copy, or move leadership"
+                + " to a replica that has the records. To discard them and all older records, run"
+                + " 'millrace topic delete-records'.";
       }
       default -> {
-        text = "keeps its segments on node %s, which does not find its leader's uploads.";
+        text = "keeps its segments on node %s, which cannot find its leader's uploads.";
         todo =
-            "All nodes need the same store; a copy of it is not enough. If the object is lost, put it back, or let this node lead, which then uploads it again.";
+            "All nodes must use the same object store, not copies of it. If the object is lost,"
+                + " restore it, or make this node the leader so that it uploads the object again.";
       }
     }
     return new Problem(
@@ -137,7 +146,7 @@ public final class StoreProblems implements ProblemSource {
         late.stream().map(Upload::problem).filter(problem -> !problem.isEmpty()).findFirst();
     String disk =
         status.diskFullInMs().stream()
-            .mapToObj(ms -> ", and its disk is full in about " + duration(ms))
+            .mapToObj(ms -> ", and its disk will be full in about " + duration(ms))
             .collect(Collectors.joining());
     return problem(
         Kind.UPLOADS_LATE,
@@ -161,7 +170,8 @@ public final class StoreProblems implements ProblemSource {
                         nameOf(each.partition()),
                         bytes(each.lagBytes()) + ", " + duration(each.lagMs())))
             .toList(),
-        "These records are in no backup, and stay on the disks of all replicas. Look at the store, at open transactions, and at "
+        "These records are not backed up, and stay on the disks of all replicas. Check the"
+            + " object store, open transactions and "
             + RemoteSettings.COPY_MAX_BYTES_PER_SECOND
             + ".");
   }
@@ -170,10 +180,11 @@ public final class StoreProblems implements ProblemSource {
     return problem(
         Kind.OBJECTS_DAMAGED,
         List.of(),
-        "Node %s cannot read history in %s.".formatted(self, count(damaged.size(), "place")),
+        "Node %s cannot read remote data in %s.".formatted(self, count(damaged.size(), "place")),
         damaged.get(0),
         damaged.stream().skip(1).limit(SHOWN).map(each -> new Evidence("also", each)).toList(),
-        "Put the objects back from the bucket's versions or a copy, or move readers past them. No lifecycle rule may delete or archive the current versions of objects.");
+        "Restore the objects from the bucket's versions or a copy, or move consumers past them."
+            + " Lifecycle rules must not delete or archive the current versions of objects.");
   }
 
   private void addOfBackup(
@@ -192,10 +203,11 @@ public final class StoreProblems implements ProblemSource {
           problem(
               Kind.SWEEP_FAILS,
               List.of(),
-              "Unused objects stay in the store.",
+              "Unused objects are not being deleted from the object store.",
               backup.sweepProblem(),
               List.of(),
-              "Nothing is lost by that. Check that the credentials may list, read and delete objects."));
+              "No data is lost. Check that the credentials have permission to list, read and"
+                  + " delete objects."));
     }
     if (!backup.unnamed().isEmpty()) {
       problems.add(unnamed(backup.unnamed()));
@@ -203,15 +215,22 @@ public final class StoreProblems implements ProblemSource {
   }
 
   private Problem refused(BackupStatus backup, StoreStatus status, ClusterImage image) {
-    String text = "This cluster neither uploads nor writes backups.";
+    String text = "This cluster is not uploading segments or writing backups.";
     String todo =
-        "Mount the store, or correct remote.storage.url; each cluster needs its own prefix. If the store is lost for good, start all nodes with an empty one, and run 'millrace cluster claim-store'. With --force, that command takes back a store that this cluster has owned. To continue from the store's backup instead, run 'millrace cluster restore' on empty nodes.";
+        "Mount the store, or correct remote.storage.url; each cluster needs its own prefix. If"
+            + " the store is permanently lost, start all nodes with an empty one, and run"
+            + " 'millrace cluster claim-store'. With --force, that command reclaims a store that"
+            + " this cluster has owned. To continue from the store's backup instead, run"
+            + " 'millrace cluster restore' on empty nodes.";
     if (image.awaitsStoreTakeover()) {
-      text = "The tiered topics of this recovered cluster wait for their object store.";
+      text = "The tiered topics of this recovered cluster are waiting for their object store.";
     } else if (image.tiers().owner().isBehind()) {
-      text = "This cluster takes no writes to tiered topics, and writes no backups.";
+      text = "This cluster rejects writes to tiered topics, and writes no backups.";
       todo =
-          "Start with the newest data directories if they exist. Otherwise stop all nodes, and run 'millrace cluster recover --force' on one: it then takes the store's later records over. To go on without those, start all nodes with an empty store, and run 'millrace cluster claim-store'.";
+          "Start with the newest data directories if they exist. Otherwise stop all nodes, and"
+              + " run 'millrace cluster recover --force' on one: it then adopts the store's newer"
+              + " records. To continue without those, start all nodes with an empty store, and"
+              + " run 'millrace cluster claim-store'.";
     }
     return problem(
         Kind.STORE_NOT_OWNED,
@@ -231,14 +250,13 @@ public final class StoreProblems implements ProblemSource {
           problem(
               Kind.RESTORE_UNFINISHED,
               status.uploads(),
-              owner.isBehind()
-                  ? "This cluster takes no writes."
-                  : "This cluster writes no backups.",
-              "its restore has not ended",
+              owner.isBehind() ? "This cluster rejects writes." : "This cluster writes no backups.",
+              "its restore has not finished",
               List.of(new Evidence("backup", owner.restoredFrom())),
               "Wait for 'millrace cluster restore', or repeat the command if it has failed."));
     } else if (owner.isReadOnly()) {
-      return noBackup("it was restored with --read-only", "Use it only to rehearse or to read.");
+      return noBackup(
+          "it was restored with --read-only", "Use it only for reads or disaster recovery drills.");
     } else if (hasUrl && status.backup().isEmpty()) {
       OptionalLong foundMs = foreignBackupMs.apply(image);
       if (foundMs.isPresent()) {
@@ -280,31 +298,36 @@ public final class StoreProblems implements ProblemSource {
                 : "No backup was written for at least %s.")
             .formatted(duration(ageMs)),
         backup.problem().isEmpty()
-            ? "the next one waits for uploads or for the store"
+            ? "the next one is waiting for uploads or for the store"
             : backup.problem(),
         List.of(),
-        "A restore now would lose all that happened since. The controller goes on trying.");
+        "A restore now would lose all changes since then. The controller keeps retrying.");
   }
 
   private Problem incomplete(List<TopicPartition> late) {
     return problem(
         Kind.BACKUP_OLD,
         List.of(),
-        "The newest backup lacks recent records of %s.".formatted(count(late.size(), "partition")),
-        "they had no leader, or their uploads were late",
+        "The newest backup is missing recent records of %s."
+            .formatted(count(late.size(), "partition")),
+        "they had no leader, or their uploads were lagging",
         late.stream().limit(SHOWN).map(each -> new Evidence("partition", nameOf(each))).toList(),
-        "After a restore, applications may skip the work that wrote those records. Ask why of these partitions.");
+        "After a restore, applications may skip the work that wrote those records. Run 'millrace"
+            + " why partition' for each of these partitions.");
   }
 
   private Problem unnamed(List<String> folders) {
     return problem(
         Kind.UNNAMED_FOLDERS,
         List.of(),
-        "The object store has at least %s that nothing names."
+        "The object store has at least %s that no topic refers to."
             .formatted(count(folders.size(), "folder")),
-        "their topics neither exist nor are known to be deleted, as those created shortly before a restore or unknown to a recovered node",
+        "their topics do not exist and are not known to be deleted, such as topics created"
+            + " shortly before a restore or unknown to a recovered node",
         folders.stream().limit(SHOWN).map(folder -> new Evidence("folder", folder)).toList(),
-        "They may be the only copy; while a backup has their topic, 'millrace topic restore' brings it back. If they are not needed, delete them from the store; nothing else does.");
+        "They may be the only copy. While a backup contains their topic, 'millrace topic"
+            + " restore' restores it. If you do not need them, delete them from the store: they"
+            + " are never deleted automatically.");
   }
 
   /** A problem of this node, which also answers for the topics and partitions of these uploads. */

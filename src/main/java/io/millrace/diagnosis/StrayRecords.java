@@ -56,7 +56,7 @@ public final class StrayRecords implements ProblemSource {
                 : Kind.STRAY_FOLDERS,
             List.copyOf(subjects),
             Problem.SINCE_SEEN,
-            "Node %s has set %s of records aside, in %s."
+            "Node %s has %s of stray records, in %s."
                 .formatted(
                     node,
                     bytes(strays.stream().mapToLong(StrayDirectory::sizeBytes).sum()),
@@ -73,8 +73,9 @@ public final class StrayRecords implements ProblemSource {
                         + SHOWN
                         + " are listed; the others are in stray/, or move there once the disk has space. "
                     : "")
-                + "They may be the only copy. 'millrace log export' prints them. If they are not needed,"
-                + " delete their folders, also while the node runs.",
+                + "They may be the only copy. 'millrace log export' prints them. If you do"
+                + " not need them, delete their folders. That is safe while the node is"
+                + " running.",
             "millrace log export " + shown.get(0).path(),
             List.of(Resource.CLUSTER)));
   }
@@ -94,18 +95,20 @@ public final class StrayRecords implements ProblemSource {
   private static String cause(StrayDirectory.Reason reason) {
     return switch (reason) {
       case UNKNOWN ->
-          "The metadata neither assigns a partition to the node nor says that it was deleted or"
-              + " moved, so it may be an older copy; with the right metadata the partition returns.";
+          "The metadata does not assign a partition to this node, and does not record that it"
+              + " was deleted or moved. The metadata may be stale. With the current metadata, the"
+              + " partition is loaded again.";
       case CUT ->
-          "An unclean election, a power loss, an accepted loss or an older copy of a disk has cut"
-              + " records off a log.";
+          "A log was truncated after an unclean leader election, a power loss, an accepted data"
+              + " loss or a disk restored from a snapshot.";
       case UNCONFIRMED ->
-          "The leader lacked the node's last records after a crash or stop, or its replica moved"
-              + " away before a leader confirmed them. They may be the only copy of acknowledged records"
-              + " if another node has lost data too, as by a power loss or an older copy of its"
-              + " disk. If none has, you can delete them. While the node has the partition, they expire with the topic's retention.";
+          "The leader was missing the node's latest records after a crash or stop, or its"
+              + " replica moved away before a leader confirmed them. They may be the only copy of"
+              + " acknowledged records if another node has lost data too, for example through a"
+              + " power loss or a disk restored from a snapshot. If none has, you can delete"
+              + " them. While the node has the partition, they expire with the topic's retention.";
       case REPLACED ->
-          "A replica was copied again from a leader that may lack some of its records.";
+          "A replica was copied again from a leader that may be missing some of its records.";
     };
   }
 }

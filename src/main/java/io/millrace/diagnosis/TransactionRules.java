@@ -19,9 +19,8 @@ public final class TransactionRules {
   private static final int DELAYS = 10;
 
   static final String TODO =
-      "Start its producer again: one with the same transactional.id aborts the open transaction"
-          + " first. Otherwise it is aborted after its timeout. Nothing that was committed is"
-          + " lost.";
+      "Restart the producer with the same transactional.id, which aborts the open transaction."
+          + " Otherwise it is aborted when it times out. No committed records are lost.";
 
   private final long delayMs;
 
@@ -41,11 +40,13 @@ public final class TransactionRules {
         Kind.OPEN_TRANSACTION,
         List.of("partition " + topic + " " + partition.partition(), "topic " + topic),
         Problem.SINCE_SEEN,
-        "A transaction in partition %s of %s never ends; readers of committed records wait at offset %s."
+        ("A transaction is hanging in partition %s of %s. It blocks read_committed consumers at"
+                + " offset %s.")
             .formatted(partition.partition(), topic, startOffset),
-        "No coordinator knows it, so no timeout applies. Its state was lost, as by a forced recovery.",
+        "No coordinator knows the transaction, so it never times out. Its state was lost, for"
+            + " example in a forced recovery.",
         List.of(new Evidence("producer id", Long.toString(producerId))),
-        "Abort it, which hides its records in this partition from readers of committed records.",
+        "Abort it, which hides its records in this partition from read_committed consumers.",
         "kafka-transactions.sh --bootstrap-server HOST:PORT abort --topic %s --partition %s --start-offset %s"
             .formatted(topic, partition.partition(), startOffset),
         List.of(Resource.topic(topic)));
@@ -59,11 +60,14 @@ public final class TransactionRules {
         List.of(
             "partition " + topic + " " + partition.partition(), "topic " + topic, "link " + link),
         Problem.SINCE_SEEN,
-        "A transaction stays open in partition %s of mirror %s; readers of committed records wait at offset %s."
+        ("A transaction is still open in partition %s of mirror %s. It blocks read_committed"
+                + " consumers at offset %s.")
             .formatted(partition.partition(), topic, startOffset),
-        "It is open at the source of link %s, or its end is not copied yet.".formatted(link),
+        "It is open at the source of link %s, or its commit or abort marker is not copied yet."
+            .formatted(link),
         List.of(),
-        "End it at the source; a promotion waits for that. A failover aborts it here.",
+        "Commit or abort it at the source. A promotion waits for that, and a failover aborts it"
+            + " on this cluster.",
         "millrace link describe " + link,
         List.of(Resource.CLUSTER, Resource.topic(topic)));
   }
@@ -93,10 +97,9 @@ public final class TransactionRules {
             Kind.OPEN_TRANSACTION,
             subjects,
             transaction.startMs(),
-            "A transaction in %s has been open for %s; readers of committed records wait behind it."
+            "A transaction in %s has been open for %s. It blocks read_committed consumers."
                 .formatted(String.join(", ", topics), duration(ageMs)),
-            "The producer %s has begun it, and neither committed nor aborted it since."
-                .formatted(id),
+            "The producer %s started it and has not committed or aborted it.".formatted(id),
             List.of(
                 new Evidence("transactional id", id),
                 new Evidence("written to", count(transaction.partitions().size(), "partition")),

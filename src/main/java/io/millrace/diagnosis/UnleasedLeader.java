@@ -42,9 +42,11 @@ public record UnleasedLeader(NodeId self, Lease lease) implements ProblemSource 
         subjects,
         Problem.SINCE_SEEN,
         "Node %s has no lease, and does not serve the partitions that it leads.".formatted(self),
-        "It gets no answers from the controller, or cannot apply the metadata, as when its disk stalls.",
+        "The controller is not responding to it, or it cannot apply metadata, for example"
+            + " because its disk has stalled.",
         List.of(new Evidence("without a lease for", duration(lapsedMs))),
-        "Look at the end of its log, and at its disk. If it stays so, stop it: others lead the partitions that have another replica in sync.",
+        "Check its log and its disk. If the problem persists, stop the node. Partitions with"
+            + " another in-sync replica then fail over.",
         "millrace cluster nodes",
         List.of());
   }

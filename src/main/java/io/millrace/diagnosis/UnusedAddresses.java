@@ -90,17 +90,17 @@ public final class UnusedAddresses {
         Problem.Kind.ADVERTISED_ADDRESS,
         List.of("client " + client.peer()),
         answers.firstMs,
-        "Kafka clients at %s are told to connect to %s, and have neither read nor written there."
+        "Kafka clients at %s are told to connect to %s, but have not produced or consumed there."
             .formatted(client.peer(), answers.address),
-        "A client uses bootstrap.servers only to ask for the brokers' addresses, and may be unable"
-            + " to reach this one.",
+        "A client uses bootstrap.servers only to discover the brokers' addresses, and may be"
+            + " unable to reach this one.",
         List.of(
             new Evidence("listener", client.listener().isEmpty() ? "kafka.port" : name),
             new Evidence("times told", String.valueOf(answers.count))),
-        "Nothing, if they only look at topics. Otherwise put an address that they can reach into"
-            + " advertised.listeners, as "
+        "No action is needed if they only request metadata. Otherwise set advertised.listeners"
+            + " to an address that they can reach, such as "
             + name
-            + "://HOST:PORT. Clients in different networks need a listener each (listeners).",
+            + "://HOST:PORT. Each client network needs its own entry in listeners.",
         "millrace cluster nodes",
         List.of(Resource.CLUSTER));
   }

@@ -71,8 +71,8 @@ class ClusterCommandTest {
     // then
     assertThat(health.faults())
         .containsExactly(
-            "Node 1 is not heard of.",
-            "These nodes do not vote yet: [4].",
+            "Node 1 is down.",
+            "These nodes are not voters yet: [4].",
             "Partitions without a leader: 1.",
             "Under-replicated partitions: 5.",
             "disk-full:node 2.");
@@ -107,7 +107,8 @@ class ClusterCommandTest {
         new ClusterHealth(cluster, List.of(problem("no-controller:node 1", "warn")));
 
     // then
-    assertThat(health.warning()).contains("no-controller:node 1. All else is old or unknown.");
+    assertThat(health.warning())
+        .contains("no-controller:node 1. Other information may be stale or missing.");
     assertThat(health.faults()).containsExactly("no-controller:node 1.");
     assertThat(new ClusterHealth(cluster, List.of()).faults())
         .containsExactly("No controller is known.");

@@ -197,10 +197,10 @@ class HistoryAfterLossIT {
     recover();
     Files.writeString(bucket().resolve("owners/1"), "?");
     try (CommandBroker recovered = start("older")) {
-      awaitWhy(recovered, "neither read nor written", "the recovered metadata");
+      awaitWhy(recovered, "is offline", "the recovered metadata");
     }
     try (CommandBroker recovered = broker(folder.resolve("older"), folder.resolve("another"))) {
-      awaitWhy(recovered, "neither read nor written", "lacks the object owners/1");
+      awaitWhy(recovered, "is offline", "lacks the object owners/1");
     }
     Files.writeString(bucket().resolve("owners/1"), owner);
     try (CommandBroker recovered = start("older")) {
@@ -312,7 +312,7 @@ class HistoryAfterLossIT {
     try (CommandBroker restored = start("empty")) {
       assertThat(restored.done("cluster", "restore"))
           .contains("cannot be read: t-0 (1, first: the object", ".manifest is missing");
-      awaitWhy(restored, "neither read nor written", ".manifest is missing");
+      awaitWhy(restored, "is offline", ".manifest is missing");
       restored.deleting(
           "topic",
           "alter",

@@ -55,7 +55,7 @@ class EventLogTest {
         .containsExactly(
             "node 1 leads partition 0 of t",
             "t has retention.ms=60000, before: its default",
-            "node 2 is away");
+            "node 2 is down");
   }
 
   @Test
@@ -69,7 +69,7 @@ class EventLogTest {
     assertThat(log.newest(10))
         .filteredOn(event -> event.what().equals("node"))
         .extracting(ClusterEvent::text)
-        .containsExactly("node 2 is back", "node 2 is away", "node 2 is ready");
+        .containsExactly("node 2 is back", "node 2 is down", "node 2 is ready");
   }
 
   @Test

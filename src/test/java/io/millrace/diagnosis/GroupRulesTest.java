@@ -86,13 +86,13 @@ class GroupRulesTest {
 
     // then
     assertThat(problem.text())
-        .isEqualTo("Group delays is 30 min behind; 90,010 records are unread.");
+        .isEqualTo("Group delays is 30 min behind. Its lag is 90,010 records.");
     assertThat(problem.cause())
-        .isEqualTo("One of its 2 members is slow: b at ::1 has nearly all of the unread records.");
+        .isEqualTo("One of its 2 members is slow: b at ::1 accounts for nearly all of the lag.");
     assertThat(problem.evidence())
         .contains(
             new Problem.Evidence(
-                "kept in flights", "1 h: the first unread record is deleted in 30 min"));
+                "kept in flights", "1 h: the oldest unconsumed record expires in 30 min"));
     assertThat(problem.resources()).contains(Resource.group("delays"), Resource.topic("flights"));
   }
 
@@ -102,7 +102,7 @@ class GroupRulesTest {
     unread("a", 90_000, HOUR_MS / 2, DELAY_MS);
 
     // when // then
-    assertThat(examine("a").get(0).cause()).startsWith("a at ::1 has stopped");
+    assertThat(examine("a").get(0).cause()).startsWith("a at ::1 has stalled");
   }
 
   @Test
@@ -119,7 +119,8 @@ class GroupRulesTest {
     // then
     assertThat(problem.cause())
         .isEqualTo(
-            "a at ::1 is stuck in flights 2 at offset 7: it has not got further for 2 min, while it keeps up in 2 other partitions.");
+            "a at ::1 is stuck in flights 2 at offset 7: it has made no progress for 2 min, but"
+                + " keeps up in 2 other partitions.");
     assertThat(problem.evidence().get(0).record())
         .contains(new RecordOffset(TopicPartition.of("flights", 2), POSITION));
   }
@@ -131,7 +132,8 @@ class GroupRulesTest {
     unread("a", 60_000, HOUR_MS / 2, 4 * DELAY_MS);
 
     // when // then
-    assertThat(examine("a").get(0).cause()).endsWith("reads slower than records are written.");
+    assertThat(examine("a").get(0).cause())
+        .endsWith("consumes more slowly than records are produced.");
   }
 
   @Test
@@ -166,7 +168,7 @@ class GroupRulesTest {
 
     // then
     assertThat(problem.kind()).isEqualTo(Kind.NO_MEMBERS);
-    assertThat(problem.cause()).isEqualTo("Member a left. Since then it has no members.");
+    assertThat(problem.cause()).isEqualTo("Member a left. The group has been empty since then.");
   }
 
   @Test
@@ -183,8 +185,8 @@ class GroupRulesTest {
     // then
     assertThat(problem.cause())
         .isEqualTo(
-            "It reads committed records, and the transaction of fee-writer in flights is still"
-                + " open.");
+            "It consumes with read_committed, and the transaction of fee-writer in flights is"
+                + " still open.");
   }
 
   @Test
@@ -206,7 +208,8 @@ class GroupRulesTest {
     assertThat(early).isEmpty();
     assertThat(examine("a").get(0).text())
         .isEqualTo(
-            "Group delays waits for a transaction; 0 records are unread, and 2 records are held back by an open transaction.");
+            "Group delays is blocked by a transaction. Its lag is 0 records, and 2 records are"
+                + " held back by an open transaction.");
   }
 
   @Test
@@ -223,11 +226,11 @@ class GroupRulesTest {
 
     // then
     assertThat(reads.kind()).isEqualTo(Kind.NOT_COMMITTING);
-    assertThat(reads.todo()).endsWith("After a restart it reads 493 records again.");
+    assertThat(reads.todo()).endsWith("After a restart it will reprocess 493 records.");
     assertThat(examine("a").get(0).cause())
         .isEqualTo(
-            "a at ::1 has stopped: it is still a member, but has committed nothing for 30 s, nor"
-                + " asked for records.");
+            "a at ::1 has stalled: it is still a member, but has not committed for 30 s and is"
+                + " not fetching.");
   }
 
   @Test
@@ -238,7 +241,7 @@ class GroupRulesTest {
 
     // when // then
     assertThat(examine("a").get(0).cause())
-        .isEqualTo("a at ::1 is slowed down by its quota consumer_byte_rate.");
+        .isEqualTo("a at ::1 is throttled by its quota consumer_byte_rate.");
   }
 
   @Test

@@ -36,7 +36,7 @@ class LapsedLeaseTest {
 
     // then
     assertThat(problem.text())
-        .isEqualTo("No controller since 04:12 UTC; voters 2 and 3 are silent.");
+        .isEqualTo("No controller since 04:12 UTC; voters 2 and 3 are unreachable.");
     assertThat(problem.todo()).contains("millrace cluster recover --data DIR");
   }
 
@@ -47,7 +47,7 @@ class LapsedLeaseTest {
 
     // then
     assertThat(problem.text())
-        .isEqualTo("No lease from a controller since 04:12 UTC; voter 3 is silent.");
+        .isEqualTo("No lease from a controller since 04:12 UTC; voter 3 is unreachable.");
     assertThat(problem.todo()).doesNotContain("recover");
   }
 

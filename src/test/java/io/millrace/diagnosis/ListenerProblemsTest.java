@@ -17,8 +17,8 @@ class ListenerProblemsTest {
   @CsvSource({
     "KAFKA/lb/1, KAFKA/lb/1, both advertise lb:1",
     "BUS/a/7 KAFKA/localhost/1, BUS/b/7 KAFKA/localhost/2, on another host",
-    "KAFKA:IN/a/1 KAFKA:OUT/a/2, KAFKA/b/1, Node 2 lacks the listener OUT",
-    "KAFKA:IN/a/1, KAFKA:INSIDE/b/1, Node 2 lacks the listener IN"
+    "KAFKA:IN/a/1 KAFKA:OUT/a/2, KAFKA/b/1, Node 2 is missing the listener OUT",
+    "KAFKA:IN/a/1, KAFKA:INSIDE/b/1, Node 2 is missing the listener IN"
   })
   void shouldNameAnAddressThatCannotWork(String own, String other, String text) {
     assertThat(problems(own, other))

@@ -61,7 +61,7 @@ class MaintenanceTest {
     partition(nodes(4), nodes(4), nodes(), nodes());
     quorum(nodes(1), nodes(2));
     assertThat(objections(2, 1, 3, 4)).singleElement().asString().contains("voters are changing");
-    assertThat(notes("node 2")).containsExactly("Node 2 does not vote yet.");
+    assertThat(notes("node 2")).containsExactly("Node 2 is not a voter yet.");
 
     mark(3, false, true);
     mark(4, false, true);
@@ -78,7 +78,7 @@ class MaintenanceTest {
     assertThat(check(4, 1, 2, 3).objections(topic -> false))
         .singleElement()
         .asString()
-        .startsWith("1 partition would have no replica in sync. Waiting does not help");
+        .startsWith("1 partition would have no in-sync replica. Waiting does not help");
     assertThat(MoveProgress.of(moves(), topic -> false))
         .isEqualTo(new MoveProgress(1, 0, 0, List.of()));
   }
@@ -107,7 +107,7 @@ class MaintenanceTest {
   void shouldSayWhatAStuckDrainWaitsFor() {
     mark(3, false, true);
     mark(4, true, false);
-    assertThat(step()).isEqualTo("waiting -1 0: a running node that can take the replica");
+    assertThat(step()).isEqualTo("waiting -1 0: a running node that can host the replica");
 
     partition(nodes(1, 2, 4, 3), nodes(1, 2, 3), nodes(4), nodes(3));
 

@@ -33,7 +33,7 @@ class RebalanceLogTest {
     // then
     assertThat(problems).hasSize(1);
     assertThat(problems.get(0).text())
-        .isEqualTo("Group delays rebalances again and again: 9 times in 4 min.");
+        .isEqualTo("Group delays rebalances repeatedly: 9 times in 4 min.");
     assertThat(problems.get(0).cause())
         .isEqualTo("3 times, client a at ::1 left: consumer poll timeout has expired.");
     assertThat(problems.get(0).todo()).contains("max.poll.interval.ms");

@@ -101,22 +101,22 @@ class ReplicationRulesTest {
     assertThat(problems).extracting(Problem::kind).containsExactly(Kind.NODE_AWAY, Kind.NO_LEADER);
     assertThat(problems.get(1).text()).startsWith("Partition t 2 has no leader");
     assertThat(problems.get(1).cause())
-        .isEqualTo("All of its records are only on node 2, which is away.");
+        .isEqualTo("A complete copy of its records exists only on node 2, which is down.");
   }
 
   @Test
   void shouldSayWhyAReplicaIsMissingWhenAsked() {
     // when // then
     assertThat(examine(true, "partition t 1").get(1).cause())
-        .isEqualTo("Its other replica is on node 2, away now.");
-    assertThat(examine(false, "").get(0).cause()).startsWith("Its replica on node 2 lags");
+        .isEqualTo("Its other replica is on node 2, currently down.");
+    assertThat(examine(false, "").get(0).cause()).startsWith("Its replica on node 2 is lagging");
   }
 
   @Test
   void shouldFindAPartitionWhoseLeaderCannotUseItsLog() {
     // when // then
     assertThat(examine(false, "partition t 0", new PartitionId(TOPIC, 0)).get(0).text())
-        .isEqualTo("Partition t 0 can be neither read nor written: its leader cannot use its log.");
+        .isEqualTo("Partition t 0 is offline: its leader cannot use its log.");
   }
 
   @Test
@@ -127,7 +127,7 @@ class ReplicationRulesTest {
 
     // then
     assertThat(ofEmptied.cause())
-        .contains("only on node 1, and the data directory there is another");
+        .contains("only on node 1, whose data directory has been replaced");
     assertThat(List.of(ofEmptied.todo(), ofUnserved.todo()))
         .allSatisfy(todo -> assertThat(todo).contains("topic accept-loss t --partition 0"));
   }
@@ -176,9 +176,9 @@ class ReplicationRulesTest {
 
     // then
     assertThat(problem.cause())
-        .contains("last in sync on node 1", "on nodes 2, 3 may lack")
+        .contains("last in sync on node 1", "on nodes 2, 3 may be missing")
         .doesNotContain("only on");
-    assertThat(problem.todo()).contains("Start node 3", "goes on with the longest log");
+    assertThat(problem.todo()).contains("Start node 3", "continues with the longest log");
   }
 
   @Test
@@ -249,7 +249,7 @@ class ReplicationRulesTest {
     // then
     assertThat(problems).extracting(Problem::kind).containsExactly(Kind.NO_LEADER, Kind.NODE_AWAY);
     assertThat(problems.get(0).text())
-        .isEqualTo("56 partitions have no leader, and wait for node 2.");
+        .isEqualTo("56 partitions have no leader and are waiting for node 2.");
     assertThat(problems.get(0).command()).isEqualTo("millrace cluster accept-loss 2 --dry-run");
     assertThat(rules.examine("partition t 7"))
         .extracting(Problem::id)

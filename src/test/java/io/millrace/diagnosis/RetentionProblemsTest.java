@@ -28,7 +28,7 @@ class RetentionProblemsTest {
         .containsExactly("clock-ahead:node 2", "retention-differs:node 2");
     assertThat(problems.get(1).evidence())
         .containsExactly(
-            new Problem.Evidence("topic.defaults.retention.ms", "604800000 here, -1 counts"));
+            new Problem.Evidence("topic.defaults.retention.ms", "604800000 here, -1 applies"));
   }
 
   @Test

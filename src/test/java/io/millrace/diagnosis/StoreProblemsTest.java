@@ -81,7 +81,8 @@ class StoreProblemsTest {
     // then
     assertThat(problem.text())
         .isEqualTo(
-            "Node 1 has not uploaded 3.0 GB of 1 partition for up to 20 min, and its disk is full in about 2 h 10 min.");
+            "Node 1 has not uploaded 3.0 GB of 1 partition for up to 20 min, and its disk will"
+                + " be full in about 2 h 10 min.");
     assertThat(problem.cause()).isEqualTo("No space.");
     assertThat(problem.subjects()).contains("topic orders", "partition orders 2");
     assertThat(problems(status, ClusterImage.empty()).get(0).cause()).contains("does not own");
@@ -96,9 +97,12 @@ class StoreProblemsTest {
         .satisfiesExactly(
             late ->
                 assertThat(late)
-                    .startsWith("The newest backup lacks recent records of 1 partition."),
-            sweep -> assertThat(sweep).isEqualTo("Unused objects stay in the store. Denied."),
-            unnamed -> assertThat(unnamed).contains("at least 1 folder that nothing names"));
+                    .startsWith("The newest backup is missing recent records of 1 partition."),
+            sweep ->
+                assertThat(sweep)
+                    .isEqualTo(
+                        "Unused objects are not being deleted from the object store. Denied."),
+            unnamed -> assertThat(unnamed).contains("at least 1 folder that no topic refers to"));
   }
 
   @Test

@@ -60,7 +60,7 @@ final class StrayRecordsTest {
     assertThat(before).isEmpty();
     assertThat(problems).hasSize(1);
     assertThat(problems.get(0).subjects()).containsExactly("node 2", "topic orders");
-    assertThat(problems.get(0).cause()).contains("unclean election");
+    assertThat(problems.get(0).cause()).contains("unclean leader election");
     assertThat(problems.get(0).command()).isEqualTo("millrace log export /data/stray/a/orders-0");
   }
 

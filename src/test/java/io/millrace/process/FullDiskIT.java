@@ -91,7 +91,9 @@ final class FullDiskIT {
           .contains("disk is full: cannot write to full-0; nothing was written", "[DISK_FULL]");
       assertThat(why.out())
           .contains(
-              "The disk of node 0 is full", "Why: Most of what is on it", "is not Millrace's");
+              "The disk of node 0 is full",
+              "Why: Most of the used space",
+              "belongs to other programs");
       String advice = why.out().lines().filter(line -> line.startsWith("  df ")).findFirst().get();
       assertThat(exitCode("/bin/bash", "-c", advice)).isZero();
       assertThat(read.exitCode()).as(read.err()).isZero();

@@ -72,7 +72,7 @@ class RemovalJournalIT {
 
     // then
     String admin = "User:admin at 127.0.0.1 ";
-    String offsets = "Offsets 0 to 1 of partition 0 left the log";
+    String offsets = "Offsets 0 to 1 of partition 0 were removed from the log";
     assertThat(run("why topic gone").out())
         .contains(admin + "deleted the topic", offsets, "(topic-deleted)", "topic restore gone");
     assertThat(run("why topic short").out())

@@ -74,7 +74,8 @@ class RemovalJournalTest {
     start();
     assertThat(List.of(before, told(history())))
         .containsOnly(
-            "Offsets 0 to 49 of partition 0 left the log of node 1 (retention) and went to trash/.");
+            "Offsets 0 to 49 of partition 0 were removed from the log of node 1 (retention) and"
+                + " moved to trash/.");
     assertThat(journal.read("trash")).isEmpty();
   }
 
@@ -95,7 +96,7 @@ class RemovalJournalTest {
             "0 to 9 ",
             "User:ann set retention.ms=7.",
             "10 to 499 ",
-            "0 to 499 of partition 0 left the trash of node 1 (disk-full)");
+            "0 to 499 of partition 0 were removed from the trash of node 1 (disk-full)");
     assertThat(history().describe(false).toString()).contains("retention").doesNotContain("ann");
   }
 
@@ -115,7 +116,7 @@ class RemovalJournalTest {
     // then
     assertThat(told)
         .containsOnlyOnce("partition 0")
-        .contains("partition 1 left the log of node 2 (leader-start)");
+        .contains("partition 1 were removed from the log of node 2 (leader-start)");
   }
 
   @Test

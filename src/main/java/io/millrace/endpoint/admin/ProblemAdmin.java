@@ -219,7 +219,7 @@ public final class ProblemAdmin {
             || reports.byNode().values().stream().anyMatch(ProblemReport::truncated);
     String sentence =
         lapse
-            .map(found -> found.text() + " All else is old or unknown.")
+            .map(found -> found.text() + " Other information may be stale or missing.")
             .orElseGet(
                 () ->
                     sentence(problems) + (isCut ? " There are more problems than are shown." : ""));
@@ -254,7 +254,7 @@ public final class ProblemAdmin {
   private List<Entry> silentNodes(String about, Reports<ProblemReport> reports) {
     return reports.missing().stream()
         .filter(node -> services.image().broker(node).filter(BrokerImage::fenced).isEmpty())
-        .map(node -> Omissions.unknownNode(node, about, "It did not answer within a second."))
+        .map(node -> Omissions.unknownNode(node, about, "It did not respond within a second."))
         .map(problem -> Entry.of(problem.since(services.time().wallClockMs())))
         .toList();
   }
@@ -308,7 +308,7 @@ public final class ProblemAdmin {
   private static Finding nothing(String about) {
     String text =
         about.startsWith("client ")
-            ? "Nothing is known of a " + about + " that was refused or slowed down lately."
+            ? "There is no recent record of a " + about + " being rejected or throttled."
             : "Nothing is known to be wrong with " + about + ".";
     return new Finding("", "none", 0L, about, text, text, List.of(), "", "");
   }

@@ -58,12 +58,12 @@ final class TopicRemovals {
         "note",
         history.deletedMs().orElse(nowMs),
         "topic " + topic,
-        "There is no topic " + topic + " any more.",
+        "Topic " + topic + " no longer exists.",
         "It was deleted.",
         evidence(),
         isKept
             ? "If that was a mistake, restore it while the trash has its records."
-            : "No node that answered has its records in the trash. A backup may have them.",
+            : "No node that responded has its records in the trash. A backup may have them.",
         isKept ? "millrace topic restore " + topic : "");
   }
 
@@ -78,7 +78,7 @@ final class TopicRemovals {
         || (image != null && history.hasHiddenRecords(image.id().toString()))) {
       String restore = "millrace topic restore " + topic + " --as " + topic + "-restored";
       if (todo.isEmpty()) {
-        todo = "If a removal was a mistake, restore the records while the nodes still have them.";
+        todo = "If a deletion was a mistake, restore the records while the nodes still have them.";
         command = restore;
       } else {
         evidence.add(new Evidence("to undo a removal", restore));

@@ -59,7 +59,7 @@ final class GroupExaminer {
   private static final long LAG_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final String OUT_OF_TIME =
-      "An examination has less than a second, and that was not enough.";
+      "The examination exceeded its time limit, which is under a second.";
 
   private final DiagnosisEnvironment node;
   private final NodeSettings nodeSettings;
@@ -99,7 +99,7 @@ final class GroupExaminer {
     ErrorCode code = StreamException.of(cause).code();
     return code == ErrorCode.REQUEST_TIMED_OUT
         ? OUT_OF_TIME
-        : "A coordinator or a partition answered %s.".formatted(code);
+        : "A coordinator or a partition returned %s.".formatted(code);
   }
 
   /** Whether this node coordinates the group; for any thread. */

@@ -47,7 +47,7 @@ final class GroupLagMeters {
     this.isCoordinatedHere = isCoordinatedHere;
     metrics.gauges(
         "millrace.group.lag.records",
-        "Records that a group can read and has not committed.",
+        "Consumer lag: the readable records after a group's committed offsets.",
         () -> samples(lag -> DoubleStream.of((double) lag.records())));
     metrics.gauges(
         "millrace.group.lag.seconds",
@@ -63,11 +63,12 @@ final class GroupLagMeters {
         this::queueSamples);
     metrics.gauges(
         "millrace.group.lag.omitted",
-        "Lags without series, because of metrics.max.group.lags or of their group's id.",
+        "Lag series omitted because of metrics.max.group.lags or the group's id.",
         () -> shown.omitted());
     metrics.gauges(
         "millrace.group.lag.unknown",
-        "Groups whose lag was not found, since a partition did not answer or time ran out.",
+        "Groups whose lag is unknown, because a partition did not respond or the check timed"
+            + " out.",
         () -> shown.unknown());
   }
 

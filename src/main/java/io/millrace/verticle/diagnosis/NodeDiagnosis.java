@@ -119,7 +119,7 @@ public final class NodeDiagnosis {
   public void measure(Metrics metrics, Lease lease) {
     metrics.gauges(
         "millrace.disk.free.bytes",
-        "Space that the node can still use on the file system of its data directory.",
+        "Available space on the file system of the data directory.",
         () -> ofDisk(File::getUsableSpace));
     metrics.gauges(
         "millrace.disk.total.bytes",
@@ -327,8 +327,7 @@ public final class NodeDiagnosis {
 
   private Problem unknownSelf(Throwable cause) {
     LOG.warn("cannot examine this node: {}", cause.toString());
-    return Omissions.unknownNode(
-        node.self(), "", "It could not examine itself; its log has the error.");
+    return Omissions.unknownNode(node.self(), "", "Its self-check failed. Its log has the error.");
   }
 
   private Future<GroupReport> groups() {

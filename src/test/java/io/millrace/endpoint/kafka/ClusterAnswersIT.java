@@ -181,15 +181,18 @@ final class ClusterAnswersIT {
     // then
     KafkaCluster.until(
         "its absence is noticed",
-        () -> why(controller, "node+" + gone).getString("text").contains("is away"));
+        () -> why(controller, "node+" + gone).getString("text").contains("is down"));
     KafkaCluster.until(
         "its partition has lost its leader",
         () ->
             why(controller, "partition+alone+0")
                 .getString("cause")
-                .equals("All of its records are only on node " + gone + ", which is away."));
+                .equals(
+                    "A complete copy of its records exists only on node "
+                        + gone
+                        + ", which is down."));
     assertThat(why(controller, "partition+pair+0").getString("cause"))
-        .isEqualTo("Its other replica is on node " + gone + ", away now.");
+        .isEqualTo("Its other replica is on node " + gone + ", currently down.");
     assertThat(get(controller, "/v1/problems").getJsonArray("missing")).containsExactly(gone);
     KafkaCluster.until(
         "the lag in the lost partition is unknown, and the others have moved",

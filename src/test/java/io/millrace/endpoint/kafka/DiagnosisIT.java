@@ -206,7 +206,7 @@ class DiagnosisIT {
       // Answers are kept for a while; another look sees what has not moved.
       KafkaCluster.until(
           "it is known to have stopped",
-          () -> get("/v1/problems").encode().matches(".*slow at .*has stopped.*"));
+          () -> get("/v1/problems").encode().matches(".*slow at .*has stalled.*"));
       assertThat(get("/v1/problems").getString("sentence"))
           .startsWith("Every partition is served.");
     }
@@ -261,7 +261,8 @@ class DiagnosisIT {
 
     // then
     KafkaCluster.until(
-        "it has left", () -> why("group of-crews").matches("Member last-.* left.*has no members."));
+        "it has left",
+        () -> why("group of-crews").matches("Member last-.* left.*has been empty since then."));
     assertThat(get("/v1/events").encode()).contains("of-crews: member last-");
   }
 
@@ -416,9 +417,10 @@ class DiagnosisIT {
         assertThat(group.getString("lag")).isEqualTo("40");
         assertThat(group.getString("behindTransaction")).isEqualTo("25");
       }
-      String lag = "40 records are unread, and 25 records are held back by an open transaction.";
+      String lag = "Its lag is 40 records, and 25 records are held back by an open transaction.";
       KafkaCluster.until(
-          "the problems have it", () -> get("/v1/problems").encode().contains("of-seats; " + lag));
+          "the problems have it",
+          () -> get("/v1/problems").encode().contains("of-seats has no active consumers. " + lag));
       assertThat(why).contains(lag);
       String labels = "{group=\"of-seats\",topic=\"seats\"}";
       KafkaCluster.until(
@@ -554,7 +556,7 @@ class DiagnosisIT {
             KafkaBroker.await(producer.send(new ProducerRecord<>("bags", "1")));
             consumer.poll(Duration.ofMillis(50));
             return why("group of-bags")
-                .matches("Client forgetful at 127.0.0.1 has committed nothing for .*");
+                .matches("Client forgetful at 127.0.0.1 has not committed for .*");
           });
     }
   }
@@ -600,16 +602,17 @@ class DiagnosisIT {
         admin
             .deleteRecords(Map.of(new TopicPartition("meals", 0), RecordsToDelete.beforeOffset(4)))
             .all());
-    String before = awaitText("were deleted", () -> why("group of-meals"));
+    String before = awaitText("deleted them", () -> why("group of-meals"));
     try (KafkaConsumer<String, String> consumer = consumer("late", "meals")) {
       readOne(consumer);
     }
 
     // then
-    assertThat(before).startsWith("They were deleted before it read them");
+    assertThat(before)
+        .startsWith("Retention or a user deleted them before the group consumed them");
     assertThat(why("client late"))
         .isEqualTo(
-            "3 records of partition 0 had been deleted before it asked for them, at offset 1.");
+            "3 records of partition 0 had been deleted before it fetched them, at offset 1.");
     KafkaCluster.until(
         "it is among the problems",
         () -> get("/v1/problems").encode().contains("Group of-meals has missed 3 records"));
@@ -653,9 +656,9 @@ class DiagnosisIT {
 
     // then
     assertThat(explain(with(login, "why", "topic", "salaries")))
-        .contains("User bob may not", "topic salaries", "No ACL allows it.");
+        .contains("User bob is not authorized to", "topic salaries", "No ACL allows it.");
     assertThat(explain(with(login, "why", "client", "bob")))
-        .contains("Wrong user name or password. There is a user bob, so it is the password.");
+        .contains("Wrong user name or password. User bob exists, so the password is wrong.");
   }
 
   private static List<String> with(List<String> options, String... words) {

@@ -315,7 +315,7 @@ class KafkaClusterIT {
     assertThat(http("GET", "/v1/cluster/moves", "").encode()).contains("node 1 to catch up");
     CommandResult stop = TerminalRun.result("cluster", "can-stop", "" + from, "-b", tcp);
     assertThat(stop.exitCode()).isEqualTo(5);
-    assertThat(stop.out()).contains("do not stop node " + from, "would have no replica in sync");
+    assertThat(stop.out()).contains("do not stop node " + from, "would have no in-sync replica");
     assertThat(http("GET", "/v1/cluster/brokers/" + from + "/can-stop", "").getBoolean("canStop"))
         .isFalse();
   }

@@ -70,7 +70,7 @@ final class KafkaLimitsIT {
   void shouldRefuseABatchThatIsOrBecomesTooLargeForTheNode() throws Exception {
     // when // then
     assertThat(produce(Compression.NONE, 11 << 20)).isEqualTo(Errors.MESSAGE_TOO_LARGE);
-    awaitWhy("refuses records of client raw", "raise socket.request.max.bytes");
+    awaitWhy("rejects records from client raw", "raise socket.request.max.bytes");
     assertThat(produce(Compression.gzip().build(), 11 << 20)).isEqualTo(Errors.MESSAGE_TOO_LARGE);
   }
 

@@ -49,7 +49,7 @@ class DescribeProblemsTest {
 
     // then
     assertThat(described.getString("sentence"))
-        .isEqualTo("Every partition is served. A group falls behind, a group has no members.");
+        .isEqualTo("Every partition is served. A group is lagging, a group has no members.");
     assertThat(described.getJsonArray("problems").stream().map(JsonObject.class::cast))
         .extracting(problem -> problem.getString("id") + " " + problem.getString("sinceMs"))
         .containsExactly("GROUP_BEHIND 5", "NO_MEMBERS 7");
@@ -94,7 +94,7 @@ class DescribeProblemsTest {
     // then
     assertThat(described.getString("sentence"))
         .contains("controller since")
-        .endsWith("All else is old or unknown.");
+        .endsWith("Other information may be stale or missing.");
     assertThat(first(described).getString("id")).isEqualTo("no-controller:node 5");
   }
 
@@ -107,7 +107,7 @@ class DescribeProblemsTest {
     // then
     assertThat(described.getString("sentence"))
         .isEqualTo("Every partition has a leader. A node was not examined.");
-    assertThat(first(described).getString("text")).isEqualTo("The state of node 2 is not known.");
+    assertThat(first(described).getString("text")).isEqualTo("The state of node 2 is unknown.");
   }
 
   @Test
@@ -124,7 +124,7 @@ class DescribeProblemsTest {
     // then
     assertThat(first(described).getString("id")).isEqualTo("GROUP_BEHIND");
     assertThat(first(described).getJsonArray("evidence").getJsonObject(1).getString("value"))
-        .isEqualTo("The state of node 2 is not known.");
+        .isEqualTo("The state of node 2 is unknown.");
   }
 
   @Test
@@ -149,6 +149,6 @@ class DescribeProblemsTest {
 
     // then
     assertThat(described.getString("sentence"))
-        .isEqualTo("Every partition has a leader. A leader has no lease and does not serve.");
+        .isEqualTo("Every partition has a leader. A leader has no lease and is unavailable.");
   }
 }
