@@ -1,13 +1,13 @@
-# Settings of a Millrace broker. Every setting is here, commented out, with its default: take the
-# '#' before a line away and change the value. A key may also be written nested (http: {port: 8080}).
+# Settings of a Millrace broker. Every setting is listed with its default. To change one, uncomment
+# its line and edit the value. Keys may also be nested (http: {port: 8080}).
 #
-# What counts, strongest first: --set key=value, the environment (MILLRACE_HTTP_PORT for
+# Precedence, highest first: --set key=value, the environment (MILLRACE_HTTP_PORT for
 # http.port), this file (--config FILE), the default. A setting that is marked 'live' can also be
-# changed with 'millrace config set' while the broker runs; that value wins over all of these.
+# changed with 'millrace config set' while the broker runs; that value overrides all of these.
 
 # ---- The node ----
 
-# The id of this node in its cluster; -1 takes that of a lost node with the same cluster.host and cluster.bus.port, or else a free one. [int, -1 to 2147483647]
+# The id of this node; -1 reuses the id of a lost node with the same cluster.host and cluster.bus.port, or else picks a free one. [int, -1 to 2147483647]
 #node.id: -1
 
 # The directory of all data on this node. [string, any text]
@@ -25,7 +25,7 @@
 # Number of threads that open and recover partitions at start. [int, 1 to 256]
 #num.recovery.threads.per.data.dir: 2
 
-# Memory for topics, groups, offsets, transactional ids and schemas; more is refused. 0 for 1/2 of the heap. [long, bytes, 0 or more]
+# Memory for topics, groups, offsets, transactional ids and schemas; more is rejected. 0 for 1/2 of the heap. [long, bytes, 0 or more]
 #state.memory.bytes: 0
 
 # Memory for the key indexes of all replicas, 32 to 64 bytes a key, within state.memory.bytes. 0 for 1/4 of the heap. [long, bytes, 0 or more]
@@ -37,16 +37,16 @@
 # Memory for responses waiting to be sent, shared by all connections; 0 for 1/4 of direct memory, at least 32 MiB. [long, bytes, 0 or more]
 #response.memory.bytes: 0
 
-# Maximum number of requests queued for one shard; more are answered THROTTLED. [int, 1 to 2147483647]
+# Maximum number of requests queued for one shard; more fail with THROTTLED. [int, 1 to 2147483647]
 #shard.queue.messages: 10000
 
-# Maximum size of requests queued for one shard; more are answered THROTTLED. [long, bytes, 1024 or more]
+# Maximum size of requests queued for one shard; more fail with THROTTLED. [long, bytes, 1024 or more]
 #shard.queue.bytes: 134217728
 
-# Maximum number of fetches waiting for records at one shard; more are answered THROTTLED. [int, 1 to 2147483647]
+# Maximum number of fetches waiting for records at one shard; more fail with THROTTLED. [int, 1 to 2147483647]
 #shard.waiting.fetches: 100000
 
-# Maximum number of batches of one partition waiting for acknowledgement; more are answered THROTTLED. [int, 1 to 2147483647]
+# Maximum number of batches of one partition waiting for acknowledgement; more fail with THROTTLED. [int, 1 to 2147483647]
 #partition.pending.acks: 10000
 
 # Interval at which request deadlines are checked; a timeout can be late by this much. [int, ms, 1 to 1000]
@@ -55,19 +55,19 @@
 # How long a fetch may take to read the available records after its wait time is over. [int, ms, 1 to 60000]
 #fetch.grace.ms: 2000
 
-# Timeout of a request that does not give one itself. [int, ms, 100 to 2147483647]
+# Default timeout for requests that do not specify one. [int, ms, 100 to 2147483647]
 #request.timeout.ms: 30000
 
-# How long a start may make no progress before it fails. Waiting for other nodes never fails. [int, ms, 1000 to 2147483647]
+# Startup fails after this long without progress. Waiting for other nodes never times out. [int, ms, 1000 to 2147483647]
 #start.stall.timeout.ms: 300000
 
-# How long requests in flight may still take after SIGTERM. [int, ms, 0 to 3600000]
+# Grace period for in-flight requests after SIGTERM. [int, ms, 0 to 3600000]
 #shutdown.timeout.ms: 10000
 
 # Default number of partitions of a new topic. [int, 1 to 100000; live]
 #num.partitions: 1
 
-# Whether a topic that a Kafka client asks for is created if it does not exist. [boolean, true or false; live]
+# Whether a topic is created automatically when a Kafka client requests one that does not exist. [boolean, true or false; live]
 #auto.create.topics.enable: true
 
 # Whether topics can be deleted. [boolean, true or false; live]
@@ -76,31 +76,31 @@
 # Maximum number of partitions of a topic. [int, 1 to 100000; live]
 #max.partitions.per.topic: 10000
 
-# Maximum number of partitions of all topics; creating more is refused. [int, 1 to 1000000; live]
+# Maximum total number of partitions across all topics. [int, 1 to 1000000; live]
 #max.partitions: 100000
 
-# Maximum number of metadata changes waiting to be committed; more are answered THROTTLED. [int, 1 to 1000000]
+# Maximum number of metadata changes waiting to be committed; more fail with THROTTLED. [int, 1 to 1000000]
 #metadata.pending.max: 1000
 
 # Number of committed metadata records after which a snapshot replaces them. [int, 1 to 10000000]
 #metadata.snapshot.records: 2000
 
-# Maximum number of topics with metrics of their own; the others share one set. [int, 0 to 1000000]
+# Maximum number of topics with per-topic metrics; the others share one set. [int, 0 to 1000000]
 #metrics.max.topics: 1000
 
-# Maximum number of counters, gauges and timers, apart from the lags of groups. [int, 1000 to 10000000]
+# Maximum number of counters, gauges and timers, excluding consumer lag. [int, 1000 to 10000000]
 #metrics.max.meters: 50000
 
-# Maximum number of lags, each of a group in a topic, in a node's metrics; the oldest are kept. With 0 none is looked up. [int, 0 to 100000]
+# Maximum number of consumer lag series (one per group and topic) on a node; the oldest lags are kept. 0 to disable. [int, 0 to 100000]
 #metrics.max.group.lags: 2000
 
-# Pause between two look-ups of the groups' lags for the metrics. [int, ms, 100 to 300000]
+# Interval between updates of the consumer lag metrics. [int, ms, 100 to 300000]
 #metrics.group.interval.ms: 15000
 
-# Ignores values of 'config set' that may differ between nodes, for operators whom max.connections has locked out. [boolean, true or false]
+# Ignores dynamic settings ('config set') that may differ between nodes, for operators locked out by max.connections. [boolean, true or false]
 #stored.settings.ignore: false
 
-# Reads KAFKA_* variables and uses volumes as Kafka's images do; the image turns it on. [boolean, true or false]
+# Reads KAFKA_* variables and uses volumes as Kafka's images do; enabled in the container image. [boolean, true or false]
 #kafka.variables.enable: false
 
 # How long groups may lag and replicas be out of sync before that is reported as a problem; transactions may be open ten times as long. [int, ms, 0 to 3600000]
@@ -129,10 +129,10 @@
 # Size above which the controller commits a change of many partitions in parts; a part has at least one partition. [int, bytes, 1 to 524288]
 #metadata.raft.batch.bytes: 524288
 
-# How long a voter waits for absent voters after its start, before it helps to elect a controller. [int, ms, 0 to 2147483647]
+# How long a voter waits at startup for voters that are down, before it takes part in a controller election. [int, ms, 0 to 2147483647]
 #metadata.raft.voter.wait.ms: 5000
 
-# Whether a node whose data directory is a copy goes on without absent voters or its object store; what only they have is then lost. [boolean, true or false]
+# Whether a node with a copied data directory continues without unreachable voters or its object store; data only they have is lost. [boolean, true or false]
 #metadata.raft.trust.copy: false
 
 # ---- Listeners and connections ----
@@ -170,7 +170,7 @@
 # PEM file with the certificate's private key (PKCS 8, not encrypted). [string, any text]
 #tls.key.file: ""
 
-# PEM file with a second certificate chain, for clients that ask for one of its names. [string, any text]
+# PEM file with a second certificate chain, for clients that request one of its names (SNI). [string, any text]
 #tls.sni.certificate.file: ""
 
 # PEM file with the private key of tls.sni.certificate.file. [string, any text]
@@ -179,7 +179,7 @@
 # PEM file with the certificate authorities for client certificates. [string, any text]
 #tls.client.ca.file: ""
 
-# requested: clients with a certificate signed by tls.client.ca.file need not log in; required: others cannot connect. [choice, one of none, requested, required]
+# Mutual TLS (mTLS). requested: a certificate signed by tls.client.ca.file authenticates a client; required: others cannot connect. [choice, one of none, requested, required]
 #tls.client.auth: none
 
 # The enabled TLS versions. [list, comma-separated]
@@ -188,16 +188,16 @@
 # Implementation of TLS; auto is BoringSSL where it loads and peers need no certificate, else the JDK's. [choice, one of auto, boringssl, jdk]
 #tls.engine: auto
 
-# Allows listening on addresses beyond this machine without TLS and client authentication. [boolean, true or false]
+# Allows listening on non-loopback addresses without TLS and client authentication. [boolean, true or false]
 #insecure.allow: false
 
 # Accepted Host headers in addition to loopback addresses; name or name:port. [list, comma-separated]
 #http.allowed.hosts: ""
 
-# Accepts every Host without a dot, such as a Compose service; the image turns it on. [boolean, true or false]
+# Accepts any Host header without a dot, such as a Compose service name; enabled in the container image. [boolean, true or false]
 #http.dotless.hosts.allow: false
 
-# Accepted origins of web pages in addition to this host's own, such as https://example.org. [list, comma-separated]
+# Allowed origins of web pages (CORS) in addition to this host's own, such as https://example.org. [list, comma-separated]
 #http.allowed.origins: ""
 
 # Addresses or CIDR ranges of reverse proxies whose X-Forwarded-For and X-Forwarded-Proto are trusted. [list, comma-separated]
@@ -206,31 +206,31 @@
 # Maximum number of open connections. [int, 1 to 2147483647; live]
 #max.connections: 20000
 
-# Maximum number of open connections from one address; unless it is set, Kafka connections count only while they have to authenticate. [int, 1 to 2147483647; live]
+# Maximum number of connections per IP address; if not set, Kafka connections count only while authentication is pending. [int, 1 to 2147483647; live]
 #max.connections.per.ip: 256
 
-# Exceptions from max.connections.per.ip, as address:number (the last colon counts). [list, comma-separated; live]
+# Per-address overrides of max.connections.per.ip, as address:number (split at the last colon). [list, comma-separated; live]
 #max.connections.per.ip.overrides: "127.0.0.1:20000,::1:20000"
 
-# A new connection must complete its handshake within this time; Kafka clients that need not authenticate may stay silent. [int, ms, 100 to 3600000]
+# Timeout for the handshake of a new connection; Kafka clients that need no authentication may stay idle. [int, ms, 100 to 3600000]
 #handshake.timeout.ms: 10000
 
 # Largest frame accepted before the handshake is complete. [int, bytes, 256 to 16777216]
 #handshake.max.bytes: 65536
 
-# A connection that receives nothing for this long is closed. [long, ms, 1000 or more]
+# Idle timeout: a connection that receives nothing for this long is closed. [long, ms, 1000 or more]
 #connections.max.idle.ms: 600000
 
 # Maximum size of a frame or HTTP body; if it is set, also the default of kafka.request.max.bytes. [int, bytes, 1024 to 1073741824]
 #socket.request.max.bytes: 8388608
 
-# A frame must be received completely within this time after its length. [int, ms, 100 to 3600000]
+# Timeout for receiving the rest of a frame after its length prefix. [int, ms, 100 to 3600000]
 #socket.request.receive.timeout.ms: 120000
 
-# Maximum size of unanswered requests of one connection; beyond it nothing more is read from it. [long, bytes, 1024 or more]
+# Maximum size of in-flight requests per connection; at the limit, the broker stops reading from it. [long, bytes, 1024 or more]
 #connection.inflight.bytes: 16777216
 
-# Unsent responses of one connection, beyond which no more records are added; beyond twice as much, no more requests are read. [long, bytes, 1024 or more]
+# Maximum size of unsent responses per connection. At the limit, record delivery pauses; at twice the limit, reading requests does. [long, bytes, 1024 or more]
 #connection.outstanding.bytes: 4194304
 
 # Maximum number of connections waiting to be accepted. [int, 1 to 65535]
@@ -248,39 +248,39 @@
 # Maximum length of the first line of an HTTP request. [int, bytes, 512 to 1048576]
 #http.max.line.bytes: 8192
 
-# Address of traces for links in the console, such as https://traces.example.org/trace/{traceId}; empty for no links. [string, any text]
+# URL template for trace links in the console, such as https://traces.example.org/trace/{traceId}; empty for no links. [string, any text]
 #console.trace.url: ""
 
 # ---- Access control ----
 
-# open: all may do everything. report: also logs what ACLs refuse. enforce: clients log in and ACLs hold; see admin.properties in data.dir. [choice, one of open, report, enforce]
+# open: no access control. report: logs what ACLs would deny. enforce: requires authentication and ACLs; see admin.properties in data.dir. [choice, one of open, report, enforce]
 #security.mode: open
 
-# Gives the user admin a new password at this start, for operators who are locked out. [boolean, true or false]
+# Resets the password of the user admin at startup, for operators who are locked out. [boolean, true or false]
 #security.admin.reset: false
 
-# File with the password that admin gets at each start; empty for a random one, once. [string, any text]
+# File with the admin password, applied at every startup; if empty, a random password is generated once. [string, any text]
 #security.admin.password.file: ""
 
-# Users who may do everything, besides the admins: User:alice;Group:ops. [string, any text]
+# Users with all permissions, in addition to the admins: User:alice;Group:ops. [string, any text]
 #super.users: ""
 
-# Whether everyone may use topics, groups and transactional ids without any ACL. [boolean, true or false]
+# Whether all users may access topics, groups and transactional ids that have no ACLs. [boolean, true or false]
 #allow.everyone.if.no.acl.found: false
 
-# How the distinguished name in a client's certificate becomes the user's name. [string, any text]
+# Rules that map the distinguished name of a client certificate to a user name. [string, any text]
 #ssl.principal.mapping.rules: "DEFAULT"
 
-# Where the keys of the issuer of tokens are: an https, http or file URL. [string, any text]
+# URL of the OAuth token issuer's signing keys (JWKS): https, http or file. [string, any text]
 #sasl.oauthbearer.jwks.endpoint.url: ""
 
-# How often the keys of tokens are fetched again; also when a token has a new one. [long, ms, 10000 or more]
+# Refresh interval of the JWKS; it is also refreshed when a token has an unknown key. [long, ms, 10000 or more]
 #sasl.oauthbearer.jwks.endpoint.refresh.ms: 3600000
 
-# PEM file of the authorities that are trusted for that URL; empty for the JDK's. [string, any text]
+# PEM file with the trusted certificate authorities for the JWKS URL; empty for the JDK's. [string, any text]
 #sasl.oauthbearer.jwks.endpoint.ca.file: ""
 
-# File of a bearer token for that URL, which is read for each fetch. [string, any text]
+# File with a bearer token for the JWKS URL; it is read for each request. [string, any text]
 #sasl.oauthbearer.jwks.endpoint.token.file: ""
 
 # Only tokens of this issuer are accepted (claim iss). [string, any text]
@@ -292,63 +292,63 @@
 # Only tokens signed by one of these algorithms are accepted. [list, comma-separated]
 #sasl.oauthbearer.expected.algorithms: "RS256,PS256,ES256"
 
-# The claim of tokens that has the user's name. [string, any text]
+# Token claim that contains the user name. [string, any text]
 #sasl.oauthbearer.sub.claim.name: "sub"
 
-# The claim of tokens that has the audience; client_id in Cognito's access tokens. [string, any text]
+# Token claim that contains the audience; client_id in Cognito's access tokens. [string, any text]
 #sasl.oauthbearer.aud.claim.name: "aud"
 
-# Put before the user's name in a token, such as sso:, to keep it apart from others. [string, any text]
+# Prefix for user names from tokens, such as sso:, to distinguish them from other users. [string, any text]
 #sasl.oauthbearer.user.prefix: ""
 
-# The claims of tokens that have groups or roles, such as realm_access.roles. [list, comma-separated]
+# Token claims that contain groups or roles, such as realm_access.roles. [list, comma-separated]
 #sasl.oauthbearer.groups.claim.names: ""
 
-# What is between the groups in a claim that is a string and not a list. [choice, one of none, comma, space]
+# Delimiter between groups in a claim that is a string instead of a list. [choice, one of none, comma, space]
 #sasl.oauthbearer.groups.claim.separator: none
 
-# Whether a token that lacks one of these claims is refused. [boolean, true or false]
+# Whether a token is rejected if one of the group claims is missing. [boolean, true or false]
 #sasl.oauthbearer.groups.claim.required: false
 
-# Put before each group in a token, to keep it apart from those of other issuers. [string, any text]
+# Prefix for groups from tokens, to distinguish them from those of other issuers. [string, any text]
 #sasl.oauthbearer.groups.prefix: ""
 
-# Maximum number of groups in a token; one with more is refused. [int, 1 to 2000]
+# Maximum number of groups in a token; one with more is rejected. [int, 1 to 2000]
 #sasl.oauthbearer.groups.max: 200
 
-# YAML file of more issuers: for each a name with its sasl.oauthbearer settings. [string, any text]
+# YAML file with additional issuers, each with a name and its sasl.oauthbearer settings. [string, any text]
 #sasl.oauthbearer.issuers.file: ""
 
-# How much the issuer's clock may differ from this node's. [int, 0 to 3600]
+# Allowed clock skew between the token issuer and this node. [int, 0 to 3600]
 #sasl.oauthbearer.clock.skew.seconds: 30
 
-# Writes log-ins, refusals, changes, and who reads and writes what, to audit/audit.log in data.dir. [boolean, true or false]
+# Logs authentication, denied requests, changes, and read and write access to audit/audit.log in data.dir. [boolean, true or false]
 #audit.enable: false
 
 # With audit.enable, writes the audit log to standard output in place of files. [boolean, true or false]
 #audit.stdout: false
 
-# Size at which another file of the audit log is begun. [long, bytes, 1024 or more]
+# Size at which the audit log rolls to a new file. [long, bytes, 1024 or more]
 #audit.file.bytes: 10485760
 
 # Maximum number of files of the audit log; the oldest is deleted. [int, 1 to 10000]
 #audit.files.max: 10
 
-# Maximum number of events waiting for the audit log; more are only counted. [int, 1 to 10000000]
+# Maximum number of events queued for the audit log; further events are dropped and counted. [int, 1 to 10000000]
 #audit.queue.events: 10000
 
 # ---- The cluster ----
 
-# Name of the cluster for people, which the console shows; the same on all nodes. [string, any text]
+# Display name of the cluster in the console. Use the same value on all nodes. [string, any text]
 #cluster.name: ""
 
-# host:port of the discovery ports of some or all nodes, with or without this one; empty for a single-node cluster. [list, comma-separated]
+# Discovery addresses (host:port) of some or all nodes, which may include this one; empty for a single-node cluster. [list, comma-separated]
 #cluster.seeds: ""
 
 # Whether this node creates a new cluster, without waiting for seeds that are down, if its data directory is empty. [boolean, true or false]
 #cluster.bootstrap: false
 
-# How long an empty node waits to be found by a running cluster before it creates one, if no other seed can tell it of one. [int, ms, 0 to 3600000]
+# How long an empty node waits to be discovered by a running cluster before it creates one, if no other seed knows of a cluster. [int, ms, 0 to 3600000]
 #cluster.found.wait.ms: 15000
 
 # Address at which other nodes reach this one; both cluster ports listen only there. [string, any text]
@@ -360,10 +360,10 @@
 # Port for messages from other nodes; 0 for any free port. [int, 0 to 65535]
 #cluster.bus.port: 7801
 
-# Confirms that only this cluster's nodes can reach cluster.host. Required beyond loopback: discovery has no TLS and no passwords. [boolean, true or false]
+# Confirms that only this cluster's nodes can reach cluster.host. Required beyond loopback: discovery has no TLS and no authentication. [boolean, true or false]
 #cluster.private.network: false
 
-# PEM file with this node's certificate; its common name is node.id. With key and ca it enables mutual TLS between nodes. [string, any text]
+# PEM file with this node's certificate; its common name is node.id. With key and ca it enables mutual TLS (mTLS) between nodes. [string, any text]
 #cluster.tls.certificate: ""
 
 # PEM file with the private key of cluster.tls.certificate. [string, any text]
@@ -372,21 +372,21 @@
 # PEM file with the certificate authority that signs the certificates of this cluster's nodes, and no others. [string, any text]
 #cluster.tls.ca: ""
 
-# Maximum size of messages to one other node not yet written to its connection; more are refused and sent again later. [long, bytes, 65536 or more]
+# Maximum size of the send queue to each other node; further messages are rejected and retried. [long, bytes, 65536 or more]
 #bus.peer.inflight.bytes: 1048576
 
-# Maximum size of a message from another node; a larger one closes its connection unread. [int, bytes, 1048576 to 2147483647]
+# Maximum size of a message from another node; a larger one closes the connection. [int, bytes, 1048576 to 2147483647]
 #cluster.frame.max.bytes: 134217728
 
 # ---- The Kafka protocol ----
 
-# The ports for Kafka clients, as NAME://host:port with commas; replaces kafka.host, kafka.port and kafka.tls.enable. [string, any text]
+# Comma-separated Kafka listeners, as NAME://host:port; replaces kafka.host, kafka.port and kafka.tls.enable. [string, any text]
 #listeners: ""
 
-# The protocol of each of listeners, as NAME:PROTOCOL with commas: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. [string, any text]
+# Security protocol of each listener, as comma-separated NAME:PROTOCOL: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. [string, any text]
 #listener.security.protocol.map: ""
 
-# NAME://host:port that the Kafka clients of each listener are told to connect to; empty for the address that each client used. [string, any text]
+# Address that each listener advertises to Kafka clients, as NAME://host:port; empty for the address that the client used. [string, any text]
 #advertised.listeners: ""
 
 # The replica that Kafka consumers read from (KIP-392): empty for the leader, org.apache.kafka.common.replica.RackAwareReplicaSelector. [string, any text]
@@ -401,10 +401,10 @@
 # Maximum number of partitions in all fetch sessions; beyond it no new sessions are created. [int, 0 to 2147483647]
 #max.incremental.fetch.session.cache.partitions: 1000000
 
-# Maximum number of unanswered Kafka requests of one connection; beyond it nothing more is read from it. [int, 1 to 100000]
+# Maximum number of in-flight Kafka requests per connection; at the limit, the broker stops reading from it. [int, 1 to 100000]
 #connection.inflight.requests: 100
 
-# Kafka clients that logged in must do so again on their open connection within this time, or are disconnected (KIP-368); 0 for never. [long, ms, 0 or more]
+# Time within which Kafka clients must re-authenticate on an open connection, or be disconnected (KIP-368); 0 to disable. [long, ms, 0 or more]
 #connections.max.reauth.ms: 0
 
 # Maximum size of a Kafka request; auto: socket.request.max.bytes if that is set, else up to 100 MiB, as request.memory.bytes allows. [int, bytes, auto, or 1 to 1073741824]
@@ -415,7 +415,7 @@
 
 # ---- Brokers and controller ----
 
-# The rack of this broker: replicas of a partition are placed in different racks; empty for none. [string, any text]
+# The rack of this broker, for rack awareness: a partition's replicas are placed in different racks; empty for none. [string, any text]
 #broker.rack: ""
 
 # A broker without a heartbeat for this long is fenced: other brokers take over its partitions. [int, ms, 500 to 600000]
@@ -430,22 +430,22 @@
 # Whether the preferred replica becomes leader again once it is in sync. [boolean, true or false; live]
 #auto.leader.rebalance.enable: true
 
-# How long no broker must have joined or left before preferred replicas become leaders again, as a broker is slow after its start. [int, ms, 0 to 3600000]
+# Time since a broker last joined or left before preferred leaders are elected, which lets a restarted broker warm up. [int, ms, 0 to 3600000]
 #auto.leader.rebalance.delay.ms: 10000
 
-# Whether partitions are moved automatically to brokers that have fewer, such as new ones. [boolean, true or false; live]
+# Whether partitions are automatically reassigned to brokers that have fewer, such as new ones. [boolean, true or false; live]
 #cluster.balance.enable: true
 
 # Interval at which the controller looks for replicas to add or move and leaders to restore. [int, ms, 100 to 3600000]
 #cluster.balance.interval.ms: 1000
 
-# Maximum number of partitions that the controller moves at the same time. [int, 1 to 100000; live]
+# Maximum number of partitions that the controller reassigns concurrently. [int, 1 to 100000; live]
 #cluster.balance.moves.max: 20
 
-# Whether a broker hands over its leaderships before it stops. [boolean, true or false]
+# Whether a broker transfers partition leadership before it shuts down. [boolean, true or false]
 #controlled.shutdown.enable: true
 
-# Highest metadata version that this node agrees to, which keeps the way back open during an upgrade; auto: the newest. [int, auto, or 1 to 32767]
+# Highest metadata version that this node accepts. Pin it to allow a rollback during a rolling upgrade; auto: the newest. [int, auto, or 1 to 32767]
 #metadata.version.max: auto
 
 # Maximum number of users. [int, 1 to 100000; live]
@@ -454,7 +454,7 @@
 # Maximum number of ACLs. [int, 0 to 100000; live]
 #acls.max: 10000
 
-# Maximum number of users, client ids, pairs of them and IP addresses with quotas. [int, 0 to 100000; live]
+# Maximum number of quota entities: users, client ids, pairs of them and IP addresses. [int, 0 to 100000; live]
 #quotas.max: 10000
 
 # ---- The log ----
@@ -462,7 +462,7 @@
 # Where shards append: on event loops, on workers, or (auto) on workers only while a disk stalls. [choice, one of auto, event-loop, worker]
 #log.threading: auto
 
-# Writes from this duration on are slow; slow writes that total four times as long, less than 1 s apart, move the shard to a worker. [int, ms, 1 to 60000]
+# Latency at which a write counts as slow. Slow writes under 1 s apart that total four times this move the shard to a worker. [int, ms, 1 to 60000]
 #log.threading.stall.ms: 50
 
 # Time without a stall after which the shard moves back to its event loop (log.threading=auto). [int, ms, 1 to 86400000]
@@ -477,13 +477,13 @@
 # Number of threads that read and check records outside the cache. [int, 1 to 256]
 #log.read.threads: 4
 
-# Maximum number of disk reads waiting for a thread; more are answered THROTTLED. [int, 1 to 2147483647]
+# Maximum number of disk reads waiting for a thread; more fail with THROTTLED. [int, 1 to 2147483647]
 #log.read.queue.max: 10000
 
 # Maximum size of one step of reading and checking records from disk. [int, bytes, 65536 to 67108864]
 #log.read.step.bytes: 1048576
 
-# Speed at which old segments are read and checked in the background; 0 to disable. [long, bytes/s, 0 or more; live]
+# Rate at which old segments are checked for corruption in the background; 0 to disable. [long, bytes/s, 0 or more; live]
 #log.scrub.bytes.per.second: 4194304
 
 # Interval at which segments are checked for retention. [long, ms, 1 or more; live]
@@ -495,37 +495,37 @@
 # Size of the file 'reserve', whose space lets checkpoints and a start succeed on a full disk; 100 bytes per partition or more. [long, bytes, 0 to 1073741824]
 #log.reserve.bytes: 1048576
 
-# Size of the journal that lets partitions with flush.mode=ack share an fsync; it is created when first needed. 0 turns it off. [int, bytes, 0 to 1073741824]
+# Size of the write-ahead log that lets partitions with flush.mode=ack share an fsync; created on first use. 0 to disable. [int, bytes, 0 to 1073741824]
 #log.write.journal.bytes: 134217728
 
 # The queue.retention.ms that a topic with the default retention gets once a queue reads it; 0 for none. [long, ms, 0 or more; live]
 #queue.auto.retention.ms: 3888000000
 
-# Maximum time for which removed records stay in the node's trash; 0 turns it off. [long, ms, 0 or more]
+# Maximum time that deleted records stay in the node's trash; 0 to disable the trash. [long, ms, 0 or more]
 #log.trash.ms: 86400000
 
-# Logs and trash may exceed the logs' peak of the last day by this, or by a tenth if that is more. [long, bytes, 0 to 1152921504606846976]
+# How far logs plus trash may exceed the logs' peak size of the last day; at least a tenth of that peak is allowed. [long, bytes, 0 to 1152921504606846976]
 #log.trash.extra.bytes: 268435456
 
-# The trash gives up records while less than this share of the volume is free. [int, 0 to 100]
+# Records are evicted from the trash while less than this share of the volume is free. [int, 0 to 100]
 #log.trash.min.free.percent: 20
 
-# Maximum number of entries in the trash; each removal from a partition makes one. [int, 1 to 1000000]
+# Maximum number of trash entries; each deletion from a partition creates one. [int, 1 to 1000000]
 #log.trash.entries.max: 10000
 
-# Size of the journal of removed records; its oldest quarter goes when it is full. [int, bytes, 65536 to 33554432]
+# Size of the deletion log; when it is full, its oldest quarter is dropped. [int, bytes, 65536 to 33554432]
 #log.journal.bytes: 8388608
 
-# A partition forgets an idempotent producer that has written nothing for this long. [long, ms, 1 or more]
+# Time without a write after which an idempotent producer's state expires in a partition. [long, ms, 1 or more]
 #producer.id.expiration.ms: 86400000
 
 # Accepted for compatibility with Kafka, without effect: expired producers are removed every second. [long, ms, 1 or more]
 #producer.id.expiration.check.interval.ms: 600000
 
-# Maximum number of idempotent producers that a partition remembers; beyond it the longest idle one is forgotten. [int, 1 to 10000000]
+# Maximum number of idempotent producers tracked per partition; at the limit, the longest idle one is evicted. [int, 1 to 10000000]
 #max.producer.ids.per.partition: 10000
 
-# Memory for the idempotent producers of all partitions; beyond it the longest idle ones are forgotten; -1 for 1/8 of the heap. [long, bytes, -1 or more]
+# Memory for idempotent producer state in all partitions; at the limit, the longest idle are evicted; -1 for 1/8 of the heap. [long, bytes, -1 or more]
 #producer.ids.memory.bytes: -1
 
 # Maximum decompressed size of one batch, where the server reads its records. [int, bytes, 1024 to 2147483647]
@@ -534,62 +534,62 @@
 # Number of partitions compacted at the same time. [int, 1 to 64]
 #log.cleaner.threads: 1
 
-# Memory for the keys of compaction in all threads, 32 bytes per key; more keys take more passes. [long, 4096 to 8589934592]
+# Memory for compaction's deduplication across all threads, at 32 bytes per key; more keys need more passes. [long, 4096 to 8589934592]
 #log.cleaner.dedupe.buffer.size: 33554432
 
 # Interval at which compaction looks for work when there was none and no checkpoint followed. [long, ms, 1 or more]
 #log.cleaner.backoff.ms: 15000
 
-# Maximum speed at which each compaction thread reads and writes. [long, bytes/s, 1024 or more; live]
+# Maximum read and write throughput of each compaction thread. [long, bytes/s, 1024 or more; live]
 #log.cleaner.io.max.bytes.per.second: 9223372036854775807
 
-# ---- The object store ----
+# ---- Tiered storage and backups ----
 
-# s3://BUCKET/PREFIX, or a directory that all nodes share. If empty, a single node uses remote in data.dir, which is no backup. [string, s3://BUCKET/PREFIX or a directory]
+# Object store: s3://BUCKET/PREFIX, or a shared directory. If empty, a single node uses remote in data.dir, which is not a backup. [string, s3://BUCKET/PREFIX or a directory]
 #remote.storage.url: ""
 
-# URL of a store with S3's API, such as https://s3.example.com; empty for AWS. [string, http[s]://HOST[:PORT][/PATH]]
+# URL of an S3-compatible store, such as https://s3.example.com; empty for AWS. [string, http[s]://HOST[:PORT][/PATH]]
 #remote.storage.s3.endpoint: ""
 
 # Region of the bucket. [string, letters, digits and -]
 #remote.storage.s3.region: "us-east-1"
 
-# Whether the bucket is named in the path instead of the host, as many stores need. [boolean, true or false]
+# Whether to use path-style bucket addressing, which many S3-compatible stores require. [boolean, true or false]
 #remote.storage.s3.path.style: false
 
-# File with aws_access_key_id and aws_secret_access_key below [default]; changes take effect at once. [string, any text]
+# File with aws_access_key_id and aws_secret_access_key under [default]; changes take effect immediately. [string, any text]
 #remote.storage.s3.credentials.file: ""
 
 # Whether credentials come from AWS's default chain instead: environment, ~/.aws without single sign-on, or the role of the pod or instance. [boolean, true or false]
 #remote.storage.s3.credentials.chain: false
 
-# Encryption that each upload asks for: AES256, aws:kms, or the id, ARN or alias of a KMS key. If empty, the bucket's default applies. [string, AES256, aws:kms, or a KMS key's id, ARN or alias/NAME]
+# Server-side encryption of uploads: AES256, aws:kms, or the id, ARN or alias of a KMS key. If empty, the bucket's default applies. [string, AES256, aws:kms, or a KMS key's id, ARN or alias/NAME]
 #remote.storage.s3.encryption: ""
 
 # Proxy for requests to the store, such as http://proxy:3128. If empty, HTTP_PROXY applies, also to HTTPS; HTTPS_PROXY is not read. [string, http[s]://HOST:PORT]
 #remote.storage.s3.proxy: ""
 
-# Time for which the store may be silent. An upload has as long for each 8 MiB. [int, ms, 100 to 3600000]
+# Timeout for a response from the object store. An upload gets this much time per 8 MiB. [int, ms, 100 to 3600000]
 #remote.storage.s3.timeout.ms: 30000
 
-# Maximum average speed of this node's uploads. [long, bytes/s, 1 or more]
+# Maximum average upload throughput of this node. [long, bytes/s, 1 or more]
 #remote.log.manager.copy.max.bytes.per.second: 9223372036854775807
 
-# Maximum average speed of this node's downloads. [long, bytes/s, 1 or more]
+# Maximum average download throughput of this node. [long, bytes/s, 1 or more]
 #remote.log.manager.fetch.max.bytes.per.second: 9223372036854775807
 
-# Space in data.dir for history that was downloaded for readers. [long, bytes, 1048576 or more]
+# Size of the cache in data.dir for remote data that consumers read. [long, bytes, 1048576 or more]
 #remote.cache.bytes: 1073741824
 
-# Longest time that new records wait for their upload, and time between backups. [long, ms, 100 to 86400000]
+# Maximum delay before new records are uploaded, and the interval between backups. [long, ms, 100 to 86400000]
 #remote.upload.interval.ms: 300000
 
-# Time for which older backups are kept, and with them deleted records and topics. [long, ms, 0 or more]
+# Retention time of older backups, including their deleted records and topics. [long, ms, 0 or more]
 #remote.backup.retention.ms: 86400000
 
 # ---- Replication ----
 
-# A follower that is not caught up for this long leaves the in-sync replicas; up to a quarter later where no records wait for it. [int, ms, 100 to 3600000]
+# A follower that lags for this long is removed from the in-sync replicas (ISR); up to 25 % later if it has no records to fetch. [int, ms, 100 to 3600000]
 #replica.lag.time.max.ms: 30000
 
 # How long a leader holds a follower's fetch when there are no new records. [int, ms, 1 to 60000]
@@ -616,10 +616,10 @@
 # Maximum number of partitions in one fetch. [int, 1 to 100000]
 #replica.fetch.partitions.max: 1000
 
-# Speed at which this node copies partitions that are being added to it. [long, 1024 or more; live]
+# Throttle for replicas that are being added to this node, as in a reassignment. [long, 1024 or more; live]
 #replication.throttle.bytes.per.sec: 52428800
 
-# Directory of the files with which links log in to other clusters. [string, any text]
+# Directory of the client properties files that links use to authenticate to other clusters. [string, any text]
 #link.config.dir: "conf/links"
 
 # Memory for the fetches of all links; one reply may have half of it. [int, bytes, 8388608 to 1073741824]
@@ -642,7 +642,7 @@
 # Maximum number of records of a queue that one stream holds, or one request takes. [int, 1 to 1000000]
 #stream.max.locked.records: 10000
 
-# Maximum number of unanswered requests of one connection; beyond it nothing more is read from it. [int, 1 to 1000000]
+# Maximum number of in-flight requests per connection; at the limit, the broker stops reading from it. [int, 1 to 1000000]
 #stream.max.inflight.requests: 1024
 
 # A larger batch is sent as several messages, so that control messages are not delayed behind it. [int, bytes, 4096 to 16777216]
@@ -654,7 +654,7 @@
 # Credit in bytes of a subscription by URL; renewed automatically as it is used. [long, bytes, 1024 or more]
 #stream.url.credit.bytes: 1048576
 
-# Interval at which the server pings a silent client. [int, ms, 100 to 3600000]
+# Interval at which the server pings an idle client. [int, ms, 100 to 3600000]
 #stream.ping.interval.ms: 2000
 
 # A client that announced heartbeats and has been silent for this long is disconnected. [int, ms, 200 to 3600000]
@@ -672,13 +672,13 @@
 # Size at which a batch of single records is written without waiting longer. [int, bytes, 0 to 16777216]
 #stream.batch.bytes: 16384
 
-# Memory for single records waiting to be written on this node; more are answered THROTTLED. 0 for 1/8 of the heap, at least 32 MiB. [int, bytes, 0 to 2147483647]
+# Memory for single records waiting to be written on this node; more fail with THROTTLED. 0 for 1/8 of the heap, at least 32 MiB. [int, bytes, 0 to 2147483647]
 #stream.batch.buffer.bytes: 0
 
 # Encoded records that one shared reader keeps for its subscribers; a subscriber further behind reads from the log. [int, bytes, 65536 to 2147483647]
 #stream.tail.buffer.bytes: 4194304
 
-# Heap for the keys of all tables that are filtered by value, 0 for an eighth of the heap; a table that needs more ends with LIMIT_EXCEEDED. [long, bytes, 0 or more]
+# Heap for the keys of all tables that are filtered by value, 0 for an eighth of the heap; a table that needs more fails with LIMIT_EXCEEDED. [long, bytes, 0 or more]
 #stream.table.memory.bytes: 0
 
 # The part of stream.table.memory.bytes that one connection may use, 0 for an eighth. [long, bytes, 0 or more]
@@ -704,7 +704,7 @@
 # Maximum number of members of a classic group. [int, 1 to 2147483647]
 #group.max.size: 2147483647
 
-# A member of the consumer protocol without a heartbeat for this long is removed. [int, ms, 1 to 2147483647]
+# Session timeout of the consumer protocol: a member is removed after this long without a heartbeat. [int, ms, 1 to 2147483647]
 #group.consumer.session.timeout.ms: 45000
 
 # Heartbeat interval of members of the consumer protocol. [int, ms, 1 to 2147483647]
@@ -722,7 +722,7 @@
 # Whether groups with members can move from the classic to the consumer protocol and back. [choice, one of disabled, upgrade, downgrade, bidirectional]
 #group.consumer.migration.policy: bidirectional
 
-# A client in a Streams group without a heartbeat for this long is removed. [int, ms, 1 to 2147483647]
+# Session timeout of Streams groups: a client is removed after this long without a heartbeat. [int, ms, 1 to 2147483647]
 #group.streams.session.timeout.ms: 45000
 
 # Heartbeat interval of clients in Streams groups. [int, ms, 1 to 2147483647]
@@ -737,7 +737,7 @@
 # How long an empty Streams group waits for more clients before it assigns tasks. [int, ms, 0 to 2147483647]
 #group.streams.initial.rebalance.delay.ms: 3000
 
-# Maximum number of groups with settings of their own. [int, 0 to 100000; live]
+# Maximum number of groups with group-level settings. [int, 0 to 100000; live]
 #group.settings.max.groups: 1000
 
 # Maximum length of the metadata committed with an offset, in characters as Kafka counts them. [int, bytes, 0 to 2147483647]
@@ -751,7 +751,7 @@
 
 # ---- Queues ----
 
-# A worker without a heartbeat for this long is removed from its share group. [int, ms, 1 to 2147483647]
+# Session timeout of share groups: a worker is removed after this long without a heartbeat. [int, ms, 1 to 2147483647]
 #group.share.session.timeout.ms: 45000
 
 # Heartbeat interval of the workers in share groups. [int, ms, 1 to 2147483647]
@@ -760,16 +760,16 @@
 # How long a worker has to acknowledge a record, or to renew its lock. [int, ms, 100 to 43200000]
 #group.share.record.lock.duration.ms: 30000
 
-# Number of deliveries after which a record that is not accepted is a dead letter. [int, 1 to 1000]
+# Maximum number of delivery attempts before a record becomes a dead letter. [int, 1 to 1000]
 #group.share.delivery.count.limit: 5
 
-# Maximum number of records of a partition that the workers of a group hold. [int, 1 to 10000]
+# Maximum number of record locks per partition for each share group. [int, 1 to 10000]
 #group.share.partition.max.record.locks: 2000
 
 # Whether workers may renew their locks. [boolean, true or false]
 #group.share.renew.acknowledge.enable: true
 
-# Where a queue begins in a topic that it has not read before. [string, latest, earliest, or a duration such as by_duration:PT1H]
+# Where a queue starts in a topic that it has not consumed before. [string, latest, earliest, or a duration such as by_duration:PT1H]
 #group.share.auto.offset.reset: "latest"
 
 # Whether workers get the records of open and aborted transactions. [choice, one of read_uncommitted, read_committed]
@@ -778,13 +778,13 @@
 # With key, the records of a key go to one worker at a time, in the order of their partition. [choice, one of none, key]
 #group.share.order: none
 
-# Number of unfinished records of a partition among which key order looks for free keys. [int, 1 to 10000000]
+# Number of unfinished records per partition that key ordering scans for unblocked keys. [int, 1 to 10000000]
 #group.share.key.window: 100000
 
-# Delay before a released record is delivered again; it doubles with each delivery. [long, ms, 0 to 31536000000]
+# Backoff before a released record is redelivered; it doubles with each attempt. [long, ms, 0 to 31536000000]
 #group.share.retry.backoff.ms: 0
 
-# Delay at which the doubling of share.retry.backoff.ms stops. [long, ms, 0 to 31536000000]
+# Upper limit of the exponential backoff that starts at share.retry.backoff.ms. [long, ms, 0 to 31536000000]
 #group.share.retry.backoff.max.ms: 3600000
 
 # Whether a record with the header deliver-at waits until that time. [boolean, true or false]
@@ -796,16 +796,16 @@
 # Maximum number of Kafka share consumers that fetch from this node. [int, 1 to 1000000]
 #group.share.max.share.sessions: 2000
 
-# Heap for the state of queues, within state.memory.bytes; beyond it, those with much state look at no new records. [long, bytes, 1024 or more]
+# Heap for queue state, within state.memory.bytes; at the limit, queues with large state stop reading new records. [long, bytes, 1024 or more]
 #share.state.max.bytes: 67108864
 
-# Heap in which a queue remembers the dead letters of one partition; beyond it, the oldest cannot be delivered again. [long, bytes, 1024 or more]
+# Heap for tracking a queue's dead letters in one partition; beyond it, the oldest cannot be redelivered. [long, bytes, 1024 or more]
 #share.dead.letters.max.bytes: 2097152
 
 # Number of partitions of __share_group_state when it is created; each has one coordinator. [int, 1 to 10000]
 #share.coordinator.state.topic.num.partitions: 50
 
-# Replicas of __share_group_state when it is created; auto for as many as other topics get. [int, auto, or 1 to 32767]
+# Replication factor of __share_group_state when it is created; auto: as for other topics. [int, auto, or 1 to 32767]
 #share.coordinator.state.topic.replication.factor: auto
 
 # The min.insync.replicas of __share_group_state when it is created; auto for that of other topics. [int, auto, or 1 to 32767]
@@ -817,7 +817,7 @@
 # Whether a group's dead-letter topic is created with its first dead letter. [boolean, true or false]
 #errors.deadletterqueue.auto.create.topics.enable: false
 
-# Beginning of the names of the dead-letter topics that may be created that way. [string, any text]
+# Required name prefix of automatically created dead-letter topics. [string, any text]
 #errors.deadletterqueue.topic.name.prefix: "dlq."
 
 # ---- Group coordinators ----
@@ -825,7 +825,7 @@
 # Number of partitions of __consumer_offsets when it is created; each has one coordinator. [int, 1 to 10000]
 #offsets.topic.num.partitions: 50
 
-# Replicas of __consumer_offsets when it is created; auto: default.replication.factor. [int, auto, or 1 to 32767]
+# Replication factor of __consumer_offsets when it is created; auto: default.replication.factor. [int, auto, or 1 to 32767]
 #offsets.topic.replication.factor: auto
 
 # Segment size of __consumer_offsets when it is created; a coordinator reads all records not compacted yet when it loads. [int, bytes, 1024 to 2147483647]
@@ -840,10 +840,10 @@
 # Number of coordinators loaded at the same time. [int, 1 to 256]
 #group.coordinator.load.threads: 2
 
-# Maximum number of requests waiting for this node's coordinators; more are answered THROTTLED. [int, 1 to 2147483647]
+# Maximum number of requests waiting for this node's coordinators; more fail with THROTTLED. [int, 1 to 2147483647]
 #group.coordinator.pending.requests: 100000
 
-# Maximum size of requests waiting for this node's coordinators; more are answered THROTTLED. [long, bytes, 65536 or more]
+# Maximum size of requests waiting for this node's coordinators; more fail with THROTTLED. [long, bytes, 65536 or more]
 #group.coordinator.pending.bytes: 134217728
 
 # Maximum size of the batch in which a coordinator collects records while an append is in flight. [int, bytes, 1024 to 16777216]
@@ -860,7 +860,7 @@
 # Maximum number of partitions in one transaction. [int, 1 to 100000]
 #transaction.max.partitions: 10000
 
-# A transactional id without a transaction for this long is forgotten. [int, ms, 1 to 2147483647; live]
+# Time without a transaction after which a transactional id expires. [int, ms, 1 to 2147483647; live]
 #transactional.id.expiration.ms: 604800000
 
 # Interval at which expired transactional ids are removed. [int, ms, 1 to 2147483647]
@@ -892,7 +892,7 @@
 # Maximum length of a schema that is registered. [int, bytes, 1024 to 16777216]
 #schema.max.bytes: 1048576
 
-# Memory for parsed schemas and for decoding or encoding values; more is refused. 0 for 1/4 of the heap. [long, bytes, 0 or more]
+# Memory for parsed schemas and for decoding or encoding values; more is rejected. 0 for 1/4 of the heap. [long, bytes, 0 or more]
 #schema.memory.bytes: 0
 
 # ---- Defaults of topic settings ----
@@ -915,10 +915,10 @@
 # The oldest segments are deleted while a partition is larger than this; -1 for no limit. [long, bytes, -1 or more; live]
 #topic.defaults.retention.bytes: -1
 
-# Maximum size of a segment; a new one starts before it is exceeded. [int, bytes, 1024 to 2147483647; live]
+# Maximum size of a segment; the log rolls before it is exceeded. [int, bytes, 1024 to 2147483647; live]
 #topic.defaults.segment.bytes: 1073741824
 
-# A new segment starts when the first record of the present one is older than this. [long, ms, 1 or more; live]
+# The log rolls when the first record of the active segment is older than this. [long, ms, 1 or more; live]
 #topic.defaults.segment.ms: 604800000
 
 # Maximum random time by which a segment is rolled before segment.ms. [long, ms, 0 or more; live]
@@ -927,7 +927,7 @@
 # Bytes of log between two entries of the offset index. [int, bytes, 0 to 2147483647; live]
 #topic.defaults.index.interval.bytes: 4096
 
-# A new segment starts when an index of the present one reaches this size. [int, bytes, 4096 to 2147483647; live]
+# The log rolls when an index of the active segment reaches this size. [int, bytes, 4096 to 2147483647; live]
 #topic.defaults.segment.index.bytes: 10485760
 
 # Compression of stored batches; producer keeps them as sent. [choice, one of producer, uncompressed, gzip, snappy, lz4, zstd; live]
@@ -939,13 +939,13 @@
 # Number of records after which a partition is fsynced before flush.ms; 1 means flush.mode=ack. [long, 1 or more; live]
 #topic.defaults.flush.messages: 9223372036854775807
 
-# ack: a write is acknowledged after its fsync (group commit); async: fsync runs in the background. [choice, one of async, ack; live]
+# Durability. ack: a write is acknowledged after its fsync (group commit); async: fsync runs in the background. [choice, one of async, ack; live]
 #topic.defaults.flush.mode: async
 
-# Number of in-sync replicas that acks=all needs, at most the number of replicas; auto: 1, and 2 from three replicas on. [int, auto, or 1 to 32767; live]
+# Minimum in-sync replicas for acks=all, capped at the replica count; auto: 2 with three or more replicas, otherwise 1. [int, auto, or 1 to 32767; live]
 #topic.defaults.min.insync.replicas: auto
 
-# Whether a replica that lacks acknowledged records may become leader if no other can; the records are lost. [boolean, true or false; live]
+# Whether an out-of-sync replica may become leader as a last resort, which can lose acknowledged records. [boolean, true or false; live]
 #topic.defaults.unclean.leader.election.enable: false
 
 # Whether every record of a batch is checked before it is appended. [boolean, true or false; live]
@@ -966,17 +966,17 @@
 # Compaction starts when this fraction of the closed segments has not been compacted yet. [double, 0.0 to 1.0; live]
 #topic.defaults.min.cleanable.dirty.ratio: 0.5
 
-# Whether records are uploaded to the object store, as history and as a backup. [boolean, true or false; live]
+# Enables tiered storage: records are uploaded to the object store, for long retention and as a backup. [boolean, true or false; live]
 #topic.defaults.remote.storage.enable: false
 
-# How long uploaded segments also stay on the nodes; -1 for ever, -2 for retention.ms. [long, ms, -2 or more; live]
+# How long uploaded segments are also kept on local disk; -1 for no limit, -2 for retention.ms. [long, ms, -2 or more; live]
 #topic.defaults.local.retention.ms: -2
 
-# Uploaded segments leave a node while a partition is larger there; -1 for no limit, -2 for retention.bytes. [long, bytes, -2 or more; live]
+# Local size of a partition above which uploaded segments are deleted from disk; -1 for no limit, -2 for retention.bytes. [long, bytes, -2 or more; live]
 #topic.defaults.local.retention.bytes: -2
 
-# Whether uploads are stopped; what is uploaded stays readable. [boolean, true or false; live]
+# Stops uploads to tiered storage; existing remote data stays readable. [boolean, true or false; live]
 #topic.defaults.remote.log.copy.disable: false
 
-# Whether remote.storage.enable may be turned off, which deletes the records that only the object store has. [boolean, true or false; live]
+# Allows disabling remote.storage.enable, which deletes the records that exist only in the object store. [boolean, true or false; live]
 #topic.defaults.remote.log.delete.on.disable: false

@@ -32,7 +32,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The {@code acl} command, with a method for each of its subcommands. */
 @Command(
     name = "acl",
-    description = "List, add and remove ACLs, and explain what they decide.",
+    description = "List, add and remove ACLs, and explain authorization decisions.",
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false)
 final class AclCommand extends CommandGroup {
@@ -44,7 +44,8 @@ final class AclCommand extends CommandGroup {
     @Parameters(
         index = "0",
         paramLabel = "USER",
-        description = "The user, Group:NAME for a group in tokens, or '*' for everybody.")
+        description =
+            "The principal: a user, Group:NAME for a group in tokens, or '*' for all users.")
     private String user;
 
     @Parameters(
@@ -60,11 +61,13 @@ final class AclCommand extends CommandGroup {
     @Option(
         names = "--host",
         paramLabel = "ADDRESS",
-        description = "Only for clients at this IP address, or in a range such as 10.0.0.0/8.",
+        description = "Match only clients at this IP address, or in a range such as 10.0.0.0/8.",
         defaultValue = Acl.ANY_HOST)
     private String host;
 
-    @Option(names = "--deny", description = "Deny it, whatever other ACLs allow.")
+    @Option(
+        names = "--deny",
+        description = "Deny the operation. A deny ACL overrides any allow ACL.")
     private boolean deny;
 
     Acl acl() {
@@ -106,7 +109,7 @@ final class AclCommand extends CommandGroup {
       name = "missing",
       description = {
         "List the ACLs that clients will need when ACLs are enforced.",
-        "They are those of one broker, since its start with security.mode=report."
+        "The list covers one broker, since it started with security.mode=report."
       },
       sortOptions = false)
   int missing(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
@@ -151,11 +154,14 @@ final class AclCommand extends CommandGroup {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
-  @Command(name = "add", description = "Allow a user something, or deny it.", sortOptions = false)
+  @Command(
+      name = "add",
+      description = "Add an ACL that allows or denies an operation.",
+      sortOptions = false)
   void add(
       @Mixin ClientOptions client,
       @Mixin AclArguments arguments,
-      @Option(names = "--strict", description = "Refuse a name that begins or ends with a space.")
+      @Option(names = "--strict", description = "Reject a name that begins or ends with a space.")
           boolean isStrict)
       throws InterruptedException {
     Acl acl = arguments.acl();
@@ -207,7 +213,7 @@ final class AclCommand extends CommandGroup {
   @Command(
       name = "remove",
       aliases = "delete",
-      description = "Remove an ACL: name it as when it was added.",
+      description = "Remove an ACL. Pass the same arguments as for 'acl add'.",
       sortOptions = false)
   int remove(@Mixin ClientOptions client, @Mixin AclArguments arguments)
       throws InterruptedException {
@@ -218,7 +224,7 @@ final class AclCommand extends CommandGroup {
 
   @Command(
       name = "explain",
-      description = "Say whether a user may do something, and which rule decides it.",
+      description = "Show whether a user is authorized for an operation, and which rule decides.",
       sortOptions = false)
   void explain(
       @Mixin ClientOptions client,

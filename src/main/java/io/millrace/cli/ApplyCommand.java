@@ -14,20 +14,22 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "apply",
     description =
-        "Make topics, queues, schemas, users, ACLs, quotas, links and settings as a file says.",
+        "Create or update topics, queues, schemas, users, ACLs, quotas, links and settings from"
+            + " a file.",
     sortOptions = false,
     addMethodSubcommands = false,
-    footer = {"", "It never deletes a topic. 'millrace export' writes such a file."})
+    footer = {"", "Topics are never deleted. 'millrace export' writes a file in this format."})
 final class ApplyCommand extends Subcommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       arity = "1..*",
-      description = "YAML files, or folders of them; - for standard input.")
+      description = "YAML files or directories; - for standard input.")
   private List<Path> files;
 
   @Option(
       names = "--dry-run",
-      description = "Only show the plan; the exit code is 6 if anything would change.")
+      description =
+          "Show the plan without applying it. Exits with code 6 if anything would change.")
   private boolean dryRun;
 
   @Mixin private ApplyOptions options = new ApplyOptions();

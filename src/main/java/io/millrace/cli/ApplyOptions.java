@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 final class ApplyOptions {
   @Option(
       names = "--prune",
-      description = "Remove the ACLs, quotas and settings that the applied file's sections lack.")
+      description = "Remove ACLs, quotas and settings that are missing from the file's sections.")
   private boolean prunes;
 
   @Option(
@@ -40,10 +40,12 @@ final class ApplyOptions {
   @Option(
       names = "--password-dir",
       paramLabel = "DIR",
-      description = "Passwords of the applied file's users, each in a file with the user's name.")
+      description = "A directory with one password file per user, named after the user.")
   private @Nullable Path passwords;
 
-  @Option(names = "--strict", description = "Fail, and change nothing, if the plan has a warning.")
+  @Option(
+      names = "--strict",
+      description = "Fail without making changes if the plan has a warning.")
   private boolean isStrict;
 
   boolean isAnyGiven() {
@@ -111,7 +113,8 @@ final class ApplyOptions {
     } else if (isRefused) {
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
-          "nothing was changed, since the plan deletes records (see its lines with !); to go on, add --allow-deletion");
+          "nothing was changed, since the plan deletes records (see its lines with !); to"
+              + " continue, add --allow-deletion");
     }
     plan.execute();
     out.println("made " + changes);

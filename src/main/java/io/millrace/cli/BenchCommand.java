@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** The {@code bench} command: measures a broker. */
 @Command(
     name = "bench",
-    description = "Measure a broker: bench produce, consume, end-to-end or fanout.",
+    description = "Benchmark a broker's throughput and latency.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       BenchProduceCommand.class,

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "consume",
     description =
-        "Read records from a topic's start and measure the rate and, given --broker-pid, the"
+        "Measure consumer throughput from the start of a topic and, with --broker-pid, the"
             + " broker's CPU time.",
     sortOptions = false)
 final class BenchConsumeCommand extends Subcommand implements Callable<Integer> {
@@ -39,13 +39,13 @@ final class BenchConsumeCommand extends Subcommand implements Callable<Integer> 
   @Parameters(
       index = "0",
       paramLabel = "TOPIC",
-      description = "What to read; it must hold --warm-up plus --records records.")
+      description = "The topic to consume. It must hold --warm-up plus --records records.")
   private String topic;
 
   @Option(
       names = "--via",
       paramLabel = "TRANSPORT",
-      description = "tcp or websocket (default: ${DEFAULT-VALUE}).",
+      description = "The transport: tcp or websocket (default: ${DEFAULT-VALUE}).",
       defaultValue = "tcp")
   private String via;
 

@@ -28,8 +28,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "end-to-end",
     description =
-        "Send records at a fixed rate, idempotent and with acks=all, and read them. Measures the"
-            + " time from send to receipt, and fails unless each record arrives once.",
+        "Measure end-to-end latency at a fixed rate, with an idempotent producer and acks=all."
+            + " Fails unless each record arrives exactly once.",
     sortOptions = false)
 final class BenchEndToEndCommand extends Subcommand implements Callable<Integer> {
   private static final long ARRIVAL_TIMEOUT_MS = 30_000;
@@ -44,34 +44,34 @@ final class BenchEndToEndCommand extends Subcommand implements Callable<Integer>
   @Parameters(
       index = "0",
       paramLabel = "TOPIC",
-      description = "Where to send and read; the topic must exist.")
+      description = "The topic to produce to and consume from. It must exist.")
   private String topic;
 
   @Option(
       names = "--rate",
       paramLabel = "PER_SECOND",
-      description = "Records a second (default: ${DEFAULT-VALUE}).",
+      description = "Records per second (default: ${DEFAULT-VALUE}).",
       defaultValue = "100000")
   private int rate;
 
   @Option(
       names = "--record-size",
       paramLabel = "BYTES",
-      description = "Bytes of each value, at least 8 (default: ${DEFAULT-VALUE}).",
+      description = "Value size in bytes, at least 8 (default: ${DEFAULT-VALUE}).",
       defaultValue = "100")
   private int recordSizeBytes;
 
   @Option(
       names = "--batch-size",
       paramLabel = "BYTES",
-      description = "batch.size (default: ${DEFAULT-VALUE}).",
+      description = "The producer's batch.size (default: ${DEFAULT-VALUE}).",
       defaultValue = "131072")
   private int batchSizeBytes;
 
   @Option(
       names = "--linger",
       paramLabel = "MS",
-      description = "linger.ms (default: ${DEFAULT-VALUE}).",
+      description = "The producer's linger.ms (default: ${DEFAULT-VALUE}).",
       defaultValue = "5")
   private int lingerMs;
 

@@ -8,21 +8,22 @@ final class BenchOptions {
   @Option(
       names = "--records",
       paramLabel = "N",
-      description = "Records that count (default: ${DEFAULT-VALUE}).",
+      description = "Number of records to measure (default: ${DEFAULT-VALUE}).",
       defaultValue = "1000000")
   private long records;
 
   @Option(
       names = "--warm-up",
       paramLabel = "N",
-      description = "Records before them that do not (default: ${DEFAULT-VALUE}).",
+      description =
+          "Number of warm-up records, which are not measured (default: ${DEFAULT-VALUE}).",
       defaultValue = "200000")
   private long warmUp;
 
   @Option(
       names = "--broker-pid",
       paramLabel = "PID",
-      description = "Also measure this process: CPU seconds and memory (Linux).",
+      description = "The broker's process id, to measure its CPU time and memory (Linux only).",
       defaultValue = "0")
   private long brokerPid;
 

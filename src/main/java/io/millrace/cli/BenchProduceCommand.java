@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "produce",
     description =
-        "Send records of random letters and measure rate, latency and, given --broker-pid, the"
-            + " broker's CPU time.",
+        "Measure producer throughput, latency and, with --broker-pid, the broker's CPU time."
+            + " Values are random letters.",
     sortOptions = false)
 final class BenchProduceCommand extends Subcommand implements Callable<Integer> {
   private static final int DISTINCT_VALUES = 1_000;
@@ -41,48 +41,49 @@ final class BenchProduceCommand extends Subcommand implements Callable<Integer> 
   @Parameters(
       index = "0",
       paramLabel = "TOPIC",
-      description = "Where to send; the topic must exist.")
+      description = "The topic to produce to. It must exist.")
   private String topic;
 
   @Option(
       names = "--record-size",
       paramLabel = "BYTES",
-      description = "Bytes of each value (default: ${DEFAULT-VALUE}).",
+      description = "Value size in bytes (default: ${DEFAULT-VALUE}).",
       defaultValue = "1024")
   private int recordSizeBytes;
 
   @Option(
       names = "--batch-size",
       paramLabel = "BYTES",
-      description = "batch.size (default: ${DEFAULT-VALUE}).",
+      description = "The producer's batch.size (default: ${DEFAULT-VALUE}).",
       defaultValue = "16384")
   private int batchSizeBytes;
 
   @Option(
       names = "--linger",
       paramLabel = "MS",
-      description = "linger.ms (default: ${DEFAULT-VALUE}).",
+      description = "The producer's linger.ms (default: ${DEFAULT-VALUE}).",
       defaultValue = "0")
   private int lingerMs;
 
   @Option(
       names = "--acks",
       paramLabel = "0|1|all",
-      description = "When a record counts as sent (default: ${DEFAULT-VALUE}).",
+      description = "The acknowledgements that the producer requires (default: ${DEFAULT-VALUE}).",
       defaultValue = "1")
   private String acks;
 
   @Option(
       names = {"-z", "--compression"},
       paramLabel = "TYPE",
-      description = "none, gzip, snappy, lz4 or zstd (default: ${DEFAULT-VALUE}).",
+      description =
+          "The compression codec: none, gzip, snappy, lz4 or zstd (default: ${DEFAULT-VALUE}).",
       defaultValue = "none")
   private String compression;
 
   @Option(
       names = "--rate",
       paramLabel = "PER_SECOND",
-      description = "Records a second; 0 for as many as possible (default: ${DEFAULT-VALUE}).",
+      description = "Records per second; 0 for no limit (default: ${DEFAULT-VALUE}).",
       defaultValue = "0")
   private int rate;
 

@@ -9,15 +9,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "claim-store",
     description = {
-      "Begin with an empty object store, after the old one is lost for good.",
-      "Start all nodes with the new store first. What only the old one had stays lost."
+      "Switch to an empty object store after the old one is permanently lost.",
+      "Start all nodes with the new store first. Data that was only in the old store is not"
+          + " recovered."
     },
     sortOptions = false)
 final class ClaimStoreCommand extends Subcommand implements Callable<Integer> {
   @Option(
       names = "--force",
-      description =
-          "Take back a store that this cluster has owned before, even from a running one.")
+      description = "Reclaim a store that this cluster owned before, even from a running cluster.")
   private boolean force;
 
   @Mixin private ClientOptions client;

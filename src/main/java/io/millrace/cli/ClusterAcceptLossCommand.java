@@ -25,8 +25,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "accept-loss",
     description = {
-      "Continue without a node that is not coming back, in all topics.",
-      "Each partition that waits for it elects its longest running replica. Records that only that node has are lost: try --dry-run first."
+      "Accept the loss of a node's data in all topics (unclean leader election).",
+      "Each partition that is waiting for the node elects the running replica with the longest"
+          + " log. Records that exist only on that node are lost, so try --dry-run first."
     },
     sortOptions = false)
 final class ClusterAcceptLossCommand extends Subcommand implements Callable<Integer> {
@@ -37,7 +38,7 @@ final class ClusterAcceptLossCommand extends Subcommand implements Callable<Inte
   @Parameters(paramLabel = "NODE", arity = "1..*", description = "The ids of the lost nodes.")
   private Set<Integer> lost = new LinkedHashSet<>();
 
-  @Option(names = "--dry-run", description = "Say what would be lost, and change nothing.")
+  @Option(names = "--dry-run", description = "Show what would be lost, without making changes.")
   private boolean dryRun;
 
   @Override

@@ -21,8 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "backup",
     description = {
-      "Write a backup to the object store now, and wait for it.",
-      "It has all acknowledged records of tiered topics, with offsets and finished jobs."
+      "Write a backup to the object store, and wait until it completes.",
+      "The backup contains all acknowledged records of tiered topics, committed offsets and the"
+          + " progress of queues."
     },
     sortOptions = false)
 final class ClusterBackupCommand extends Subcommand implements Callable<Integer> {

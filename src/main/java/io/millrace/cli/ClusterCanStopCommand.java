@@ -12,15 +12,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "can-stop",
     description = {
-      "Say whether a node may be stopped now.",
-      "Ends with code 5 if the voters or a partition need it."
+      "Check whether a node can be stopped safely, as in a rolling restart.",
+      "Exits with code 5 if the controller quorum or a partition needs the node."
     },
     sortOptions = false)
 final class ClusterCanStopCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
 
-  @Parameters(paramLabel = "NODE", description = "Its number.")
+  @Parameters(paramLabel = "NODE", description = "The node id.")
   private int node;
 
   @Override

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code cluster} command, with a method for each of its subcommands. */
 @Command(
     name = "cluster",
-    description = "Look at the cluster and its nodes, remove a node, spread the load.",
+    description = "Check cluster health, remove nodes, rebalance, back up and recover.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ClusterCanStopCommand.class,
@@ -44,14 +44,15 @@ final class ClusterCommand extends CommandGroup {
   @Command(
       name = "status",
       aliases = "info",
-      description = "Say whether all is well: controller, voters, partitions that lack replicas.",
+      description =
+          "Show cluster health: controller, voters, offline and under-replicated partitions.",
       sortOptions = false)
   int status(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
       @Option(
               names = "--check",
-              description = "End with code 5 unless all nodes, disks and replicas are well.")
+              description = "Exit with code 5 unless all nodes, disks and replicas are healthy.")
           boolean check)
       throws InterruptedException {
     ClusterHealth health = ClusterHealth.ask(client, check);
@@ -91,15 +92,18 @@ final class ClusterCommand extends CommandGroup {
   @Command(
       name = "drain",
       description = {
-        "Have a node's replicas move to the others, so that it can be taken away.",
-        "'cluster moves' shows how much is left."
+        "Move a node's replicas to other nodes, so that it can be decommissioned.",
+        "'cluster moves' shows the progress."
       },
       sortOptions = false)
   void drain(
       @Mixin ClientOptions client,
-      @Parameters(paramLabel = "NODE", description = "Its number.") int node,
-      @Option(names = "--cancel", description = "Let it have replicas again.") boolean cancel,
-      @Option(names = "--dry-run", description = "Say what it would do, and change nothing.")
+      @Parameters(paramLabel = "NODE", description = "The node id.") int node,
+      @Option(
+              names = "--cancel",
+              description = "Cancel the drain, so that the node can host replicas again.")
+          boolean cancel,
+      @Option(names = "--dry-run", description = "Show what would happen, without making changes.")
           boolean dryRun)
       throws InterruptedException {
     if (cancel && dryRun) {
@@ -143,14 +147,14 @@ final class ClusterCommand extends CommandGroup {
   @Command(
       name = "forget",
       description = {
-        "Remove a stopped node from the cluster for good.",
-        "Its replicas and its vote pass to the others, as in a drain."
+        "Permanently remove a stopped node from the cluster.",
+        "Its replicas and its voter role move to other nodes, as in a drain."
       },
       sortOptions = false)
   void forget(
       @Mixin ClientOptions client,
-      @Parameters(paramLabel = "NODE", description = "Its number.") int node,
-      @Option(names = "--dry-run", description = "Say what it would do, and change nothing.")
+      @Parameters(paramLabel = "NODE", description = "The node id.") int node,
+      @Option(names = "--dry-run", description = "Show what would happen, without making changes.")
           boolean dryRun)
       throws InterruptedException {
     print(
@@ -160,7 +164,7 @@ final class ClusterCommand extends CommandGroup {
 
   @Command(
       name = "rebalance",
-      description = "Spread replicas and leaders evenly over the nodes.",
+      description = "Balance replicas and leaders across the nodes.",
       sortOptions = false)
   void rebalance(@Mixin ClientOptions client) throws InterruptedException {
     print("partitions that move: " + AdminSession.ask(client, Admin::rebalanceCluster));
@@ -169,13 +173,16 @@ final class ClusterCommand extends CommandGroup {
   @Command(
       name = "require-login",
       description = {
-        "Have nodes start only with security.mode=enforce.",
-        "Run it when all nodes do; it is an ACL, which 'acl list' shows."
+        "Require authentication: nodes start only with security.mode=enforce.",
+        "Run this once all nodes use that mode. It is stored as an ACL, which 'acl list' shows."
       },
       sortOptions = false)
   void requireLogin(
       @Mixin ClientOptions client,
-      @Option(names = "--cancel", description = "Let other nodes start again.") boolean cancel)
+      @Option(
+              names = "--cancel",
+              description = "Allow nodes to start with any security.mode again.")
+          boolean cancel)
       throws InterruptedException {
     List<Acl> required = List.of(Acl.LOGIN_REQUIRED);
     AdminSession.ask(
@@ -189,8 +196,8 @@ final class ClusterCommand extends CommandGroup {
   @Command(
       name = "renew-ticket-key",
       description = {
-        "Make a new key for the tickets of web pages.",
-        "Tickets of the last key end soon, with their connections."
+        "Rotate the key that signs the tickets of web pages.",
+        "Tickets signed with the previous key expire soon, which closes their connections."
       },
       sortOptions = false)
   void renewTicketKey(
@@ -200,7 +207,8 @@ final class ClusterCommand extends CommandGroup {
               paramLabel = "SECONDS",
               defaultValue = "3600",
               description =
-                  "How long old tickets are accepted, up to ${DEFAULT-VALUE}; 0 ends them.")
+                  "Grace period for old tickets, up to ${DEFAULT-VALUE}; 0 revokes them"
+                      + " immediately.")
           int seconds)
       throws InterruptedException {
     AdminSession.ask(client, admin -> admin.renewTicketKey(seconds));

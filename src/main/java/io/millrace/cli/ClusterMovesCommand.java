@@ -14,7 +14,9 @@ import picocli.CommandLine.Mixin;
 /** The {@code cluster moves} command: shows the progress of drains and other moves of replicas. */
 @Command(
     name = "moves",
-    description = "Show the progress of drains and moves: bytes left, rate, what they wait for.",
+    description =
+        "Show the progress of drains and reassignments: remaining bytes, rate, and what blocks"
+            + " them.",
     sortOptions = false)
 final class ClusterMovesCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;

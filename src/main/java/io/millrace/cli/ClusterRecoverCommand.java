@@ -18,8 +18,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "recover",
     description = {
-      "Go on with the disk of one stopped node, after the majority is lost for good or a single node's metadata is damaged.",
-      "Without --force it only tells what may be lost."
+      "Recover from the disk of one stopped node, after a majority of the voters is permanently"
+          + " lost or a single node's metadata is corrupt.",
+      "Without --force, it only reports the possible data loss."
     },
     sortOptions = false)
 final class ClusterRecoverCommand extends Subcommand implements Callable<Integer> {
@@ -29,7 +30,7 @@ final class ClusterRecoverCommand extends Subcommand implements Callable<Integer
 
   @Option(
       names = "--force",
-      description = "Accept the losses, and make this node the only one of a new cluster.")
+      description = "Accept the data loss, and form a new cluster with only this node.")
   private boolean force;
 
   @Option(
@@ -54,7 +55,8 @@ final class ClusterRecoverCommand extends Subcommand implements Callable<Integer
             printNextSteps(report, recovery.force(new SecureRandom()));
           } else {
             show(
-                "Nothing was changed. To go on with this node alone, stop any others and add --force.");
+                "Nothing was changed. To continue with this node alone, stop any others and add"
+                    + " --force.");
           }
         });
     return ExitCode.OK;
@@ -78,10 +80,10 @@ final class ClusterRecoverCommand extends Subcommand implements Callable<Integer
         "- Folders that the metadata does not give to this node; 'log export' reads them",
         report.unknownFolders());
     if (mayLack(report, InternalTopics.OFFSETS)) {
-      show("- Offsets of groups, which then read records again or begin anew");
+      show("- Committed offsets of groups, which then reprocess records or start over");
     }
     if (mayLack(report, InternalTopics.SHARE_STATE)) {
-      show("- The state of queues, which then deliver records again or begin anew");
+      show("- The state of queues, which then deliver records again or start over");
     }
     if (mayLack(report, InternalTopics.SCHEMAS)) {
       show("- Schemas: their ids may be given again, so restart the clients, which remember them");

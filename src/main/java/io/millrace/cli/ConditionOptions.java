@@ -30,14 +30,14 @@ final class ConditionOptions {
       names = "--if-key-offset",
       paramLabel = "OFFSET",
       description =
-          "Write all records or none: only if the latest record of their one key has this offset;"
-              + " -1 if the key must be absent.")
+          "Write atomically, and only if the latest record of the key has this offset; -1 if the"
+              + " key must not exist. All records must have the same key.")
   private @Nullable Long keyOffset;
 
   @Option(
       names = "--if-end-offset",
       paramLabel = "OFFSET",
-      description = "Write all records or none: only if their partition ends at this offset.")
+      description = "Write atomically, and only if this is the partition's end offset.")
   private @Nullable Long endOffset;
 
   private final List<ProducerRecord> records = new ArrayList<>();

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 /** The {@code config} command, with a method for each of its subcommands. */
 @Command(
     name = "config",
-    description = "Show the brokers' settings, and change them while they run.",
+    description = "Show broker settings, and change them without a restart.",
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false)
 final class ConfigCommand extends CommandGroup {
@@ -38,7 +38,7 @@ final class ConfigCommand extends CommandGroup {
     @Option(
         names = "--node",
         paramLabel = "ID",
-        description = "One node (default: the whole cluster).")
+        description = "The id of one node (default: the whole cluster).")
     private @Nullable Integer node;
 
     int id() {
@@ -62,13 +62,13 @@ final class ConfigCommand extends CommandGroup {
   @Command(
       name = "list",
       aliases = "ls",
-      description =
-          "List the settings that can change while brokers run, and where each value comes from.",
+      description = "List the dynamic settings, and the source of each value.",
       sortOptions = false)
   void list(
       @Mixin ClientOptions client,
       @Mixin NodeOption node,
-      @Option(names = "--all", description = "Also those that need a restart.") boolean all,
+      @Option(names = "--all", description = "Include settings that require a restart.")
+          boolean all,
       @Mixin OutputOption output)
       throws InterruptedException {
     SettingsReport found = describe(client, node, List.of());
@@ -87,13 +87,14 @@ final class ConfigCommand extends CommandGroup {
 
   @Command(
       name = "get",
-      description = "Show a setting: its values, and what it is for.",
+      description = "Show a setting's values and description.",
       sortOptions = false)
   void get(
       @Mixin ClientOptions client,
       @Mixin NodeOption node,
       @Mixin OutputOption output,
-      @Parameters(paramLabel = "NAME", description = "Its name here or in Kafka.") String name)
+      @Parameters(paramLabel = "NAME", description = "The setting's name in Millrace or in Kafka.")
+          String name)
       throws InterruptedException {
     SettingsReport report = describe(client, node, List.of(name));
     if (output.isJson()) {
@@ -122,7 +123,9 @@ final class ConfigCommand extends CommandGroup {
 
   @Command(
       name = "set",
-      description = "Set values, all or none. They are kept, and win over the nodes' files.",
+      description =
+          "Set values atomically. They persist across restarts and override the nodes'"
+              + " configuration files.",
       sortOptions = false)
   int set(
       @Mixin ClientOptions client,
@@ -131,7 +134,9 @@ final class ConfigCommand extends CommandGroup {
       @Parameters(
               arity = "1..*",
               paramLabel = "NAME=VALUE",
-              description = "Such as topic.defaults.retention.ms=86400000 or logger.root=debug.")
+              description =
+                  "The settings, such as topic.defaults.retention.ms=86400000 or"
+                      + " logger.root=debug.")
           Map<String, String> values)
       throws InterruptedException {
     values.forEach(
@@ -146,7 +151,8 @@ final class ConfigCommand extends CommandGroup {
   @Command(
       name = "unset",
       description =
-          "Remove values that were set; the cluster's, the file's or the default applies again.",
+          "Remove dynamic values, reverting to the cluster-wide value, the configuration file or"
+              + " the default.",
       sortOptions = false)
   int unset(
       @Mixin ClientOptions client,

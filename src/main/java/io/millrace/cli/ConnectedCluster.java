@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectedCluster implements Cluster, AutoCloseable {
   static final String REGISTRY =
-      "The broker's schema registry, if it is not at the port that the broker names.";
+      "The URL of the broker's schema registry, if it is not at the advertised port.";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -36,8 +36,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code consume} command: writes a topic's records to standard output. */
 @Command(
     name = "consume",
-    description =
-        "Write a topic's records to standard output, up to its end, or on and on with --follow.",
+    description = "Print a topic's records up to its current end, or continuously with --follow.",
     sortOptions = false,
     footerHeading = "%nExamples:%n",
     footer = {
@@ -54,8 +53,8 @@ import picocli.CommandLine.Parameters;
       "  millrace consume --pattern 'orders[.].*' --follow",
       "  millrace consume orders --template '%%t %%p@%%o %%k=%%s\\n'",
       "",
-      "Without --follow a member of a group ends when it has read what it was assigned.",
-      "Without --follow it fails if there is no broker for 10 s, or for another time",
+      "Without --follow, a group member exits at the end of its assigned partitions.",
+      "Without --follow, it fails after 10 s without a broker. Change that timeout",
       "with --property reconnect.timeout.ms=MS."
     })
 final class ConsumeCommand extends Subcommand implements Callable<Integer> {
@@ -66,14 +65,15 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
 
   @Mixin private ClientOptions client;
 
-  @Parameters(arity = "0..*", paramLabel = "TOPIC", description = "What to read.")
+  @Parameters(arity = "0..*", paramLabel = "TOPIC", description = "The topics to consume.")
   private List<String> topics = new ArrayList<>();
 
   @Option(
       names = "--pattern",
       paramLabel = "REGEX",
       description =
-          "Instead of topics: all whose whole names match, also those that are created later.")
+          "Consume all topics whose whole name matches this pattern, including topics created"
+              + " later.")
   private @Nullable String pattern;
 
   @Option(
@@ -81,31 +81,31 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
       paramLabel = "WHERE",
       defaultValue = "earliest",
       description =
-          "earliest, latest, an offset (with --partition), last:N, a time such as 2026-01-31,"
-              + " an age such as 1h, timestamp:T, resume:TOKEN, or"
-              + " table for the latest record of each key (default: ${DEFAULT-VALUE}).")
+          "Where to start: earliest, latest, an offset (with --partition), last:N, a time such"
+              + " as 2026-01-31, an age such as 1h, timestamp:T, resume:TOKEN, or table for the"
+              + " latest record of each key (default: ${DEFAULT-VALUE}).")
   private String from;
 
   @Option(
       names = "--where",
       paramLabel = "CONDITION",
       description =
-          "Only records that meet it. It compares key, value, their fields, header.NAME or"
-              + " timestamp by = != < <= > >=, IN, BETWEEN, LIKE, STARTS WITH and IS NULL, with"
-              + " AND, OR and NOT. 'a' IN value.tags tests an array.")
+          "Filter records by a condition. Compare key, value, their fields, header.NAME or"
+              + " timestamp with = != < <= > >=, IN, BETWEEN, LIKE, STARTS WITH and IS NULL."
+              + " Combine conditions with AND, OR and NOT. 'a' IN value.tags tests an array.")
   private @Nullable String where;
 
   @Option(
       names = "--select",
       paramLabel = "PATHS",
-      description = "Only these fields of each value, separated by commas.")
+      description = "Print only these comma-separated fields of each value.")
   private @Nullable String select;
 
   @Option(
       names = {"-p", "--partition"},
       split = ",",
       paramLabel = "N",
-      description = "Only this partition; may be repeated.")
+      description = "Consume only this partition; may be repeated.")
   private List<Integer> partitions = new ArrayList<>();
 
   @Option(
@@ -113,8 +113,8 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
       preprocessor = DashedValue.class,
       paramLabel = "GROUP",
       description =
-          "As a member of this consumer group: reads its share from where the group is, or from"
-              + " --from, and commits what it has written.")
+          "Join this consumer group. Starts at its committed offsets, or at --from if there are"
+              + " none, and commits the records it has printed.")
   private @Nullable String group;
 
   @Option(
@@ -122,10 +122,10 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
       preprocessor = DashedValue.class,
       paramLabel = "GROUP",
       description =
-          "As a worker of this queue (share group): accepts each record once it has written it. A"
-              + " new queue begins at the first record; with --from latest where its"
-              + " share.auto.offset.reset says. It also gets records of aborted transactions, unless"
-              + " its share.isolation.level is read_committed.")
+          "Join this queue (share group) as a worker, and accept each record after printing it."
+              + " A new queue starts at the earliest record, or follows its"
+              + " share.auto.offset.reset with --from latest. Records of aborted transactions are"
+              + " included unless its share.isolation.level is read_committed.")
   private @Nullable String queue;
 
   @Option(
@@ -140,12 +140,12 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
   @Option(
       names = {"-n", "-c", "--max"},
       paramLabel = "N",
-      description = "Stop after so many records.")
+      description = "Stop after this many records.")
   private long max = Long.MAX_VALUE;
 
   @Option(
       names = {"-f", "--follow"},
-      description = "At the end wait for more, until --max or Ctrl-C.")
+      description = "Keep waiting for new records, until --max or Ctrl-C.")
   private boolean follow;
 
   @Mixin private RecordOutput shown;
@@ -153,7 +153,7 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
   @Option(
       names = "--via",
       paramLabel = "TRANSPORT",
-      description = "tcp or websocket (default: ${DEFAULT-VALUE}).",
+      description = "The transport: tcp or websocket (default: ${DEFAULT-VALUE}).",
       defaultValue = "tcp")
   private String via;
 

@@ -26,7 +26,7 @@ final class DataOption {
 
   @Option(
       names = "--ignore-owner",
-      description = "Run although the directory belongs to another user.")
+      description = "Run even if the directory belongs to another user.")
   private boolean ignoreOwner;
 
   /** The work on a locked directory. */

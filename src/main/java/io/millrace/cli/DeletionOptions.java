@@ -22,12 +22,12 @@ final class DeletionOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
-  @Option(names = "--dry-run", description = "Only say what would be deleted; change nothing.")
+  @Option(names = "--dry-run", description = "Show what would be deleted, without making changes.")
   private boolean dryRun;
 
   @Option(
       names = {"--yes", "-y"},
-      description = "Do not ask before records are deleted.")
+      description = "Delete records without asking for confirmation.")
   private boolean yes;
 
   private List<String> untold = List.of();

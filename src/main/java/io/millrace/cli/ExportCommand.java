@@ -28,7 +28,7 @@ final class ExportCommand extends Subcommand implements Callable<Integer> {
 
   @Option(
       names = "--strict",
-      description = "Print nothing and fail if there is a warning, as for a partial export.")
+      description = "Fail without output if there is a warning, such as for a partial export.")
   private boolean isStrict;
 
   @Override

@@ -33,7 +33,11 @@ final class GroupCommand extends CommandGroup {
     super("list, describe, reset, delete-offsets or delete");
   }
 
-  @Command(name = "list", aliases = "ls", description = "List all groups.", sortOptions = false)
+  @Command(
+      name = "list",
+      aliases = "ls",
+      description = "List all consumer groups.",
+      sortOptions = false)
   void list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
     List<GroupDetails> groups = new ArrayList<>();
     try (AdminSession session = new AdminSession(client)) {
@@ -56,12 +60,12 @@ final class GroupCommand extends CommandGroup {
 
   @Command(
       name = "describe",
-      description = "Describe a group: its members, and how far it is in each partition.",
+      description = "Show a group's members, and its committed offset and lag per partition.",
       sortOptions = false)
   void describe(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
-      @Parameters(paramLabel = "GROUP", description = "Which.") String group)
+      @Parameters(paramLabel = "GROUP", description = "The group id.") String group)
       throws InterruptedException {
     GroupReport report;
     // The lag of Kafka's tools counts up to the high watermark, also behind an open transaction.
@@ -94,11 +98,12 @@ final class GroupCommand extends CommandGroup {
 
   @Command(
       name = "delete",
-      description = "Delete a group without members, with its positions, for good.",
+      description = "Permanently delete an empty group and its committed offsets.",
       sortOptions = false)
   void delete(
       @Mixin ClientOptions client,
-      @Parameters(paramLabel = "GROUP", arity = "1..*", description = "Which.") List<String> groups)
+      @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The group id.")
+          List<String> groups)
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       for (String group : groups) {

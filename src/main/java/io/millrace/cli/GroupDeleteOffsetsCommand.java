@@ -15,14 +15,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "delete-offsets",
     description =
-        "Delete the positions of a group in a topic that none of its members reads; it starts there"
-            + " like a new group.",
+        "Delete a group's committed offsets for a topic that it is not consuming. It then starts"
+            + " that topic like a new group.",
     sortOptions = false)
 final class GroupDeleteOffsetsCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
 
-  @Parameters(index = "0", paramLabel = "GROUP", description = "Which.")
+  @Parameters(index = "0", paramLabel = "GROUP", description = "The group id.")
   private String group;
 
   @Mixin private TopicPartitionsOption partitions;

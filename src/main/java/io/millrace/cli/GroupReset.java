@@ -104,7 +104,11 @@ record GroupReset(String group, ResetTarget target, boolean dryRun) {
       if (target.isShift() && committed < 0) {
         throw new StreamException(
             ErrorCode.INVALID_REQUEST,
-            "group '" + group + "' has no position in " + each + " to shift; set one first");
+            "group '"
+                + group
+                + "' has no committed offset in "
+                + each
+                + " to shift; set one first");
       }
       Place place = new Place(committed, at(starts, each), at(ends, each), at(byTime, each));
       changes.add(new Change(each, committed, target.in(place), place.endOffset()));

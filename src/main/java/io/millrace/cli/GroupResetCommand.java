@@ -12,8 +12,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "reset",
     description =
-        "Set the positions of a group without members in a topic, within what its log has; a group"
-            + " that does not exist is made.",
+        "Reset an inactive group's committed offsets for a topic, within the log's offset range."
+            + " Creates the group if it does not exist.",
     sortOptions = false,
     footerHeading = "%nExamples:%n",
     footer = {
@@ -24,7 +24,7 @@ final class GroupResetCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
 
-  @Parameters(index = "0", paramLabel = "GROUP", description = "Which.")
+  @Parameters(index = "0", paramLabel = "GROUP", description = "The group id.")
   private String group;
 
   @Mixin private TopicPartitionsOption partitions;
@@ -32,7 +32,7 @@ final class GroupResetCommand extends Subcommand implements Callable<Integer> {
   @ArgGroup(multiplicity = "1")
   private ResetTarget target;
 
-  @Option(names = "--dry-run", description = "Show what would be set, and set nothing.")
+  @Option(names = "--dry-run", description = "Show the new offsets without committing them.")
   private boolean dryRun;
 
   @Override

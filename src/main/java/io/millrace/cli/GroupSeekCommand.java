@@ -17,13 +17,13 @@ import picocli.CommandLine.Parameters;
 /** The {@code group seek} command: {@code group reset} for whole topics, as rpk spells it. */
 @Command(
     name = "seek",
-    description = "Move a group without members to the start, the end or a time of its topics.",
+    description = "Reset an inactive group's offsets to the start, the end or a point in time.",
     sortOptions = false)
 final class GroupSeekCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
 
-  @Parameters(index = "0", paramLabel = "GROUP", description = "Which.")
+  @Parameters(index = "0", paramLabel = "GROUP", description = "The group id.")
   private String group;
 
   @Option(
@@ -38,10 +38,10 @@ final class GroupSeekCommand extends Subcommand implements Callable<Integer> {
       names = {"--topics", "--topic"},
       paramLabel = "TOPIC",
       split = ",",
-      description = "In these topics (default: all in which the group has a position).")
+      description = "The topics to reset (default: all for which the group has committed offsets).")
   private List<String> topics = new ArrayList<>();
 
-  @Option(names = "--dry-run", description = "Show what would be set, and set nothing.")
+  @Option(names = "--dry-run", description = "Show the new offsets without committing them.")
   private boolean dryRun;
 
   @Override
@@ -55,7 +55,7 @@ final class GroupSeekCommand extends Subcommand implements Callable<Integer> {
       if (chosen.isEmpty()) {
         throw new StreamException(
             ErrorCode.INVALID_REQUEST,
-            "group '" + group + "' has no position in any topic; name some with --topics");
+            "group '" + group + "' has no committed offset in any topic; name some with --topics");
       }
       new GroupReset(group, target, dryRun).run(admin, chosen, output, out());
     }

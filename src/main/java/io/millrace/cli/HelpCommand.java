@@ -11,15 +11,15 @@ import picocli.CommandLine.Parameters;
  * The {@code help} command: shows the help of the command that its arguments name. It replaces the
  * library's own, whose {@code -h} conflicts with the options that every command inherits.
  */
-@Command(name = "help", helpCommand = true, description = "Show the help of a command.")
+@Command(name = "help", helpCommand = true, description = "Show help for a command.")
 final class HelpCommand extends Subcommand implements Runnable {
   @Parameters(
       paramLabel = "COMMAND",
       arity = "0..*",
-      description = "Its words, such as 'topic create'; all commands without any.")
+      description = "The command, such as 'topic create'. Omit it to list all commands.")
   private List<String> words = List.of();
 
-  @Option(names = "--man", description = "Print the manual page of all commands, for man.")
+  @Option(names = "--man", description = "Print a man page for all commands.")
   private boolean asManualPage;
 
   @Override

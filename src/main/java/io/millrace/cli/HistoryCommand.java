@@ -23,27 +23,27 @@ import picocli.CommandLine.Parameters;
 /** The {@code history} command: writes the records of one key to standard output. */
 @Command(
     name = "history",
-    description = "Show the records of one key, the newest first.",
+    description = "Show the records of one key, newest first.",
     sortOptions = false,
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace history orders 4711",
       "  millrace history accounts ann --forward --max 1000 --format json",
       "",
-      "If more records follow, standard error names the cursor from which to continue."
+      "If there are more records, a cursor for the next page is printed to standard error."
     })
 final class HistoryCommand extends Subcommand implements Callable<Integer> {
   private static final int PAGE_RECORDS = 1_000;
 
   @Mixin private ClientOptions client;
 
-  @Parameters(index = "0", paramLabel = "TOPIC", description = "Where to look.")
+  @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic to search.")
   private String topic;
 
   @Parameters(index = "1", paramLabel = "KEY", description = "The key, as it is stored.")
   private String key;
 
-  @Option(names = "--base64", description = "KEY is in Base64.")
+  @Option(names = "--base64", description = "Decode KEY from Base64.")
   private boolean isBase64;
 
   @Option(names = "--forward", description = "Show the oldest record first.")
@@ -62,13 +62,13 @@ final class HistoryCommand extends Subcommand implements Callable<Integer> {
       names = {"-n", "--max"},
       paramLabel = "N",
       defaultValue = "50",
-      description = "Stop after so many records (default: ${DEFAULT-VALUE}).")
+      description = "Stop after this many records (default: ${DEFAULT-VALUE}).")
   private long max;
 
   @Option(
       names = "--select",
       paramLabel = "PATHS",
-      description = "Only these fields of the value, separated by commas.")
+      description = "Print only these comma-separated fields of the value.")
   private @Nullable String select;
 
   @Mixin private RecordOutput records;

@@ -20,18 +20,18 @@ final class InputOptions {
       paramLabel = "FORM",
       defaultValue = "lines",
       description =
-          "lines (a record each), json (an array, or objects of several lines), csv (with a"
-              + " header; rows become JSON objects), file (one record) or records (as consume"
-              + " --format json writes them, with headers and timestamps) (default:"
-              + " ${DEFAULT-VALUE}).")
+          "The input format: lines (one record per line), json (an array, or multi-line"
+              + " objects), csv (with a header; rows become JSON objects), file (one record per"
+              + " file) or records (the output of consume --format json, with headers and"
+              + " timestamps) (default: ${DEFAULT-VALUE}).")
   private InputType form;
 
   @Option(
       names = "--key-field",
       paramLabel = "NAME",
       description =
-          "Records are JSON objects; this field's text is the key, the whole object the value. a.b"
-              + " is b in a.")
+          "Use this field of each JSON object as the key, and the whole object as the value."
+              + " Write a.b for a nested field.")
   private @Nullable String keyField;
 
   @Option(
@@ -39,8 +39,8 @@ final class InputOptions {
       preprocessor = DashedValue.class,
       paramLabel = "TEXT",
       description =
-          "The key is before the first of these, the value behind it; \\t, \\n"
-              + " and \\x1f are known.")
+          "Split each line into key and value at the first occurrence of this separator."
+              + " Supports \\t, \\n and \\x1f.")
   private @Nullable String keySeparator;
 
   @Option(
@@ -53,38 +53,44 @@ final class InputOptions {
   @Option(
       names = {"-Z", "--tombstones"},
       description =
-          "Empty values are null, which deletes their keys from topics that are compacted.")
+          "Send empty values as null (tombstones), which deletes their keys from compacted"
+              + " topics.")
   private boolean tombstones;
 
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
-      description = "Of the input, such as windows-1252 (default: UTF-8, or what the file marks).")
+      description =
+          "The input's character encoding, such as windows-1252 (default: its byte order mark,"
+              + " or UTF-8).")
   private @Nullable String encoding;
 
   @Option(
       names = "--raw-lines",
       description =
-          "Lines are bytes: nothing is unpacked or converted, and CR and empty lines stay.")
+          "Treat lines as raw bytes: do not decompress or convert them, and keep CR and empty"
+              + " lines.")
   private boolean rawLines;
 
   @Option(
       names = "--separator",
       paramLabel = "C",
-      description = "Between the cells of CSV (default: the one of , ; tab | in the header).")
+      description = "The CSV delimiter (default: detected from the header, one of , ; tab |).")
   private @Nullable String separator;
 
   @Option(
       names = "--header-line",
       paramLabel = "N",
       description =
-          "The line of CSV that names the columns; those above, such as a title, are skipped.")
+          "The line number of the CSV header. Earlier lines, such as a title, are skipped.")
   private long headerLine = 1;
 
-  @Option(names = "--numbers", description = "Cells of CSV that are numbers are no text.")
+  @Option(
+      names = "--numbers",
+      description = "Convert numeric CSV cells to JSON numbers instead of strings.")
   private boolean numbers;
 
-  @Option(names = "--trim", description = "Drop spaces around the cells of CSV, outside quotes.")
+  @Option(names = "--trim", description = "Trim unquoted spaces around CSV cells.")
   private boolean trims;
 
   /**

@@ -33,30 +33,30 @@ import picocli.CommandLine.Parameters;
       "  millrace latest prices ACME",
       "  millrace latest orders 17 --select state --format raw",
       "",
-      "It fails if the key is absent or deleted."
+      "Fails if the key does not exist or was deleted."
     })
 final class LatestCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
 
-  @Parameters(index = "0", paramLabel = "TOPIC", description = "Where to look.")
+  @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic to search.")
   private String topic;
 
   @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
   private String key;
 
-  @Option(names = "--base64", description = "KEY is in Base64.")
+  @Option(names = "--base64", description = "Decode KEY from Base64.")
   private boolean isBase64;
 
   @Option(
       names = {"-p", "--partition"},
       paramLabel = "N",
-      description = "Only in this partition.")
+      description = "Search only this partition.")
   private int partition = ProducerRecord.ANY_PARTITION;
 
   @Option(
       names = "--select",
       paramLabel = "PATHS",
-      description = "Only these fields of the value, separated by commas.")
+      description = "Print only these comma-separated fields of the value.")
   private @Nullable String select;
 
   @Mixin private RecordOutput records;

@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
 /** The {@code link} command, with a method for each of its subcommands. */
 @Command(
     name = "link",
-    description = "Copy the topics of another cluster with their offsets, and switch over to them.",
+    description =
+        "Mirror another cluster's topics with their offsets, for migration or disaster recovery.",
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false)
 final class LinkCommand extends CommandGroup {
@@ -46,7 +47,8 @@ final class LinkCommand extends CommandGroup {
     @Option(
         names = "--topic",
         paramLabel = "TOPIC",
-        description = "Only this mirror, by its name here; may be repeated.")
+        description =
+            "Limit the command to this mirror, by its name on this cluster; may be repeated.")
     List<String> topics = new ArrayList<>();
 
     List<Mirror> mirrors(LinkDescription link) {
@@ -72,8 +74,7 @@ final class LinkCommand extends CommandGroup {
 
   @Command(
       name = "create",
-      description =
-          "Begin to copy from a cluster that speaks Kafka's protocol. The copies are read-only.",
+      description = "Start mirroring from a Kafka-compatible cluster. Mirror topics are read-only.",
       sortOptions = false)
   void create(
       @Mixin ClientOptions client,
@@ -133,7 +134,7 @@ final class LinkCommand extends CommandGroup {
   @Command(
       name = "list",
       aliases = "ls",
-      description = "List the links with their lags.",
+      description = "List all links and their lag.",
       sortOptions = false)
   void list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
     List<LinkDescription> links = ask(client, LinksAdmin::list);
@@ -149,8 +150,7 @@ final class LinkCommand extends CommandGroup {
 
   @Command(
       name = "describe",
-      description =
-          "Show a link's mirrors, how far they are behind and why, and what is not copied.",
+      description = "Show a link's mirrors, their lag and its cause, and what is not mirrored.",
       sortOptions = false)
   void describe(
       @Mixin ClientOptions client,
@@ -167,7 +167,7 @@ final class LinkCommand extends CommandGroup {
 
   @Command(
       name = "alter",
-      description = "Change a link; an empty value goes back to the default.",
+      description = "Change a link's settings. An empty value restores the default.",
       sortOptions = false)
   void alter(
       @Mixin ClientOptions client,
@@ -191,7 +191,7 @@ final class LinkCommand extends CommandGroup {
             : "changed link " + name);
   }
 
-  @Command(name = "pause", description = "Stop copying for now.", sortOptions = false)
+  @Command(name = "pause", description = "Pause mirroring.", sortOptions = false)
   void pause(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
     ask(client, links -> links.switchTo(target.name, MirrorState.PAUSED, target.topics));
     print("paused " + target);
@@ -200,7 +200,8 @@ final class LinkCommand extends CommandGroup {
   @Command(
       name = "resume",
       description =
-          "Copy again after a pause, or call a promotion off. A stopped mirror must be named.",
+          "Resume mirroring, or cancel a promotion. To resume a stopped mirror, name it with"
+              + " --topic.",
       sortOptions = false)
   void resume(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
     ask(client, links -> links.switchTo(target.name, MirrorState.COPYING, target.topics));
@@ -210,7 +211,8 @@ final class LinkCommand extends CommandGroup {
   @Command(
       name = "promote",
       description =
-          "Compare both sides, wait until they are equal, then make the mirrors writable. Stop the producers first.",
+          "Cut over: wait until both clusters match, then make the mirrors writable. Stop the"
+              + " producers first.",
       sortOptions = false)
   int promote(
       @Mixin ClientOptions client,
@@ -302,7 +304,8 @@ final class LinkCommand extends CommandGroup {
   @Command(
       name = "failover",
       description =
-          "Make the mirrors writable now, without the source. What was not copied is missing.",
+          "Make the mirrors writable immediately, without contacting the source. Records that"
+              + " were not copied are missing.",
       sortOptions = false)
   void failover(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
@@ -348,12 +351,13 @@ final class LinkCommand extends CommandGroup {
 
   @Command(
       name = "copy-acls",
-      description = "Add the source's ACLs of the mirrored topics and of their clients' groups.",
+      description = "Copy the source's ACLs for the mirrored topics and their clients' groups.",
       sortOptions = false)
   void copyAcls(
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
-      @Option(names = "--dry-run", description = "Only show them.") boolean dryRun)
+      @Option(names = "--dry-run", description = "Show the ACLs without adding them.")
+          boolean dryRun)
       throws InterruptedException {
     List<Acl> acls = ask(client, links -> links.copyAcls(name, dryRun));
     if (!acls.isEmpty()) {
@@ -368,7 +372,9 @@ final class LinkCommand extends CommandGroup {
 
   @Command(
       name = "delete",
-      description = "Delete a link whose mirrors have ended or are deleted. The topics stay.",
+      description =
+          "Delete a link whose mirrors are all promoted, failed over or deleted. Its topics are"
+              + " kept.",
       sortOptions = false)
   void delete(
       @Mixin ClientOptions client, @Parameters(paramLabel = "NAME", description = NAME) String name)

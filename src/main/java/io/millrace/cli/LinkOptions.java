@@ -12,7 +12,7 @@ final class LinkOptions {
   @Option(
       names = "--from",
       paramLabel = "HOST:PORT",
-      description = "The source's Kafka listeners, comma-separated.")
+      description = "The source cluster's bootstrap servers, comma-separated.")
   private @Nullable String from;
 
   @Option(
@@ -30,44 +30,47 @@ final class LinkOptions {
   @Option(
       names = "--topics-exclude",
       paramLabel = "PATTERN",
-      description = "The topics to leave out, such as 'tmp.*,scratch'.")
+      description = "The topics to exclude, such as 'tmp.*,scratch'.")
   private @Nullable String excludedTopics;
 
   @Option(
       names = "--groups-exclude",
       paramLabel = "PATTERN",
-      description = "The groups and queues to leave out, such as 'console-consumer-.*'.")
+      description = "The groups and queues to exclude, such as 'console-consumer-.*'.")
   private @Nullable String excludedGroups;
 
   @Option(
       names = "--prefix",
       paramLabel = "TEXT",
-      description = "Text before the name of each mirror, such as 'east.'.")
+      description = "A prefix for the names of mirror topics, such as 'east.'.")
   private @Nullable String prefix;
 
   @Option(
       names = "--client-config",
       paramLabel = "NAME",
       description =
-          "File of a Kafka client's TLS and SASL settings, in link.config.dir of every node.")
+          "A Kafka client properties file with TLS and SASL settings, in link.config.dir on"
+              + " every node.")
   private @Nullable String clientConfig;
 
   @Option(
       names = "--insecure-allow",
       negatable = true,
-      description = "Allow a log-in without TLS, or TLS without a check of host names.")
+      description = "Allow authentication without TLS, or TLS without hostname verification.")
   private @Nullable Boolean insecure;
 
   @Option(
       names = "--rate",
       paramLabel = "BYTES",
-      description = "The most bytes a second that each node copies.")
+      description = "Throttle mirroring to this many bytes per second on each node.")
   private @Nullable String rate;
 
   @Option(
       names = "--reuse",
       negatable = true,
-      description = "Go back: topics here from which the source's were promoted become mirrors.")
+      description =
+          "Fail back: turn this cluster's original topics into mirrors of the source's promoted"
+              + " topics.")
   private @Nullable Boolean reuse;
 
   @Option(
@@ -80,7 +83,7 @@ final class LinkOptions {
       names = {"-c", "--config"},
       paramLabel = "NAME=VALUE",
       description =
-          "A topic setting that the mirrors have in place of the source's; may be repeated.")
+          "A topic setting that overrides the source's value on the mirrors; may be repeated.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
   Map<String, String> settings() {

@@ -33,24 +33,25 @@ final class LinkPromotion {
   static final class Options {
     @Option(
         names = "--dry-run",
-        description = "Only compare both sides; exits with 5 if something is different or missed.")
+        description =
+            "Only compare the clusters. Exits with code 5 if anything differs or was missed.")
     boolean dryRun;
 
     @Option(
         names = "--records",
-        description = "Compare the records too, which reads all of them on both sides.")
+        description = "Also compare the records, which reads all of them on both clusters.")
     boolean records;
 
     @Option(
         names = "--accept",
         paramLabel = "KIND:NAME",
-        description = "Go on despite this difference, such as group:billing; may be repeated.")
+        description = "Accept this difference, such as group:billing; may be repeated.")
     List<String> accepted = new ArrayList<>();
 
     @Option(
         names = "--timeout",
         paramLabel = "SECONDS",
-        description = "Call it off after this time (default: ${DEFAULT-VALUE}).",
+        description = "Cancel the promotion after this time (default: ${DEFAULT-VALUE}).",
         defaultValue = "300")
     long seconds;
   }
@@ -176,7 +177,7 @@ final class LinkPromotion {
     } catch (StreamException e) {
       throw new StreamException(
           e.code(),
-          "%s; the promotion may go on, and 'millrace link resume %s' calls it off"
+          "%s; the promotion may continue, and 'millrace link resume %s' cancels it"
               .formatted(e.getMessage(), target.name),
           e);
     }
@@ -187,7 +188,7 @@ final class LinkPromotion {
               : waitsFor;
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
-          "the promotion is called off, and the mirrors stay read-only"
+          "the promotion is cancelled, and the mirrors stay read-only"
               + (why.isEmpty() ? "" : ": " + Escapes.show(why)));
     } else if (target.topics.isEmpty()
         ? link.state() == MirrorState.FAILED_OVER

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code log} command: inspects the files of a log, without a broker. */
 @Command(
     name = "log",
-    description = "Look at the files of a log: log dump, log verify, log export.",
+    description = "Dump, verify and export log files.",
     subcommands = LogExportCommand.class,
     synopsisSubcommandLabel = "COMMAND")
 final class LogCommand extends CommandGroup {
@@ -31,12 +31,12 @@ final class LogCommand extends CommandGroup {
   @Command(
       name = "dump",
       description =
-          "Show what is in a .log, an index, a checkpoint file, a partition's directory or a data"
-              + " directory.",
+          "Print the contents of a segment, an index, a checkpoint file, a partition directory"
+              + " or a data directory.",
       sortOptions = false)
   int dump(
       @Parameters(paramLabel = "PATH", description = "A file or a directory.") Path path,
-      @Option(names = "--records", description = "Also the records inside the batches.")
+      @Option(names = "--records", description = "Also print the records in each batch.")
           boolean withRecords)
       throws IOException {
     boolean[] damaged = {false};
@@ -56,7 +56,8 @@ final class LogCommand extends CommandGroup {
   @Command(
       name = "verify",
       description =
-          "Check every CRC, offset and index below a path; exit code 3 if anything is damaged.",
+          "Verify every CRC, offset and index under a path. Exits with code 3 if anything is"
+              + " corrupt.",
       sortOptions = false)
   int verify(
       @Parameters(paramLabel = "PATH", description = "A file or a directory.") Path path,

@@ -30,10 +30,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "export",
     description = {
-      "Print the committed records of a partition's folder, as produce --input records reads"
-          + " them; exit code 3 if offsets are damaged or missing.",
-      "Aborted records and markers are left out. Records above the high watermark are printed."
-          + " Standard error names damaged offsets, and the export goes on behind them."
+      "Print the committed records of a partition directory, in the format of produce --input"
+          + " records. Exits with code 3 if records are corrupt or missing.",
+      "Aborted records and transaction markers are omitted. Records above the high watermark are"
+          + " included. Corrupt offset ranges are reported on standard error and skipped."
     },
     sortOptions = false,
     footerHeading = "%nExamples:%n",
@@ -48,13 +48,15 @@ final class LogExportCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "FOLDER", description = "A partition's folder that no broker writes to.")
+  @Parameters(
+      paramLabel = "FOLDER",
+      description = "A partition directory that no broker is writing to.")
   private Path folder;
 
   @Option(
       names = "--undecided",
       description =
-          "Also the records of transactions that are open, or whose marker may be lost in damage.")
+          "Include transactions that are open, or whose marker may have been lost to corruption.")
   private boolean withUndecided;
 
   /** Standard output, but not as a PrintStream, which keeps errors to itself. */

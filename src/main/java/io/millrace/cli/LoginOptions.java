@@ -38,15 +38,15 @@ final class LoginOptions {
       names = {"--login", "--command-config"},
       paramLabel = "FILE",
       description =
-          "Properties of a Kafka client with a user name and password, such as admin.properties of"
-              + " a new broker.")
+          "A Kafka client properties file with a user name and password, such as a new broker's"
+              + " admin.properties.")
   private @Nullable Path login;
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
       description =
-          "A file with an OAuth token or a ticket, which is read again before that expires"
+          "A file with an OAuth token or a ticket. It is reloaded before the token expires"
               + " (default: "
               + FILE_VARIABLE
               + ").")
@@ -58,8 +58,7 @@ final class LoginOptions {
       description =
           "The token itself (default: "
               + TOKEN_VARIABLE
-              + ", which other users of this machine cannot"
-              + " see, unlike an option).")
+              + "). Prefer the variable: other users of this machine can see options.")
   private @Nullable String token;
 
   LoginOptions() {}

@@ -36,10 +36,12 @@ import picocli.CommandLine.UnmatchedArgumentException;
     footerHeading = "%nExit codes:%n",
     footer = {
       "  0  done",
-      "  1  failed; one line on standard error says why",
-      "  2  the command line was wrong",
-      "  3  log verify found damage, or verify a broken promise",
-      "  4  no broker answered at the address",
+      "  1  failed; the reason is on standard error",
+      "  2  invalid command line",
+      "  3  log verify found corruption, or verify a violated guarantee",
+      "  4  no broker responded at the address",
+      "  5  a health check or a comparison of clusters failed",
+      "  6  apply --dry-run found changes",
       "",
       "Start here:  millrace serve    then, in another terminal:    millrace topic list"
     })

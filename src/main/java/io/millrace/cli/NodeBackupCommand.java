@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     name = "backup",
     description = {
       "Copy the data directory of a stopped node, and verify the copy.",
-      "Exit code 3 if the copy was made, but the node's files are damaged or incomplete."
+      "Exits with code 3 if the copy was made, but the node's files are corrupt or incomplete."
     },
     sortOptions = false)
 final class NodeBackupCommand extends Subcommand implements Callable<Integer> {
@@ -34,7 +34,7 @@ final class NodeBackupCommand extends Subcommand implements Callable<Integer> {
       names = "--to",
       paramLabel = "DIR",
       required = true,
-      description = "The directory of the copy, which must not exist yet.")
+      description = "The destination directory, which must not exist.")
   private Path target;
 
   @Override
@@ -51,7 +51,8 @@ final class NodeBackupCommand extends Subcommand implements Callable<Integer> {
     findings.forEach(finding -> out.println(Escapes.show(finding)));
     if (!findings.isEmpty()) {
       out.println(
-          "The node has the same damage. After a crash, start and stop it, and copy it again.");
+          "The node's own files are corrupt too. After a crash, start and stop it, and copy it"
+              + " again.");
       return ExitCode.DAMAGED;
     }
     out.printf(

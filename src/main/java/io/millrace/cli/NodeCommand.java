@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 /** The {@code node} command: repairs the data directory of a stopped node. */
 @Command(
     name = "node",
-    description = "Copy or repair a stopped node: node backup, node rejoin.",
+    description = "Back up a stopped node, or rejoin it to its cluster.",
     subcommands = NodeBackupCommand.class,
     synopsisSubcommandLabel = "COMMAND")
 final class NodeCommand extends CommandGroup {
@@ -21,14 +21,15 @@ final class NodeCommand extends CommandGroup {
   @Command(
       name = "rejoin",
       description = {
-        "Let a node whose start is refused return to its cluster as a new member.",
-        "It keeps its id and its records, and gets the metadata from the other nodes, so a majority of the voters must work without it."
+        "Rejoin a node that refuses to start to its cluster, as a new member.",
+        "The node keeps its id and records, and fetches the metadata from the other nodes. A"
+            + " majority of the voters must be available without it."
       })
   void rejoin(
       @Mixin DataOption data,
       @Option(
               names = "--force",
-              description = "Do not check that the other voters work as a majority.")
+              description = "Skip the check that the other voters form a majority.")
           boolean force) {
     data.repair(
         node -> {

@@ -7,7 +7,7 @@ final class OutputOption {
   @Option(
       names = "--output",
       paramLabel = "FORM",
-      description = "text or json (default: ${DEFAULT-VALUE}).",
+      description = "The output format: text or json (default: ${DEFAULT-VALUE}).",
       defaultValue = "text")
   private OutputFormat form;
 

@@ -21,9 +21,9 @@ final class PasswordOption {
       names = "--password-file",
       paramLabel = "FILE",
       description =
-          "A file whose first line is the password (default: the environment's "
+          "A file whose first line is the password (default: the variable "
               + VARIABLE
-              + ", else the terminal asks).")
+              + ", or else a prompt).")
   private @Nullable Path file;
 
   String read() {

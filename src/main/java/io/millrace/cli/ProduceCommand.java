@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code produce} command: sends the content of files, or of standard input, as records. */
 @Command(
     name = "produce",
-    description = "Send the lines of files, or of standard input, as records.",
+    description = "Produce records from files or standard input, by default one per line.",
     sortOptions = false,
     footerHeading = "%nExamples:%n",
     footer = {
@@ -50,7 +50,7 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "TOPIC",
-      description = "Where to send; the topic must exist.")
+      description = "The topic to produce to. It must exist.")
   private String topic;
 
   @Parameters(
@@ -58,8 +58,8 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
       arity = "0..*",
       paramLabel = "FILE",
       description =
-          "What to send, one file after the other; standard input without any, or for '-'. Files"
-              + " compressed by gzip or zstd, and text in UTF-16, are read as what they are.")
+          "The files to send, in order. Omit them or pass '-' for standard input. gzip, zstd and"
+              + " UTF-16 are detected automatically.")
   private List<String> files = new ArrayList<>();
 
   @Mixin private InputOptions input;
@@ -67,27 +67,27 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
   @Option(
       names = {"-H", "--header"},
       paramLabel = "NAME=VALUE",
-      description = "A header of every record, also as NAME:VALUE; may be repeated.")
+      description = "A header to add to every record. NAME:VALUE also works; may be repeated.")
   private List<String> headers = new ArrayList<>();
 
   @Option(
       names = "--from-line",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Begin with this line of the first file, where an earlier try has ended.")
+      description = "Start at this line of the first file, to resume an earlier attempt.")
   private long fromLine;
 
   @Option(
       names = "--from-record",
       paramLabel = "N",
       defaultValue = "1",
-      description = "The same by the number of the record, for lines that have several.")
+      description = "Start at this record number, for input with several records per line.")
   private long fromRecord;
 
   @Option(
       names = {"-p", "--partition"},
       paramLabel = "N",
-      description = "Send to this partition, whatever the key.")
+      description = "Send to this partition, regardless of the key.")
   private int partition = ProducerRecord.ANY_PARTITION;
 
   @Mixin private ConditionOptions condition;
@@ -95,32 +95,33 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
   @Option(
       names = "--acks",
       paramLabel = "0|1|all",
-      description = "When a record counts as sent (default: ${DEFAULT-VALUE}).",
+      description = "The acknowledgements that the producer requires (default: ${DEFAULT-VALUE}).",
       defaultValue = "all")
   private String acks;
 
   @Option(
       names = {"-z", "--compression"},
       paramLabel = "TYPE",
-      description = "none, gzip, snappy, lz4 or zstd (default: ${DEFAULT-VALUE}).",
+      description =
+          "The compression codec: none, gzip, snappy, lz4 or zstd (default: ${DEFAULT-VALUE}).",
       defaultValue = "none")
   private String compression;
 
   @Option(
       names = "--encode",
-      description = "Values are JSON and are written with the latest schema of TOPIC-value.")
+      description = "Serialize JSON values with the latest schema of the subject TOPIC-value.")
   private boolean encodes;
 
   @Option(
       names = "--schema-id",
       paramLabel = "ID",
-      description = "Values are JSON and are written with this schema of the registry.")
+      description = "Serialize JSON values with this schema from the registry.")
   private int schemaId;
 
   @Option(
       names = "--plain-keys",
       description =
-          "With --encode, also send keys as they are to a compacted topic whose keys have a schema.")
+          "With --encode, allow unencoded keys in a compacted topic whose keys have a schema.")
   private boolean plainKeys;
 
   @Option(
@@ -133,7 +134,7 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
   @Option(
       names = "--output",
       paramLabel = "FORM",
-      description = "How the summary is written: text or json (default: ${DEFAULT-VALUE}).",
+      description = "The format of the summary: text or json (default: ${DEFAULT-VALUE}).",
       defaultValue = "text")
   private OutputFormat output;
 

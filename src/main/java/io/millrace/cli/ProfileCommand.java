@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code profile} command, with a method for each of its subcommands. */
 @Command(
     name = "profile",
-    description = "Save the addresses and credentials of clusters under names.",
+    description = "Manage profiles, which store a cluster's address and credentials.",
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false)
 final class ProfileCommand extends CommandGroup {
@@ -31,7 +31,7 @@ final class ProfileCommand extends CommandGroup {
 
   @Command(
       name = "create",
-      description = "Save these options as a profile. It does not connect.",
+      description = "Save these options as a profile, without connecting.",
       sortOptions = false)
   void create(
       @Mixin ClientOptions client,
@@ -40,7 +40,8 @@ final class ProfileCommand extends CommandGroup {
               paramLabel = "URL",
               description = "The schema registry (default: that of the broker).")
           @Nullable String registry,
-      @Parameters(paramLabel = "NAME", description = "Such as prod.") String name)
+      @Parameters(paramLabel = "NAME", description = "The profile's name, such as prod.")
+          String name)
       throws IOException {
     Map<String, String> settings = client.givenSettings();
     if (!settings.containsKey(Profiles.ADDRESS)) {
@@ -84,9 +85,9 @@ final class ProfileCommand extends CommandGroup {
 
   @Command(
       name = "use",
-      description = "Use a profile for commands that name no address.",
+      description = "Set the default profile for commands without an address.",
       sortOptions = false)
-  void use(@Parameters(paramLabel = "NAME", description = "Which.") String name)
+  void use(@Parameters(paramLabel = "NAME", description = "The profile's name.") String name)
       throws IOException {
     String address = profiles().read(name).address();
     profiles().use(name);
@@ -110,7 +111,7 @@ final class ProfileCommand extends CommandGroup {
   }
 
   @Command(name = "delete", description = "Delete a profile.", sortOptions = false)
-  void delete(@Parameters(paramLabel = "NAME", description = "Which.") String name)
+  void delete(@Parameters(paramLabel = "NAME", description = "The profile's name.") String name)
       throws IOException {
     profiles().delete(name);
     print("deleted: " + name);

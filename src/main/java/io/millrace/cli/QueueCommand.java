@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "queue",
     description =
-        "List, describe and configure work queues; look at, redeliver, requeue and purge their records.",
+        "Manage work queues (share groups), and inspect, redeliver or purge their records.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = QueueRequeueCommand.class,
     sortOptions = false,
@@ -52,19 +52,22 @@ final class QueueCommand extends CommandGroup {
 
   /** Options that select records of a queue. */
   private static final class RangeOptions {
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "Only in this topic.")
+    @Option(
+        names = "--topic",
+        paramLabel = "TOPIC",
+        description = "Limit the command to this topic.")
     private String topic = "";
 
     @Option(
         names = {"-p", "--partition"},
         paramLabel = "N",
-        description = "Only in this partition of it.")
+        description = "Limit the command to this partition of the topic.")
     private int partition = QueueRange.ALL_PARTITIONS;
 
     @Option(
         names = "--offset",
         paramLabel = "N",
-        description = "Only the record at this offset there.")
+        description = "Limit the command to the record at this offset of the partition.")
     private @Nullable Long offset;
 
     QueueRange range() {
@@ -95,13 +98,12 @@ final class QueueCommand extends CommandGroup {
 
   @Command(
       name = "describe",
-      description =
-          "Describe a queue: its settings, and what its records wait for in each partition.",
+      description = "Show a queue's settings, and its backlog by state in each partition.",
       sortOptions = false)
   void describe(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
-      @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
+      @Parameters(paramLabel = "QUEUE", description = "The queue's name.") String group)
       throws InterruptedException {
     QueueDescription queue = AdminSession.ask(client, admin -> admin.queues().describe(group));
     print(output.isJson() ? json(QueueJson.of(queue)) : QueueReport.describe(queue));
@@ -110,7 +112,7 @@ final class QueueCommand extends CommandGroup {
   @Command(
       name = "set",
       aliases = "create",
-      description = "Set settings of a queue, also before its first worker starts.",
+      description = "Change a queue's settings, even before its first worker starts.",
       sortOptions = false)
   int set(
       @Mixin ClientOptions client,
@@ -118,19 +120,23 @@ final class QueueCommand extends CommandGroup {
               names = "--dead-letter-topic",
               paramLabel = "TOPIC",
               description =
-                  "Copy dead letters to this topic, which is created if it is missing, and set to accept them.")
+                  "Copy dead letters to this topic. It is created if necessary, and configured"
+                      + " to accept them.")
           @Nullable String deadLetters,
       @Option(
               names = "--topic",
               paramLabel = "TOPIC",
               description =
-                  "Begin the queue in this topic now, so that it gets the jobs that are written before its first worker starts; may be repeated.")
+                  "Start the queue on this topic now, so that it receives jobs produced before"
+                      + " its first worker starts; may be repeated.")
           @Nullable List<String> topics,
-      @Parameters(index = "0", paramLabel = "QUEUE", description = "Which.") String group,
+      @Parameters(index = "0", paramLabel = "QUEUE", description = "The queue's name.")
+          String group,
       @Parameters(
               index = "1..*",
               paramLabel = "NAME=VALUE",
-              description = "Such as share.order=key or share.delivery.count.limit=3.")
+              description =
+                  "The settings, such as share.order=key or share.delivery.count.limit=3.")
           @Nullable Map<String, String> values)
       throws InterruptedException {
     Map<String, String> changes = new HashMap<>(values == null ? Map.of() : values);
@@ -169,7 +175,7 @@ final class QueueCommand extends CommandGroup {
       sortOptions = false)
   void delete(
       @Mixin ClientOptions client,
-      @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
+      @Parameters(paramLabel = "QUEUE", description = "The queue's name.") String group)
       throws InterruptedException {
     // The description fails for a consumer group of that name.
     AdminSession.ask(
@@ -243,11 +249,12 @@ final class QueueCommand extends CommandGroup {
 
   @Command(
       name = "unset",
-      description = "Remove settings of a queue; those of the brokers apply again.",
+      description = "Remove a queue's settings, reverting to the broker defaults.",
       sortOptions = false)
   int unset(
       @Mixin ClientOptions client,
-      @Parameters(index = "0", paramLabel = "QUEUE", description = "Which.") String group,
+      @Parameters(index = "0", paramLabel = "QUEUE", description = "The queue's name.")
+          String group,
       @Parameters(
               index = "1..*",
               arity = "1..*",
@@ -283,13 +290,13 @@ final class QueueCommand extends CommandGroup {
               names = {"-n", "--max"},
               paramLabel = "N",
               defaultValue = "10",
-              description = "So many, up to 1000 (default: ${DEFAULT-VALUE}).")
+              description = "Maximum number of records, up to 1000 (default: ${DEFAULT-VALUE}).")
           int max,
       @Option(
               names = "--dead",
-              description = "Show the dead letters that can be delivered again, instead.")
+              description = "Show the dead letters that can be redelivered instead.")
           boolean dead,
-      @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
+      @Parameters(paramLabel = "QUEUE", description = "The queue's name.") String group)
       throws InterruptedException, IOException {
     QueueRange range = chosen.range();
     Table table =
@@ -350,19 +357,23 @@ final class QueueCommand extends CommandGroup {
   @Command(
       name = "purge",
       description =
-          "Finish records that no worker has, so that they are never delivered; with --offset, cancel one. The topic keeps them.",
+          "Discard records that no worker has locked, so that they are never delivered. With"
+              + " --offset, cancel one job. The records stay in the topic.",
       sortOptions = false)
   void purge(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
       @Mixin RangeOptions chosen,
-      @Option(names = "--all", description = "In all of its topics that you may read.") boolean all,
+      @Option(
+              names = "--all",
+              description = "Apply to all of the queue's topics that you have permission to read.")
+          boolean all,
       @Option(
               names = "--dead",
               description =
-                  "Give up dead letters instead, so that neither redeliver nor requeue brings them back.")
+                  "Discard dead letters instead, so that they cannot be redelivered or requeued.")
           boolean dead,
-      @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
+      @Parameters(paramLabel = "QUEUE", description = "The queue's name.") String group)
       throws InterruptedException {
     QueueRange range = chosen.range();
     if (all != range.topic().isEmpty()) {
@@ -394,19 +405,24 @@ final class QueueCommand extends CommandGroup {
   @Command(
       name = "redeliver",
       description =
-          "Deliver dead letters again, with new attempts, to this queue alone. Nothing is written to the topic, and a repeated command doubles nothing.",
+          "Redeliver dead letters to this queue only, with new delivery attempts. Nothing is"
+              + " written to the topic, and repeating the command creates no duplicates.",
       sortOptions = false)
   void redeliver(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
       @Mixin RangeOptions chosen,
-      @Option(names = "--all", description = "In all of its topics that you may read.") boolean all,
+      @Option(
+              names = "--all",
+              description = "Apply to all of the queue's topics that you have permission to read.")
+          boolean all,
       @Option(
               names = "--force",
               description =
-                  "Also if 'queue requeue' of 0.3.0 may have brought them back, or, in key order, the topic has got more partitions since.")
+                  "Redeliver even if 'queue requeue' of 0.3.0 may have requeued them, or if the"
+                      + " queue uses key order and partitions were added since.")
           boolean force,
-      @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
+      @Parameters(paramLabel = "QUEUE", description = "The queue's name.") String group)
       throws InterruptedException {
     QueueRange range = chosen.range();
     if (all != range.topic().isEmpty()) {

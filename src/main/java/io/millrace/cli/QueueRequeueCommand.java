@@ -36,14 +36,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "requeue",
     description =
-        "Write the dead letters of a queue to their original topics, each once: the group QUEUE.requeue remembers how far it came. Every reader of these topics gets them again; with 'queue redeliver' only this queue does.",
+        "Write each of a queue's dead letters back to its original topic once. The group"
+            + " QUEUE.requeue tracks the progress. All consumers of those topics receive the"
+            + " records again; 'queue redeliver' affects only this queue.",
     sortOptions = false)
 final class QueueRequeueCommand extends Subcommand implements Callable<Integer> {
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
   @Mixin private ClientOptions client;
 
-  @Parameters(paramLabel = "QUEUE", description = "Which.")
+  @Parameters(paramLabel = "QUEUE", description = "The queue's name.")
   private String group;
 
   @Option(
@@ -55,19 +57,21 @@ final class QueueRequeueCommand extends Subcommand implements Callable<Integer> 
   @Option(
       names = {"-n", "--max"},
       paramLabel = "N",
-      description = "Stop after so many.")
+      description = "Stop after this many dead letters.")
   private long max = Long.MAX_VALUE;
 
   @Option(
       names = "--skip-missing",
       description =
-          "Leave out a dead letter that cannot be written, such as one that is no whole copy if its original is gone.")
+          "Skip dead letters that cannot be written, such as a partial copy whose original was"
+              + " deleted.")
   private boolean skipsMissing;
 
   @Option(
       names = "--force",
       description =
-          "Also write a dead letter of which it can no longer be checked whether it was redelivered or aborted.")
+          "Requeue a dead letter even if it cannot be checked whether it was redelivered or"
+              + " aborted.")
   private boolean force;
 
   private final AtomicBoolean caughtUp = new AtomicBoolean();

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code quota} command, with a method for each of its subcommands. */
 @Command(
     name = "quota",
-    description = "List, set and delete quotas: what clients may use of each broker.",
+    description = "List, set and delete client quotas, which apply per broker.",
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false)
 final class QuotaCommand extends CommandGroup {
@@ -38,19 +38,19 @@ final class QuotaCommand extends CommandGroup {
     @Option(
         names = "--user",
         paramLabel = "USER",
-        description = "A user; '*' for each user without a quota of their own.")
+        description = "A user, or '*' for the default user quota.")
     private @Nullable String user;
 
     @Option(
         names = "--client-id",
         paramLabel = "ID",
-        description = "Clients with this id, of the user if there is one; '*' as for users.")
+        description = "A client id, or '*' for the default. Can be combined with a user.")
     private @Nullable String clientId;
 
     @Option(
         names = "--address",
         paramLabel = "ADDRESS",
-        description = "An IP address; '*' as for users.")
+        description = "An IP address, or '*' for the default.")
     private @Nullable String address;
 
     QuotaEntity entity() {
@@ -103,7 +103,7 @@ final class QuotaCommand extends CommandGroup {
 
   @Command(
       name = "set",
-      description = "Set quotas; others of the same clients stay.",
+      description = "Set quotas. The clients' other quotas are unchanged.",
       sortOptions = false)
   void set(
       @Mixin ClientOptions client,
@@ -144,7 +144,7 @@ final class QuotaCommand extends CommandGroup {
       @Parameters(
               arity = "0..*",
               paramLabel = "QUOTA",
-              description = "Those to delete; without any, all of these clients.")
+              description = "The quotas to delete (default: all quotas of these clients).")
           @Nullable List<String> keys)
       throws InterruptedException {
     QuotaEntity entity = clients.entity();

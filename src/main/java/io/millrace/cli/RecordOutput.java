@@ -20,8 +20,8 @@ final class RecordOutput {
       paramLabel = "FORM",
       defaultValue = "text",
       description =
-          "text (partition@offset, key, value), json, or raw (values only) (default:"
-              + " ${DEFAULT-VALUE}).")
+          "The output format: text (partition@offset, key, value), json, or raw (values only)"
+              + " (default: ${DEFAULT-VALUE}).")
   private RecordFormat form;
 
   @Option(
@@ -29,18 +29,20 @@ final class RecordOutput {
       paramLabel = "TEXT",
       converter = RecordTemplate.Parser.class,
       description =
-          "The form of each record, with kcat's letters: %%t topic, %%p partition, %%o offset, %%k"
-              + " key, %%s value, %%h headers, %%T timestamp, %%K and %%S sizes; \\n ends a line.")
+          "A format string for each record, as in kcat: %%t topic, %%p partition, %%o offset,"
+              + " %%k key, %%s value, %%h headers, %%T timestamp, %%K and %%S sizes; \\n ends a"
+              + " line.")
   private @Nullable RecordTemplate template;
 
   @Option(
       names = "--headers",
-      description = "Show headers in text, between the offset and the key; json always has them.")
+      description =
+          "Print headers between the offset and the key. JSON output always includes them.")
   private boolean headers;
 
   @Option(
       names = "--decode",
-      description = "Show keys and values that name a schema of the registry as JSON.")
+      description = "Deserialize keys and values with the schema registry, and print them as JSON.")
   private boolean decodes;
 
   @Option(

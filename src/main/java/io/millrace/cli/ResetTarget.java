@@ -8,20 +8,22 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Options of {@code group reset} that say which offset to set: exactly one of them is given. */
 final class ResetTarget {
-  @Option(names = "--to-earliest", description = "To the first record that there is.")
+  @Option(names = "--to-earliest", description = "Reset to the earliest offset.")
   private boolean earliest;
 
-  @Option(names = "--to-latest", description = "To the end: only what is written from now on.")
+  @Option(
+      names = "--to-latest",
+      description = "Reset to the latest offset, skipping all existing records.")
   @SuppressWarnings("UnusedVariable") // what is left if it is none of the others
   private boolean latest;
 
-  @Option(names = "--to-offset", paramLabel = "N", description = "To this offset.")
+  @Option(names = "--to-offset", paramLabel = "N", description = "Reset to this offset.")
   private @Nullable Long offset;
 
   @Option(
       names = "--shift-by",
       paramLabel = "N",
-      description = "So many offsets further, or back if it is negative.")
+      description = "Shift the committed offsets by this number, which may be negative.")
   private @Nullable Long shift;
 
   @Option(
@@ -29,8 +31,8 @@ final class ResetTarget {
       paramLabel = "TIME",
       converter = TimeParser.class,
       description =
-          "To the first record that is not older, such as 2026-01-31T12:00:00Z; without a zone it"
-              + " is this machine's time.")
+          "Reset to the first record at or after this time, such as 2026-01-31T12:00:00Z. The"
+              + " default time zone is this machine's.")
   private @Nullable Instant time;
 
   /** Parser of {@code group seek --to}. */

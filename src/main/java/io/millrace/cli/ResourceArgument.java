@@ -15,8 +15,8 @@ import java.util.Locale;
  */
 final class ResourceArgument {
   static final String DESCRIPTION =
-      "A topic, group:ID, transactional-id:ID or cluster: ; a * at its end stands for any"
-          + " characters. subject:NAME is the topic whose ACLs a schema's subject has.";
+      "The resource: a topic, group:ID, transactional-id:ID or 'cluster:'. A trailing * matches"
+          + " any suffix. subject:NAME means the topic whose ACLs apply to that schema subject.";
 
   private static final String SUBJECT = "subject:";
 

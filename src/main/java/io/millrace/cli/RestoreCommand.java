@@ -38,9 +38,9 @@ final class RestoreCommand {
   @Command(
       name = "restore",
       description = {
-        "Load the newest backup of the object store into an empty cluster.",
-        "It takes the store from the old cluster, unless that still runs.",
-        "If it is interrupted, repeat it."
+        "Restore the latest backup from the object store into an empty cluster.",
+        "This cluster takes over the store, unless the old cluster is still running.",
+        "If the command is interrupted, run it again."
       },
       sortOptions = false)
   static final class OfCluster extends Subcommand implements Callable<Integer> {
@@ -48,10 +48,12 @@ final class RestoreCommand {
 
     @Option(
         names = "--read-only",
-        description = "Rehearse: change nothing in the store, and never upload to it.")
+        description = "Never write to the object store, as in a disaster recovery drill.")
     private boolean readOnly;
 
-    @Option(names = "--force", description = "Take the store even from a cluster that still runs.")
+    @Option(
+        names = "--force",
+        description = "Take over the store even if the old cluster is still running.")
     private boolean force;
 
     @Override

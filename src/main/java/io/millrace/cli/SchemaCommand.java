@@ -49,14 +49,14 @@ final class SchemaCommand extends CommandGroup {
         names = "--type",
         paramLabel = "TYPE",
         description =
-            "avro, json or protobuf (default: protobuf for .proto, json for .json that is no Avro"
-                + " record or enum, else avro).")
+            "The schema type: avro, json or protobuf (default: protobuf for .proto, json for"
+                + " .json that is not an Avro record or enum, else avro).")
     private @Nullable SchemaFormat type;
 
     @Option(
         names = "--reference",
         paramLabel = "NAME=SUBJECT:VERSION",
-        description = "A schema that this one refers to by the name; may be repeated.")
+        description = "A schema reference; may be repeated.")
     private Map<String, String> references = new LinkedHashMap<>();
 
     String path() {
@@ -191,7 +191,7 @@ final class SchemaCommand extends CommandGroup {
 
   @Command(
       name = "register",
-      description = "Add a schema as the next version of a subject, and print its id.",
+      description = "Register a schema as the next version of a subject, and print its id.",
       sortOptions = false)
   void register(@Mixin ClientOptions client, @Mixin Address address, @Mixin SchemaFile schema)
       throws InterruptedException {
@@ -203,7 +203,8 @@ final class SchemaCommand extends CommandGroup {
   @Command(
       name = "check",
       description =
-          "Say with which versions of a subject a schema is compatible, and who reads its topic.",
+          "Check a schema's compatibility with each version of a subject, and list the topic's"
+              + " consumer groups.",
       sortOptions = false)
   int check(@Mixin ClientOptions client, @Mixin Address address, @Mixin SchemaFile schema)
       throws InterruptedException {
@@ -240,19 +241,19 @@ final class SchemaCommand extends CommandGroup {
 
   @Command(
       name = "delete",
-      description = "Delete a subject or one of its versions. Records stay readable.",
+      description = "Soft-delete a subject or one of its versions. Records stay readable.",
       sortOptions = false)
   void delete(
       @Mixin ClientOptions client,
       @Mixin Address address,
       @Parameters(paramLabel = "SUBJECT", description = SUBJECT) String subject,
-      @Option(names = "--version", paramLabel = "N", description = "Only this version.")
+      @Option(names = "--version", paramLabel = "N", description = "Delete only this version.")
           @Nullable String version,
       @Option(
               names = "--permanent",
               description =
-                  "Remove for good what is deleted; records with these schemas cannot be read any"
-                      + " more.")
+                  "Permanently remove soft-deleted schemas. Records that use them can no longer"
+                      + " be deserialized.")
           boolean permanent)
       throws InterruptedException {
     RegistryOptions registry = client.registry(address.url);
@@ -267,19 +268,22 @@ final class SchemaCommand extends CommandGroup {
 
   @Command(
       name = "compatibility",
-      description = "Print or set what new versions must be compatible with.",
+      description = "Show or set the compatibility level.",
       sortOptions = false)
   void compatibility(
       @Mixin ClientOptions client,
       @Mixin Address address,
-      @Option(names = "--subject", paramLabel = "SUBJECT", description = "Only for this subject.")
+      @Option(
+              names = "--subject",
+              paramLabel = "SUBJECT",
+              description = "Apply to this subject instead of the whole registry.")
           @Nullable String subject,
       @Parameters(
               arity = "0..1",
               paramLabel = "LEVEL",
               description =
-                  "none, backward, forward or full: with the latest version; with _transitive at"
-                      + " its end: with all.")
+                  "none, backward, forward or full. Append _transitive to check against all"
+                      + " versions instead of the latest.")
           @Nullable String level)
       throws InterruptedException {
     RegistryOptions registry = client.registry(address.url);
@@ -293,8 +297,7 @@ final class SchemaCommand extends CommandGroup {
 
   @Command(
       name = "adopt",
-      description =
-          "Let this server's registry write to the topic of another one, which must be stopped.",
+      description = "Take over the schemas topic of another registry, which must be stopped first.",
       sortOptions = false)
   void adopt(@Mixin ClientOptions client) throws InterruptedException {
     AdminSession.ask(

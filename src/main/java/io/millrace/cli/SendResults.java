@@ -83,7 +83,7 @@ final class SendResults {
   private String goOn(Place from) {
     return stored == 0
         ? ""
-        : ": go on with "
+        : ": continue with "
             + from.resume()
             + (storedBehind(from) == 0 ? "" : ", which sends those again");
   }

@@ -33,20 +33,20 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
-      description = "A YAML file of settings.")
+      description = "A YAML configuration file.")
   private @org.jspecify.annotations.Nullable Path config;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where the logs are kept (setting data.dir).")
+      description = "The data directory (setting data.dir).")
   private @org.jspecify.annotations.Nullable String data;
 
   @Option(
       names = "--bootstrap",
       description =
-          "Found a new cluster if the data directory is empty, without waiting for absent seeds (setting"
-              + " cluster.bootstrap).")
+          "Bootstrap a new cluster if the data directory is empty, without waiting for seeds"
+              + " that are down (setting cluster.bootstrap).")
   private boolean bootstrap;
 
   @Option(names = "--set", paramLabel = "NAME=VALUE", description = "A setting; may be repeated.")
@@ -55,7 +55,9 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
   @Option(
       names = "--apply",
       paramLabel = "FILE",
-      description = "A file as for 'millrace apply'; the broker is ready only once it is applied.")
+      description =
+          "A file in the format of 'millrace apply', which is applied before the broker becomes"
+              + " ready.")
   private @org.jspecify.annotations.Nullable Path applied;
 
   @Mixin private ApplyOptions applying = new ApplyOptions();
@@ -89,7 +91,9 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
                 && refusal.code() == ErrorCode.AUTHENTICATION_FAILED
             ? new StreamException(
                 refusal.code(),
-                "--apply logs in with admin.properties of the data directory, which this broker does not have; if its variables list the user admin, add KAFKA_SUPER_USERS=User:admin",
+                "--apply authenticates with admin.properties of the data directory, which this"
+                    + " broker does not have; if its variables list the user admin, add"
+                    + " KAFKA_SUPER_USERS=User:admin",
                 e)
             : e;
       }

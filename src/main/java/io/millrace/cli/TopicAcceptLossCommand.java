@@ -16,24 +16,26 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "accept-loss",
     description = {
-      "Give up the records that partitions have lost, so that they are served again.",
-      "The replica with the most records leads. This cannot be undone: try --dry-run first."
+      "Accept data loss to bring offline partitions back online.",
+      "The replica with the most records becomes the leader. This cannot be undone, so try"
+          + " --dry-run first."
     },
     sortOptions = false)
 final class TopicAcceptLossCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
 
-  @Parameters(paramLabel = "TOPIC", description = "Which.")
+  @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
   private String topic;
 
   @Option(
       names = {"-p", "--partition"},
       paramLabel = "N",
       description =
-          "Only this partition, even if it waits for a node that is away; may be repeated.")
+          "Limit the command to this partition, even if it is waiting for a node that is down;"
+              + " may be repeated.")
   private List<Integer> partitions = new ArrayList<>();
 
-  @Option(names = "--dry-run", description = "Say what would be lost, and change nothing.")
+  @Option(names = "--dry-run", description = "Show what would be lost, without making changes.")
   private boolean dryRun;
 
   @Override

@@ -46,28 +46,26 @@ final class TopicCommand extends CommandGroup {
     super("create, list, describe, alter, accept-loss, restore, delete-records or delete");
   }
 
-  @Command(
-      name = "create",
-      description = "Create topics, one after the other.",
-      sortOptions = false)
+  @Command(name = "create", description = "Create one or more topics.", sortOptions = false)
   void create(
       @Mixin ClientOptions client,
       @Parameters(
               paramLabel = "TOPIC",
               arity = "1..*",
-              description = "A name: 1 to 249 of A-Z a-z 0-9 . _ -")
+              description = "A topic name: 1 to 249 characters from A-Z a-z 0-9 . _ -")
           List<String> topics,
       @Option(
               names = {"-p", "--partitions"},
               paramLabel = "N",
               defaultValue = "-1",
-              description = "How many (the broker's num.partitions).")
+              description = "Number of partitions (default: the broker's num.partitions).")
           int partitions,
       @Option(
               names = {"-r", "--replication-factor"},
               paramLabel = "N",
               defaultValue = "-1",
-              description = "How many nodes have each partition (up to 3, as the cluster grows).")
+              description =
+                  "Number of replicas per partition (default: up to 3, as the cluster grows).")
           int replicationFactor,
       @Option(
               names = {"-c", "--config"},
@@ -76,9 +74,9 @@ final class TopicCommand extends CommandGroup {
           Map<String, String> settings,
       @Option(
               names = {"--dry-run", "--validate-only"},
-              description = "Check everything and create nothing.")
+              description = "Validate the request without creating anything.")
           boolean validateOnly,
-      @Option(names = "--if-not-exists", description = "Leave a topic that exists as it is.")
+      @Option(names = "--if-not-exists", description = "Skip topics that already exist.")
           boolean ifNotExists,
       @Mixin OutputOption output)
       throws InterruptedException {
@@ -119,9 +117,7 @@ final class TopicCommand extends CommandGroup {
   void list(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
-      @Option(
-              names = "--exclude-internal",
-              description = "Leave out the topics in which the server keeps its own state.")
+      @Option(names = "--exclude-internal", description = "Exclude internal topics.")
           boolean excludesInternal)
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
@@ -155,7 +151,7 @@ final class TopicCommand extends CommandGroup {
   void describe(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
-      @Parameters(paramLabel = "TOPIC", description = "Which.") String topic)
+      @Parameters(paramLabel = "TOPIC", description = "The topic's name.") String topic)
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       TopicReport report = session.describe(TopicNames.find(session.admin(), topic));
@@ -242,23 +238,25 @@ final class TopicCommand extends CommandGroup {
       sortOptions = false)
   void alter(
       @Mixin ClientOptions client,
-      @Parameters(paramLabel = "TOPIC", description = "Which.") String topic,
+      @Parameters(paramLabel = "TOPIC", description = "The topic's name.") String topic,
       @Option(
               names = {"-c", "--config"},
               paramLabel = "NAME=VALUE",
-              description = "A new value; an empty one is back to the default.")
+              description = "A topic setting to change. An empty value restores the default.")
           Map<String, String> settings,
       @Option(
               names = {"-p", "--partitions"},
               paramLabel = "N",
               defaultValue = "0",
-              description = "How many there shall be; keys may move to other partitions.")
+              description =
+                  "The new total number of partitions. Keys may map to different partitions"
+                      + " afterwards.")
           int partitions,
       @Option(
               names = {"-r", "--replication-factor"},
               paramLabel = "N",
               description =
-                  "How many nodes shall have each partition; copies beyond that are deleted.")
+                  "The new number of replicas per partition. Surplus replicas are deleted.")
           Optional<Integer> replicationFactor,
       @Mixin DeletionOptions deletion)
       throws InterruptedException {
@@ -301,14 +299,15 @@ final class TopicCommand extends CommandGroup {
 
   @Command(
       name = "delete",
-      description = "Delete topics and their records, one after the other.",
+      description = "Delete one or more topics and their records.",
       sortOptions = false)
   void delete(
       @Mixin ClientOptions client,
       @Mixin DeletionOptions deletion,
-      @Option(names = "--if-exists", description = "Pass over a topic that does not exist.")
+      @Option(names = "--if-exists", description = "Skip topics that do not exist.")
           boolean ifExists,
-      @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Which.") List<String> topics)
+      @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topic's name.")
+          List<String> topics)
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       for (TopicName name : topics.stream().distinct().map(TopicName::new).toList()) {

@@ -20,20 +20,20 @@ import picocli.CommandLine.Parameters;
 /** The {@code topic delete-records} command: deletes the oldest records of a topic, or all. */
 @Command(
     name = "delete-records",
-    description = "Delete the records of a topic, all or the oldest; the topic stays.",
+    description = "Delete all or the oldest records of a topic, and keep the topic.",
     sortOptions = false)
 final class TopicDeleteRecordsCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
   @Mixin private DeletionOptions deletion;
 
-  @Parameters(paramLabel = "TOPIC", description = "Which.")
+  @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
   private String topic;
 
   @Option(
       names = {"-p", "--partition"},
       paramLabel = "N",
-      description = "Only in this partition; may be repeated.")
+      description = "Delete only from this partition; may be repeated.")
   private List<Integer> partitions = new ArrayList<>();
 
   @Option(
@@ -41,7 +41,8 @@ final class TopicDeleteRecordsCommand extends Subcommand implements Callable<Int
       paramLabel = "WHERE",
       converter = PlaceOption.StrictParser.class,
       description =
-          "Only those before this offset, or before the first record of timestamp:T or later.")
+          "Delete only records before this offset, or before the first record at or after"
+              + " timestamp:T.")
   private @Nullable PlaceOption before;
 
   @Override

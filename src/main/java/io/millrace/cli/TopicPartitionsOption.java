@@ -12,14 +12,14 @@ import picocli.CommandLine.Option;
 
 /** Options that select partitions of one topic: all, or some. */
 final class TopicPartitionsOption {
-  @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "In which topic.")
+  @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "The topic.")
   private String topic;
 
   @Option(
       names = {"-p", "--partitions"},
       paramLabel = "N",
       split = ",",
-      description = "Only in these partitions, as in 0,1.")
+      description = "Limit the command to these partitions, such as 0,1.")
   private List<Integer> partitions = new ArrayList<>();
 
   String topic() {

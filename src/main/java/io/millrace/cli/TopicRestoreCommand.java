@@ -17,32 +17,34 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description = {
-      "Bring back a deleted topic, or deleted records into a new topic.",
-      "They come from the nodes' trash or the object store, and keep their offsets.",
-      "If it is interrupted, repeat it."
+      "Restore a deleted topic, or restore deleted records into a new topic.",
+      "Records come from the nodes' trash or the object store, and keep their offsets.",
+      "If the command is interrupted, run it again."
     },
     sortOptions = false)
 final class TopicRestoreCommand extends Subcommand implements Callable<Integer> {
-  @Parameters(paramLabel = "TOPIC", description = "The name that it has or had.")
+  @Parameters(paramLabel = "TOPIC", description = "The name of the existing or deleted topic.")
   private String topic;
 
   @Option(
       names = "--as",
       paramLabel = "NAME",
-      description = "Give the new topic another name; needed while TOPIC exists.")
+      description = "The name of the restored topic. Required if TOPIC exists.")
   private @Nullable String name;
 
   @Option(
       names = "--before",
       paramLabel = "TIME",
       converter = TimeParser.class,
-      description = "A time before the mistake, such as 2026-01-31T12:00:00Z.")
+      description = "A point in time before the deletion, such as 2026-01-31T12:00:00Z.")
   private @Nullable Instant before;
 
   @Option(
       names = "--from",
       paramLabel = "SOURCE",
-      description = "trash, store, or auto (default): the store if it has the topic.")
+      description =
+          "The source: trash, store, or auto (default), which prefers the object store if it has"
+              + " the topic.")
   private RestoreSource source = RestoreSource.AUTO;
 
   @Mixin private ClientOptions client;

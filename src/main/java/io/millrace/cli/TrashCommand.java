@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code trash} command: lists and purges the removed records that the nodes still keep. */
 @Command(
     name = "trash",
-    description = "See or erase removed records: trash list, purge.",
+    description = "List or purge deleted records in the trash.",
     synopsisSubcommandLabel = "COMMAND")
 final class TrashCommand extends CommandGroup {
   TrashCommand() {
@@ -28,13 +28,13 @@ final class TrashCommand extends CommandGroup {
   @Command(
       name = "list",
       description = {
-        "List the removed records that the nodes still keep.",
-        "On its node, 'millrace log export FOLDER' prints the records of an entry."
+        "List the deleted records that are still in the nodes' trash.",
+        "To print an entry's records, run 'millrace log export FOLDER' on its node."
       })
   void list(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
-      @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Only this one.")
+      @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "List only this topic.")
           @Nullable String topic)
       throws InterruptedException {
     TrashListing listing =
@@ -48,15 +48,16 @@ final class TrashCommand extends CommandGroup {
   @Command(
       name = "purge",
       description = {
-        "Delete removed records from the trash of all nodes, for good.",
-        "Exit code 1 if a node did not confirm it, or has records of the topic in stray/ or repair/."
+        "Permanently delete records from the trash of all nodes.",
+        "Exits with code 1 if a node did not confirm the purge, or has records of the topic in"
+            + " stray/ or repair/."
       })
   int purge(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
-      @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Whose records.")
+      @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "The topic's name.")
           @Nullable String topic,
-      @Option(names = "--all", description = "The records of all topics.") boolean all)
+      @Option(names = "--all", description = "Purge the records of all topics.") boolean all)
       throws InterruptedException {
     if (all != (topic == null)) {
       throw usageError("trash purge needs either a topic or --all");

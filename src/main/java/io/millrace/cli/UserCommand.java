@@ -52,7 +52,7 @@ final class UserCommand extends CommandGroup {
 
   @Command(
       name = "create",
-      description = "Create a user, who may do nothing until an ACL allows it.",
+      description = "Create a user. It has no permissions until an ACL grants them.",
       sortOptions = false)
   void create(
       @Mixin ClientOptions client,
@@ -63,10 +63,7 @@ final class UserCommand extends CommandGroup {
     print("created: " + user);
   }
 
-  @Command(
-      name = "set-password",
-      description = "Give a user another password.",
-      sortOptions = false)
+  @Command(name = "set-password", description = "Change a user's password.", sortOptions = false)
   void setPassword(
       @Mixin ClientOptions client,
       @Mixin PasswordOption password,
@@ -83,10 +80,7 @@ final class UserCommand extends CommandGroup {
     AdminSession.ask(client, admin -> admin.storeUser(user, secret, onlyNew));
   }
 
-  @Command(
-      name = "delete",
-      description = "Delete a user; ACLs that name the user stay.",
-      sortOptions = false)
+  @Command(name = "delete", description = "Delete a user. Its ACLs are kept.", sortOptions = false)
   void delete(
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "USER", description = "The user's name.") String user)

@@ -20,19 +20,22 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check",
     description =
-        "Check a history that verify run has written; exit code 3 if a promise was broken.",
+        "Check a history file from 'verify run'. Exits with code 3 if a guarantee was violated.",
     sortOptions = false)
 final class VerifyCheckCommand extends Subcommand implements Callable<Integer> {
   @Mixin private OutputOption output;
 
-  @Parameters(paramLabel = "HISTORY", description = "The file, one JSON event a line.")
+  @Parameters(
+      paramLabel = "HISTORY",
+      description = "The history file, with one JSON event per line.")
   private Path history;
 
   @Option(
       names = "--replica",
       paramLabel = "DIR",
       description =
-          "The data directory of a node that is in sync; may be repeated. All must have the same bytes up to the end of the history.")
+          "The data directory of an in-sync node; may be repeated. The replicas must be"
+              + " identical up to the end of the history.")
   private List<Path> replicas = List.of();
 
   @Override

@@ -5,8 +5,7 @@ import picocli.CommandLine.Command;
 /** The {@code verify} command: checks whether brokers keep their promises. */
 @Command(
     name = "verify",
-    description =
-        "Hold brokers to their promises: verify run sends and reads while you break things, verify check looks at a history again.",
+    description = "Test a cluster's durability and ordering guarantees while you inject faults.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {VerifyRunCommand.class, VerifyCheckCommand.class})
 final class VerifyCommand extends CommandGroup {

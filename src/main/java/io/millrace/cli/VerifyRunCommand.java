@@ -28,10 +28,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "run",
     description =
-        "Send unique values with several producers and read them with several consumers and a"
-            + " group, while you kill, cut or pause brokers; then check that nothing acknowledged"
-            + " was lost, doubled or moved. Ctrl-C ends the sending early; what was sent is checked"
-            + " all the same. Exit code 3 if a promise was broken.",
+        "Produce and consume unique values while you kill, disconnect or pause brokers. Then"
+            + " check that no acknowledged record was lost, duplicated or moved. Uses several"
+            + " producers, consumers and a group. Ctrl-C stops producing early and runs the"
+            + " check. Exits with code 3 if a guarantee was violated.",
     sortOptions = false,
     footer = {
       "",
@@ -47,7 +47,7 @@ final class VerifyRunCommand extends Subcommand implements Callable<Integer> {
   @Option(
       names = "--history",
       paramLabel = "FILE",
-      description = "Where the history is kept (default: verify-<topic>.jsonl).")
+      description = "The history file to write (default: verify-<topic>.jsonl).")
   private @Nullable Path history;
 
   @Override

@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 /** The {@code whoami} command. */
 @Command(
     name = "whoami",
-    description = "Show the user and the groups that the broker knows this client by.",
+    description = "Show the user and groups that this client is authenticated as.",
     sortOptions = false)
 final class WhoamiCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;

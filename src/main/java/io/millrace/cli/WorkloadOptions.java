@@ -15,7 +15,7 @@ final class WorkloadOptions {
   @Option(
       names = "--topic",
       paramLabel = "TOPIC",
-      description = "The topic to create for it (default: a name of its own).")
+      description = "The topic to create (default: a generated name).")
   private @Nullable String topic;
 
   @Option(
@@ -27,42 +27,42 @@ final class WorkloadOptions {
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      description = "How long values are sent (default: ${DEFAULT-VALUE}).",
+      description = "How long to produce (default: ${DEFAULT-VALUE}).",
       defaultValue = "30")
   private int seconds;
 
   @Option(
       names = "--drain-seconds",
       paramLabel = "N",
-      description = "How long each step after that may take (default: ${DEFAULT-VALUE}).",
+      description = "Timeout of each later step (default: ${DEFAULT-VALUE}).",
       defaultValue = "60")
   private int drainSeconds;
 
   @Option(
       names = {"-p", "--partitions"},
       paramLabel = "N",
-      description = "Of the topic (default: ${DEFAULT-VALUE}).",
+      description = "Number of partitions of the topic (default: ${DEFAULT-VALUE}).",
       defaultValue = "6")
   private int partitions;
 
   @Option(
       names = "--rate",
       paramLabel = "PER_SECOND",
-      description = "Values a second, of all producers (default: ${DEFAULT-VALUE}).",
+      description = "Total values per second across all producers (default: ${DEFAULT-VALUE}).",
       defaultValue = "500")
   private int rate;
 
   @Option(
       names = "--value-size",
       paramLabel = "BYTES",
-      description = "Bytes of each value (default: ${DEFAULT-VALUE}).",
+      description = "Value size in bytes (default: ${DEFAULT-VALUE}).",
       defaultValue = "100")
   private int valueSize;
 
   @Option(
       names = "--producers",
       paramLabel = "N",
-      description = "Idempotent, with acks=all (default: ${DEFAULT-VALUE}).",
+      description = "Number of idempotent producers with acks=all (default: ${DEFAULT-VALUE}).",
       defaultValue = "3")
   private int producers;
 
@@ -71,21 +71,24 @@ final class WorkloadOptions {
       paramLabel = "ADDRESSES",
       defaultValue = "",
       description =
-          "Two more producers write transactions with a value for each partition, to these"
-              + " listeners for Kafka clients (host:port,...); every fifth is aborted.")
+          "Add two transactional producers that connect to these Kafka listeners"
+              + " (host:port,...). Each transaction writes to every partition, and every fifth is"
+              + " aborted.")
   private String kafkaAddresses;
 
   @Option(
       names = "--readers",
       paramLabel = "N",
-      description = "That read everything, without a group (default: ${DEFAULT-VALUE}).",
+      description =
+          "Number of standalone consumers, which each read all records (default:"
+              + " ${DEFAULT-VALUE}).",
       defaultValue = "2")
   private int readers;
 
   @Option(
       names = "--members",
       paramLabel = "N",
-      description = "Of one group (default: ${DEFAULT-VALUE}).",
+      description = "Number of members of the consumer group (default: ${DEFAULT-VALUE}).",
       defaultValue = "2")
   private int members;
 
@@ -93,7 +96,7 @@ final class WorkloadOptions {
       names = "--member-life",
       paramLabel = "MS",
       description =
-          "After each such time a member leaves and another joins; 0 for never (default:"
+          "Interval at which one member leaves and another joins; 0 for never (default:"
               + " ${DEFAULT-VALUE}).",
       defaultValue = "0")
   private long memberLifeMs;

@@ -148,7 +148,7 @@ class ApplyIT {
         "acls: [{principal: 'User:a', topic: a, operations: all, host: office}]|'office' is neither",
         "acls: [{principal: 'Group:g', topic: a, operations: all, permission: deny}]|denying 'Group:g'",
         "acls: [{principal: 'User:root', topic: a, operations: all, permission: deny}]|denying 'User:root' has no effect",
-        "` tiered: {settings: {remote.storage.enable: false}}`|the end of tiering deletes",
+        "` tiered: {settings: {remote.storage.enable: false}}`|disabling tiered storage deletes",
         "schemas: {subjects: {s: {versions: [{type: avro, schema: '{'}]}}}|",
         "schemas: {subjects: {s: {versions: [{type: avro, schema: '\"long\"'}, {type: avro, schema: '\"int\"'}]}}}|the new schema cannot read",
         "schemas: {subjects: {s: {versions: [{type: avro, schema: x, references: [{name: x, subject: s, version: 1}]}]}}}|the references",

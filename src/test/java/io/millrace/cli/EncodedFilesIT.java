@@ -111,7 +111,7 @@ class EncodedFilesIT {
     CommandResult sent = broker.talk("produce", "titled", "--input=csv", "--header-line=3", table);
 
     // then
-    sent.assertFailed(1, "1 record is stored: go on with --from-line 5");
+    sent.assertFailed(1, "1 record is stored: continue with --from-line 5");
     assertThat(broker.values("titled")).isEqualTo("{\"a\":\"1\",\"b\":\"2\"}\n");
   }
 
@@ -135,7 +135,7 @@ class EncodedFilesIT {
     // when
     broker
         .talk("produce", "ids", "--input=json", "--key-field=id", first, second)
-        .assertFailed(1, "go on with --from-record 2, without the files before second.json");
+        .assertFailed(1, "continue with --from-record 2, without the files before second.json");
     file("second.json", "[{'id':2},{'id':3},{'id':4}]");
     broker.done("produce", "ids", "--input=json", "--from-record=2", second);
 
@@ -152,6 +152,6 @@ class EncodedFilesIT {
     broker
         .talk("produce", "tables", "--input=csv", file("a.csv", "a\n1\n"), file("b.csv", "a,a\n"))
         .assertFailed(
-            1, "1 record is stored: go on with --from-line 1, without the files before b.csv");
+            1, "1 record is stored: continue with --from-line 1, without the files before b.csv");
   }
 }

@@ -152,7 +152,7 @@ class GroupCommandsIT {
         .assertFailed(1, "has no partition 3");
     broker
         .talk("group", "reset", "g", "--topic", "plain", "--shift-by", "1")
-        .assertFailed(1, "no position in");
+        .assertFailed(1, "no committed offset in");
     assertThat(TerminalRun.result("group", "delete-offsets", "g").exitCode()).isEqualTo(2);
     broker
         .talk("group", "delete-offsets", "g", "--topic", "plain", "--partitions", "7")

@@ -166,7 +166,7 @@ class RecordCommandsIT {
         .isEqualTo("crm");
     assertThat(text).startsWith("0@0\tfrom=crm\t007\t");
     assertThat(json).hasSize(3);
-    failed.assertFailed(1, "2 records are stored: go on with --from-line 3");
+    failed.assertFailed(1, "2 records are stored: continue with --from-line 3");
     unknown.assertFailed(1, "there is no topic 'fild' (did you mean 'filed'?)");
   }
 

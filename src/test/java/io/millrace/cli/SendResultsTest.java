@@ -41,7 +41,8 @@ class SendResultsTest {
 
     // then
     assertThatThrownBy(results::throwFailure)
-        .hasMessage("a.txt: line 12 has no ':'; 2 records are stored: go on with --from-line 12");
+        .hasMessage(
+            "a.txt: line 12 has no ':'; 2 records are stored: continue with --from-line 12");
   }
 
   @Test

@@ -37,7 +37,7 @@ final class ClusterExport {
     }
     if (!outline.hiddenSettings().isEmpty()) {
       onMissing(
-          "the settings of topics without the right DESCRIBE_CONFIGS: "
+          "the settings of topics without the permission DESCRIBE_CONFIGS: "
               + String.join(", ", new TreeSet<>(outline.hiddenSettings())));
     }
     Optional<List<LinkDescription>> links = ifAllowed("links", () -> admin.links().list().await());

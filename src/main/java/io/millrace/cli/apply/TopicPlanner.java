@@ -244,7 +244,8 @@ final class TopicPlanner {
       throw topic
           .source()
           .invalid(
-              "the end of tiering deletes the records of %s that only the object store has; confirm that with %s: true"
+              ("disabling tiered storage deletes the records of %s that only the object store"
+                      + " has; confirm that with %s: true")
                   .formatted(topic.name(), TopicSettings.REMOTE_LOG_DELETE_ON_DISABLE));
     }
   }

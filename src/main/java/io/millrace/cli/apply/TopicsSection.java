@@ -102,7 +102,8 @@ final class TopicsSection implements Section {
       }
       if (outline.hiddenSettings().contains(topic.name().value())) {
         plan.warn(
-            "the settings of topic %s are not compared, for lack of the right DESCRIBE_CONFIGS"
+            ("the settings of topic %s are not compared, because that requires the permission"
+                    + " DESCRIBE_CONFIGS")
                 .formatted(topic.name()));
       }
       topic

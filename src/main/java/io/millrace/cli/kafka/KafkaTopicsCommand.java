@@ -38,7 +38,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "kafka-topics",
     description =
-        "Create, list or describe topics with the options of Kafka's tool, at a Kafka port.",
+        "Create, list or describe topics over the Kafka protocol, with the options of"
+            + " kafka-topics.sh.",
     sortOptions = false,
     addMethodSubcommands = false)
 public final class KafkaTopicsCommand implements Callable<Integer> {
@@ -48,13 +49,13 @@ public final class KafkaTopicsCommand implements Callable<Integer> {
       names = {"-b", "--bootstrap-server"},
       paramLabel = "HOST:PORT",
       required = true,
-      description = "Kafka ports of the brokers.")
+      description = "The brokers' Kafka listeners.")
   private String servers;
 
   @Option(
       names = "--command-config",
       paramLabel = "FILE",
-      description = "The properties of a Kafka client.")
+      description = "A Kafka client properties file.")
   private @Nullable Path properties;
 
   @Option(names = "--create", description = "Create a topic.")
@@ -69,19 +70,19 @@ public final class KafkaTopicsCommand implements Callable<Integer> {
   @Option(
       names = "--topic",
       paramLabel = "TOPIC",
-      description = "A name; with --list or --describe, a regular expression.")
+      description = "The topic name. With --list or --describe, a regular expression.")
   private String topic = "";
 
   @Option(
       names = {"-p", "--partitions"},
       paramLabel = "N",
-      description = "Of a new topic.")
+      description = "Number of partitions of the new topic.")
   private @Nullable Integer partitions;
 
   @Option(
       names = {"-r", "--replication-factor"},
       paramLabel = "N",
-      description = "Of a new topic.")
+      description = "Replication factor of the new topic.")
   private @Nullable Short replicas;
 
   @Option(
@@ -96,7 +97,7 @@ public final class KafkaTopicsCommand implements Callable<Integer> {
   @Option(names = "--if-exists", description = "Let --describe succeed if the topic is missing.")
   private boolean mayBeMissing;
 
-  @Option(names = "--exclude-internal", description = "Leave out the server's own topics.")
+  @Option(names = "--exclude-internal", description = "Exclude internal topics.")
   private boolean excludesInternal;
 
   @Override

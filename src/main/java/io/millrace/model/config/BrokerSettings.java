@@ -68,7 +68,7 @@ public final class BrokerSettings {
     areas.put("The Kafka protocol", KafkaSettings.ALL);
     areas.put("Brokers and controller", ControllerSettings.ALL);
     areas.put("The log", LogSettings.ALL);
-    areas.put("The object store", RemoteSettings.ALL);
+    areas.put("Tiered storage and backups", RemoteSettings.ALL);
     areas.put("Replication", ReplicationSettings.ALL);
     areas.put("Streams", StreamSettings.ALL);
     areas.put("Consumer groups", GroupSettings.ALL);

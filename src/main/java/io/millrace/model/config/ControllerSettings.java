@@ -8,8 +8,8 @@ public final class ControllerSettings {
   public static final Setting<String> BROKER_RACK =
       Setting.text("broker.rack", "")
           .doc(
-              "The rack of this broker: replicas of a partition are placed in different racks;"
-                  + " empty for none.");
+              "The rack of this broker, for rack awareness: a partition's replicas are placed in"
+                  + " different racks; empty for none.");
   public static final Setting<Integer> BROKER_SESSION_TIMEOUT_MS =
       Setting.integer("broker.session.timeout.ms", 3_000, 500, 600_000)
           .doc(
@@ -31,14 +31,14 @@ public final class ControllerSettings {
   public static final Setting<Integer> AUTO_LEADER_REBALANCE_DELAY_MS =
       Setting.integer("auto.leader.rebalance.delay.ms", 10_000, 0, 3_600_000)
           .doc(
-              "How long no broker must have joined or left before preferred replicas become leaders"
-                  + " again, as a broker is slow after its start.");
+              "Time since a broker last joined or left before preferred leaders are elected,"
+                  + " which lets a restarted broker warm up.");
   public static final Setting<Boolean> CLUSTER_BALANCE_ENABLE =
       Setting.bool("cluster.balance.enable", true)
           .live(SettingScope.CLUSTER)
           .doc(
-              "Whether partitions are moved automatically to brokers that have fewer, such as new"
-                  + " ones.");
+              "Whether partitions are automatically reassigned to brokers that have fewer, such"
+                  + " as new ones.");
   public static final Setting<Integer> CLUSTER_BALANCE_INTERVAL_MS =
       Setting.integer("cluster.balance.interval.ms", 1_000, 100, 3_600_000)
           .doc(
@@ -47,15 +47,16 @@ public final class ControllerSettings {
   public static final Setting<Integer> CLUSTER_BALANCE_MOVES_MAX =
       Setting.integer("cluster.balance.moves.max", 20, 1, 100_000)
           .live(SettingScope.CLUSTER)
-          .doc("Maximum number of partitions that the controller moves at the same time.");
+          .doc("Maximum number of partitions that the controller reassigns concurrently.");
   public static final Setting<Boolean> CONTROLLED_SHUTDOWN_ENABLE =
       Setting.bool("controlled.shutdown.enable", true)
-          .doc("Whether a broker hands over its leaderships before it stops.");
+          .doc("Whether a broker transfers partition leadership before it shuts down.");
 
   public static final Setting<Integer> METADATA_VERSION_MAX =
       Setting.integerOrAuto("metadata.version.max", Short.MAX_VALUE)
           .doc(
-              "Highest metadata version that this node agrees to, which keeps the way back open during an upgrade; auto: the newest.");
+              "Highest metadata version that this node accepts. Pin it to allow a rollback"
+                  + " during a rolling upgrade; auto: the newest.");
   public static final Setting<Integer> USERS_MAX =
       Setting.integer("users.max", 10_000, 1, 100_000)
           .live(SettingScope.CLUSTER)
@@ -67,7 +68,9 @@ public final class ControllerSettings {
   public static final Setting<Integer> QUOTAS_MAX =
       Setting.integer("quotas.max", 10_000, 0, 100_000)
           .live(SettingScope.CLUSTER)
-          .doc("Maximum number of users, client ids, pairs of them and IP addresses with quotas.");
+          .doc(
+              "Maximum number of quota entities: users, client ids, pairs of them and IP"
+                  + " addresses.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(ControllerSettings.class);
 

@@ -12,7 +12,8 @@ public final class CoordinatorSettings {
   public static final Setting<Integer> OFFSETS_TOPIC_REPLICATION_FACTOR =
       Setting.integerOrAuto("offsets.topic.replication.factor", Short.MAX_VALUE)
           .doc(
-              "Replicas of __consumer_offsets when it is created; auto: default.replication.factor.");
+              "Replication factor of __consumer_offsets when it is created; auto:"
+                  + " default.replication.factor.");
   public static final Setting<Integer> OFFSETS_TOPIC_SEGMENT_BYTES =
       Setting.integer("offsets.topic.segment.bytes", 1_048_576, 1_024, Integer.MAX_VALUE)
           .doc(
@@ -32,12 +33,12 @@ public final class CoordinatorSettings {
   public static final Setting<Integer> GROUP_COORDINATOR_PENDING_REQUESTS =
       Setting.integer("group.coordinator.pending.requests", 100_000, 1, Integer.MAX_VALUE)
           .doc(
-              "Maximum number of requests waiting for this node's coordinators; more are answered"
+              "Maximum number of requests waiting for this node's coordinators; more fail with"
                   + " THROTTLED.");
   public static final Setting<Long> GROUP_COORDINATOR_PENDING_BYTES =
       Setting.longInteger("group.coordinator.pending.bytes", 134_217_728, 65_536, Long.MAX_VALUE)
           .doc(
-              "Maximum size of requests waiting for this node's coordinators; more are answered"
+              "Maximum size of requests waiting for this node's coordinators; more fail with"
                   + " THROTTLED.");
   public static final Setting<Integer> GROUP_COORDINATOR_BATCH_BYTES =
       Setting.integer("group.coordinator.batch.bytes", 262_144, 1_024, 16_777_216)

@@ -25,7 +25,9 @@ public final class GroupSettings {
           .doc("Maximum number of members of a classic group.");
   public static final Setting<Integer> GROUP_CONSUMER_SESSION_TIMEOUT_MS =
       Setting.integer("group.consumer.session.timeout.ms", 45_000, 1, Integer.MAX_VALUE)
-          .doc("A member of the consumer protocol without a heartbeat for this long is removed.");
+          .doc(
+              "Session timeout of the consumer protocol: a member is removed after this long"
+                  + " without a heartbeat.");
   public static final Setting<Integer> GROUP_CONSUMER_HEARTBEAT_INTERVAL_MS =
       Setting.integer("group.consumer.heartbeat.interval.ms", 5_000, 1, Integer.MAX_VALUE)
           .doc("Heartbeat interval of members of the consumer protocol.");
@@ -47,7 +49,9 @@ public final class GroupSettings {
                   + " back.");
   public static final Setting<Integer> GROUP_STREAMS_SESSION_TIMEOUT_MS =
       Setting.integer("group.streams.session.timeout.ms", 45_000, 1, Integer.MAX_VALUE)
-          .doc("A client in a Streams group without a heartbeat for this long is removed.");
+          .doc(
+              "Session timeout of Streams groups: a client is removed after this long without a"
+                  + " heartbeat.");
   public static final Setting<Integer> GROUP_STREAMS_HEARTBEAT_INTERVAL_MS =
       Setting.integer("group.streams.heartbeat.interval.ms", 5_000, 1, Integer.MAX_VALUE)
           .doc("Heartbeat interval of clients in Streams groups.");
@@ -63,7 +67,7 @@ public final class GroupSettings {
   public static final Setting<Integer> GROUP_SETTINGS_MAX_GROUPS =
       Setting.integer("group.settings.max.groups", 1_000, 0, 100_000)
           .live(SettingScope.CLUSTER)
-          .doc("Maximum number of groups with settings of their own.");
+          .doc("Maximum number of groups with group-level settings.");
   public static final Setting<Integer> OFFSET_METADATA_MAX_BYTES =
       Setting.integer("offset.metadata.max.bytes", 4_096, 0, Integer.MAX_VALUE)
           .doc(

@@ -11,18 +11,18 @@ public final class KafkaSettings {
   public static final Setting<String> LISTENERS =
       Setting.text("listeners", "")
           .doc(
-              "The ports for Kafka clients, as NAME://host:port with commas; replaces"
-                  + " kafka.host, kafka.port and kafka.tls.enable.");
+              "Comma-separated Kafka listeners, as NAME://host:port; replaces kafka.host,"
+                  + " kafka.port and kafka.tls.enable.");
   public static final Setting<String> LISTENER_SECURITY_PROTOCOL_MAP =
       Setting.text("listener.security.protocol.map", "")
           .doc(
-              "The protocol of each of listeners, as NAME:PROTOCOL with commas: PLAINTEXT,"
+              "Security protocol of each listener, as comma-separated NAME:PROTOCOL: PLAINTEXT,"
                   + " SSL, SASL_PLAINTEXT or SASL_SSL.");
   public static final Setting<String> ADVERTISED_LISTENERS =
       Setting.text("advertised.listeners", "")
           .doc(
-              "NAME://host:port that the Kafka clients of each listener are told to connect"
-                  + " to; empty for the address that each client used.");
+              "Address that each listener advertises to Kafka clients, as NAME://host:port;"
+                  + " empty for the address that the client used.");
   public static final Setting<String> REPLICA_SELECTOR_CLASS =
       Setting.text("replica.selector.class", "")
           .doc(
@@ -48,13 +48,13 @@ public final class KafkaSettings {
   public static final Setting<Integer> CONNECTION_INFLIGHT_REQUESTS =
       Setting.integer("connection.inflight.requests", 100, 1, 100_000)
           .doc(
-              "Maximum number of unanswered Kafka requests of one connection; beyond it nothing"
-                  + " more is read from it.");
+              "Maximum number of in-flight Kafka requests per connection; at the limit, the"
+                  + " broker stops reading from it.");
   public static final Setting<Long> CONNECTIONS_MAX_REAUTH_MS =
       Setting.longInteger("connections.max.reauth.ms", 0, 0, Long.MAX_VALUE)
           .doc(
-              "Kafka clients that logged in must do so again on their open connection within this"
-                  + " time, or are disconnected (KIP-368); 0 for never.");
+              "Time within which Kafka clients must re-authenticate on an open connection, or be"
+                  + " disconnected (KIP-368); 0 to disable.");
   public static final Setting<Integer> KAFKA_REQUEST_MAX_BYTES =
       Setting.integerOrAuto("kafka.request.max.bytes", 1_073_741_824)
           .doc(

@@ -29,19 +29,21 @@ public final class LinkSettings {
       pattern("groups", ".*")
           .doc("The groups whose offsets are copied: an RE2 pattern for whole names.");
   public static final Setting<String> TOPICS_EXCLUDE =
-      pattern("topics.exclude", "").doc("The topics to leave out: RE2 patterns, comma-separated.");
+      pattern("topics.exclude", "").doc("The topics to exclude: RE2 patterns, comma-separated.");
   public static final Setting<String> GROUPS_EXCLUDE =
       pattern("groups.exclude", "")
-          .doc("The groups and queues to leave out: RE2 patterns, comma-separated.");
+          .doc("The groups and queues to exclude: RE2 patterns, comma-separated.");
   public static final Setting<String> PREFIX =
       Setting.text("prefix", "")
           .restricted("up to 64 of A-Z a-z 0-9 . _ -", text -> text.matches("[A-Za-z0-9._-]{0,64}"))
-          .doc("Text before the name of each mirror; it cannot be changed.");
+          .doc("Prefix for the names of mirror topics; it cannot be changed.");
   public static final Setting<Boolean> SCHEMAS =
       Setting.bool("schemas", true).doc("Whether _schemas is copied too, under its own name.");
   public static final Setting<Boolean> REUSE =
       Setting.bool("reuse", false)
-          .doc("Whether topics from which the source's were promoted become mirrors of those.");
+          .doc(
+              "Whether this cluster's original topics become mirrors of the source's promoted"
+                  + " topics (failback).");
   public static final Setting<String> CLIENT_CONFIG =
       Setting.text("client.config", "")
           .restricted(
@@ -50,19 +52,21 @@ public final class LinkSettings {
           .doc("File with the TLS and SASL settings of a Kafka client, on every node.");
   public static final Setting<Boolean> INSECURE_ALLOW =
       Setting.bool("insecure.allow", false)
-          .doc("Whether a log-in without TLS, or TLS without a check of host names, is allowed.");
+          .doc(
+              "Whether to allow authentication without TLS, or TLS without hostname"
+                  + " verification.");
   public static final Setting<Long> RATE_BYTES_PER_SECOND =
       Setting.longInteger("rate.bytes.per.second", Long.MAX_VALUE, 1_024, Long.MAX_VALUE)
-          .doc("Maximum speed at which each node copies.");
+          .doc("Maximum mirroring throughput per node.");
   public static final Setting<Integer> REPLICATION_FACTOR =
       Setting.integerOrAuto("replication.factor", Short.MAX_VALUE)
-          .doc("Replicas of each new mirror; auto for this cluster's default.");
+          .doc("Replication factor of each new mirror; auto for this cluster's default.");
   public static final Setting<Integer> SYNC_INTERVAL_MS =
       Setting.integer("sync.interval.ms", 5_000, 100, 3_600_000)
-          .doc("Time between two copies of topics, settings and groups' offsets.");
+          .doc("Interval at which topics, settings and committed offsets are synchronized.");
   public static final Setting<Integer> PROMOTION_QUIET_MS =
       Setting.integer("promotion.quiet.ms", 5_000, 0, 3_600_000)
-          .doc("Time for which the source must have had no write before a promotion.");
+          .doc("How long the source must receive no writes before a promotion.");
 
   private static final SettingValues DEFAULTS =
       SettingValues.of(Setting.constantsOf(LinkSettings.class), Map.of());

@@ -43,7 +43,8 @@ public final class ListenerSettings {
   public static final Setting<String> TLS_SNI_CERTIFICATE_FILE =
       Setting.text("tls.sni.certificate.file", "")
           .doc(
-              "PEM file with a second certificate chain, for clients that ask for one of its names.");
+              "PEM file with a second certificate chain, for clients that request one of its"
+                  + " names (SNI).");
   public static final Setting<String> TLS_SNI_KEY_FILE =
       Setting.text("tls.sni.key.file", "")
           .doc("PEM file with the private key of tls.sni.certificate.file.");
@@ -53,8 +54,8 @@ public final class ListenerSettings {
   public static final Setting<TlsClientAuth> TLS_CLIENT_AUTH =
       Setting.choice("tls.client.auth", TlsClientAuth.NONE)
           .doc(
-              "requested: clients with a certificate signed by tls.client.ca.file need not log in;"
-                  + " required: others cannot connect.");
+              "Mutual TLS (mTLS). requested: a certificate signed by tls.client.ca.file"
+                  + " authenticates a client; required: others cannot connect.");
   public static final Setting<List<String>> TLS_PROTOCOLS =
       Setting.list("tls.protocols", List.of("TLSv1.3", "TLSv1.2")).doc("The enabled TLS versions.");
   public static final Setting<TlsEngineChoice> TLS_ENGINE =
@@ -64,20 +65,19 @@ public final class ListenerSettings {
                   + " certificate, else the JDK's.");
   public static final Setting<Boolean> INSECURE_ALLOW =
       Setting.bool("insecure.allow", false)
-          .doc(
-              "Allows listening on addresses beyond this machine without TLS and client"
-                  + " authentication.");
+          .doc("Allows listening on non-loopback addresses without TLS and client authentication.");
   public static final Setting<List<String>> HTTP_ALLOWED_HOSTS =
       Setting.list("http.allowed.hosts", List.of())
           .doc("Accepted Host headers in addition to loopback addresses; name or name:port.");
   public static final Setting<Boolean> HTTP_DOTLESS_HOSTS_ALLOW =
       Setting.bool("http.dotless.hosts.allow", false)
           .doc(
-              "Accepts every Host without a dot, such as a Compose service; the image turns it on.");
+              "Accepts any Host header without a dot, such as a Compose service name; enabled in"
+                  + " the container image.");
   public static final Setting<List<String>> HTTP_ALLOWED_ORIGINS =
       Setting.list("http.allowed.origins", List.of())
           .doc(
-              "Accepted origins of web pages in addition to this host's own, such as"
+              "Allowed origins of web pages (CORS) in addition to this host's own, such as"
                   + " https://example.org.");
   public static final Setting<List<String>> HTTP_TRUSTED_PROXIES =
       Setting.list("http.trusted.proxies", List.of())
@@ -93,39 +93,42 @@ public final class ListenerSettings {
       Setting.integer("max.connections.per.ip", 256, 1, Integer.MAX_VALUE)
           .live(SettingScope.NODE)
           .doc(
-              "Maximum number of open connections from one address; unless it is set, Kafka connections count only while they have to authenticate.");
+              "Maximum number of connections per IP address; if not set, Kafka connections count"
+                  + " only while authentication is pending.");
   public static final Setting<List<String>> MAX_CONNECTIONS_PER_IP_OVERRIDES =
       Setting.list("max.connections.per.ip.overrides", List.of("127.0.0.1:20000", "::1:20000"))
           .live(SettingScope.NODE)
           .doc(
-              "Exceptions from max.connections.per.ip, as address:number (the last colon counts).");
+              "Per-address overrides of max.connections.per.ip, as address:number (split at the"
+                  + " last colon).");
   public static final Setting<Integer> HANDSHAKE_TIMEOUT_MS =
       Setting.integer("handshake.timeout.ms", 10_000, 100, 3_600_000)
           .doc(
-              "A new connection must complete its handshake within this time; Kafka clients that need not authenticate may stay silent.");
+              "Timeout for the handshake of a new connection; Kafka clients that need no"
+                  + " authentication may stay idle.");
   public static final Setting<Integer> HANDSHAKE_MAX_BYTES =
       Setting.integer("handshake.max.bytes", 65_536, 256, 16_777_216)
           .doc("Largest frame accepted before the handshake is complete.");
   public static final Setting<Long> CONNECTIONS_MAX_IDLE_MS =
       Setting.longInteger("connections.max.idle.ms", 600_000, 1_000, Long.MAX_VALUE)
-          .doc("A connection that receives nothing for this long is closed.");
+          .doc("Idle timeout: a connection that receives nothing for this long is closed.");
   public static final Setting<Integer> SOCKET_REQUEST_MAX_BYTES =
       Setting.integer("socket.request.max.bytes", 8_388_608, 1_024, 1_073_741_824)
           .doc(
               "Maximum size of a frame or HTTP body; if it is set, also the default of kafka.request.max.bytes.");
   public static final Setting<Integer> SOCKET_REQUEST_RECEIVE_TIMEOUT_MS =
       Setting.integer("socket.request.receive.timeout.ms", 120_000, 100, 3_600_000)
-          .doc("A frame must be received completely within this time after its length.");
+          .doc("Timeout for receiving the rest of a frame after its length prefix.");
   public static final Setting<Long> CONNECTION_INFLIGHT_BYTES =
       Setting.longInteger("connection.inflight.bytes", 16_777_216, 1_024, Long.MAX_VALUE)
           .doc(
-              "Maximum size of unanswered requests of one connection; beyond it nothing more is"
-                  + " read from it.");
+              "Maximum size of in-flight requests per connection; at the limit, the broker stops"
+                  + " reading from it.");
   public static final Setting<Long> CONNECTION_OUTSTANDING_BYTES =
       Setting.longInteger("connection.outstanding.bytes", 4_194_304, 1_024, Long.MAX_VALUE)
           .doc(
-              "Unsent responses of one connection, beyond which no more records are added; beyond"
-                  + " twice as much, no more requests are read.");
+              "Maximum size of unsent responses per connection. At the limit, record delivery"
+                  + " pauses; at twice the limit, reading requests does.");
   public static final Setting<Integer> SOCKET_LISTEN_BACKLOG_SIZE =
       Setting.integer("socket.listen.backlog.size", 1_024, 1, 65_535)
           .doc("Maximum number of connections waiting to be accepted.");
@@ -144,7 +147,7 @@ public final class ListenerSettings {
   public static final Setting<String> CONSOLE_TRACE_URL =
       Setting.text("console.trace.url", "")
           .doc(
-              "Address of traces for links in the console, such as"
+              "URL template for trace links in the console, such as"
                   + " https://traces.example.org/trace/{traceId}; empty for no links.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(ListenerSettings.class);

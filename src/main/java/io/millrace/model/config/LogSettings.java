@@ -14,8 +14,8 @@ public final class LogSettings {
   public static final Setting<Integer> LOG_THREADING_STALL_MS =
       Setting.integer("log.threading.stall.ms", 50, 1, 60_000)
           .doc(
-              "Writes from this duration on are slow; slow writes that total four times as long,"
-                  + " less than 1 s apart, move the shard to a worker.");
+              "Latency at which a write counts as slow. Slow writes under 1 s apart that total"
+                  + " four times this move the shard to a worker.");
   public static final Setting<Integer> LOG_THREADING_QUIET_MS =
       Setting.integer("log.threading.quiet.ms", 60_000, 1, 86_400_000)
           .doc(
@@ -36,14 +36,16 @@ public final class LogSettings {
           .doc("Number of threads that read and check records outside the cache.");
   public static final Setting<Integer> LOG_READ_QUEUE_MAX =
       Setting.integer("log.read.queue.max", 10_000, 1, Integer.MAX_VALUE)
-          .doc("Maximum number of disk reads waiting for a thread; more are answered THROTTLED.");
+          .doc("Maximum number of disk reads waiting for a thread; more fail with THROTTLED.");
   public static final Setting<Integer> LOG_READ_STEP_BYTES =
       Setting.integer("log.read.step.bytes", 1_048_576, 65_536, 67_108_864)
           .doc("Maximum size of one step of reading and checking records from disk.");
   public static final Setting<Long> LOG_SCRUB_BYTES_PER_SECOND =
       Setting.longInteger("log.scrub.bytes.per.second", 4_194_304, 0, Long.MAX_VALUE)
           .live(SettingScope.NODE)
-          .doc("Speed at which old segments are read and checked in the background; 0 to disable.");
+          .doc(
+              "Rate at which old segments are checked for corruption in the background; 0 to"
+                  + " disable.");
   public static final Setting<Long> LOG_RETENTION_CHECK_INTERVAL_MS =
       Setting.longInteger("log.retention.check.interval.ms", 300_000, 1, Long.MAX_VALUE)
           .live(SettingScope.NODE)
@@ -61,8 +63,8 @@ public final class LogSettings {
   public static final Setting<Integer> LOG_WRITE_JOURNAL_BYTES =
       Setting.integer("log.write.journal.bytes", 134_217_728, 0, 1 << 30)
           .doc(
-              "Size of the journal that lets partitions with flush.mode=ack share an fsync; it is"
-                  + " created when first needed. 0 turns it off.");
+              "Size of the write-ahead log that lets partitions with flush.mode=ack share an"
+                  + " fsync; created on first use. 0 to disable.");
   public static final Setting<Long> QUEUE_AUTO_RETENTION_MS =
       Setting.longInteger("queue.auto.retention.ms", 3_888_000_000L, 0, Long.MAX_VALUE)
           .live(SettingScope.CLUSTER)
@@ -70,26 +72,31 @@ public final class LogSettings {
               "The queue.retention.ms that a topic with the default retention gets once a queue reads it; 0 for none.");
   public static final Setting<Long> LOG_TRASH_MS =
       Setting.longInteger("log.trash.ms", 86_400_000, 0, Long.MAX_VALUE)
-          .doc("Maximum time for which removed records stay in the node's trash; 0 turns it off.");
+          .doc(
+              "Maximum time that deleted records stay in the node's trash; 0 to disable the"
+                  + " trash.");
   public static final Setting<Long> LOG_TRASH_EXTRA_BYTES =
       Setting.longInteger("log.trash.extra.bytes", 268_435_456, 0, 1L << 60)
           .doc(
-              "Logs and trash may exceed the logs' peak of the last day by this, or by a tenth if"
-                  + " that is more.");
+              "How far logs plus trash may exceed the logs' peak size of the last day; at least"
+                  + " a tenth of that peak is allowed.");
   public static final Setting<Integer> LOG_TRASH_MIN_FREE_PERCENT =
       Setting.integer("log.trash.min.free.percent", 20, 0, 100)
-          .doc("The trash gives up records while less than this share of the volume is free.");
+          .doc(
+              "Records are evicted from the trash while less than this share of the volume is"
+                  + " free.");
   public static final Setting<Integer> LOG_TRASH_ENTRIES_MAX =
       Setting.integer("log.trash.entries.max", 10_000, 1, 1_000_000)
-          .doc("Maximum number of entries in the trash; each removal from a partition makes one.");
+          .doc("Maximum number of trash entries; each deletion from a partition creates one.");
   public static final Setting<Integer> LOG_JOURNAL_BYTES =
       Setting.integer("log.journal.bytes", 8_388_608, 65_536, 33_554_432)
-          .doc("Size of the journal of removed records; its oldest quarter goes when it is full.");
+          .doc("Size of the deletion log; when it is full, its oldest quarter is dropped.");
 
   public static final Setting<Long> PRODUCER_ID_EXPIRATION_MS =
       Setting.longInteger("producer.id.expiration.ms", 86_400_000, 1, Long.MAX_VALUE)
           .doc(
-              "A partition forgets an idempotent producer that has written nothing for this long.");
+              "Time without a write after which an idempotent producer's state expires in a"
+                  + " partition.");
   public static final Setting<Long> PRODUCER_ID_EXPIRATION_CHECK_INTERVAL_MS =
       Setting.longInteger("producer.id.expiration.check.interval.ms", 600_000, 1, Long.MAX_VALUE)
           .doc(
@@ -98,13 +105,13 @@ public final class LogSettings {
   public static final Setting<Integer> MAX_PRODUCER_IDS_PER_PARTITION =
       Setting.integer("max.producer.ids.per.partition", 10_000, 1, 10_000_000)
           .doc(
-              "Maximum number of idempotent producers that a partition remembers; beyond it the"
-                  + " longest idle one is forgotten.");
+              "Maximum number of idempotent producers tracked per partition; at the limit, the"
+                  + " longest idle one is evicted.");
   public static final Setting<Long> PRODUCER_IDS_MEMORY_BYTES =
       Setting.longInteger("producer.ids.memory.bytes", -1, -1, Long.MAX_VALUE)
           .doc(
-              "Memory for the idempotent producers of all partitions; beyond it the longest idle"
-                  + " ones are forgotten; -1 for 1/8 of the heap.");
+              "Memory for idempotent producer state in all partitions; at the limit, the longest"
+                  + " idle are evicted; -1 for 1/8 of the heap.");
   public static final Setting<Integer> DECOMPRESSION_MAX_BYTES =
       Setting.integer("decompression.max.bytes", 67_108_864, 1_024, Integer.MAX_VALUE)
           .doc("Maximum decompressed size of one batch, where the server reads its records.");
@@ -114,8 +121,8 @@ public final class LogSettings {
   public static final Setting<Long> LOG_CLEANER_DEDUPE_BUFFER_SIZE =
       Setting.longInteger("log.cleaner.dedupe.buffer.size", 33_554_432, 4_096, 8L << 30)
           .doc(
-              "Memory for the keys of compaction in all threads, 32 bytes per key; more keys take"
-                  + " more passes.");
+              "Memory for compaction's deduplication across all threads, at 32 bytes per key;"
+                  + " more keys need more passes.");
   public static final Setting<Long> LOG_CLEANER_BACKOFF_MS =
       Setting.longInteger("log.cleaner.backoff.ms", 15_000, 1, Long.MAX_VALUE)
           .doc(
@@ -125,7 +132,7 @@ public final class LogSettings {
       Setting.longInteger(
               "log.cleaner.io.max.bytes.per.second", Long.MAX_VALUE, 1_024, Long.MAX_VALUE)
           .live(SettingScope.NODE)
-          .doc("Maximum speed at which each compaction thread reads and writes.");
+          .doc("Maximum read and write throughput of each compaction thread.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(LogSettings.class);
 

@@ -22,7 +22,7 @@ public final class LoggerSettings {
       Setting.choice(PREFIX + ROOT, LogLevel.INFO)
           .inAnyCase()
           .live(SettingScope.NODE)
-          .doc("The least severe messages that this logger and those below it write.");
+          .doc("Log level of this logger and its descendants.");
 
   /** The levels, with Kafka's FATAL, which no message has. */
   public enum LogLevel {

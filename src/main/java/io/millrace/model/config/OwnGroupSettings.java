@@ -46,7 +46,7 @@ public final class OwnGroupSettings {
           CONSUMER_ASSIGNMENT_INTERVAL_MS,
           CONSUMER_ASSIGNOR_OFFLOAD_ENABLE,
           Setting.longInteger("streams.acceptable.recovery.lag", 10_000, 0, Long.MAX_VALUE)
-              .doc("Records that a client may lack in the state of a task that it takes over."),
+              .doc("Maximum lag of a task's state at which a client may take over the task."),
           Setting.integer("streams.assignment.interval.ms", 1_000, 0, 15_000)
               .doc("Minimum time between two assignments."),
           Setting.text("streams.assignor.name", "sticky")
@@ -58,13 +58,15 @@ public final class OwnGroupSettings {
           STREAMS_INITIAL_REBALANCE_DELAY_MS,
           STREAMS_NUM_STANDBY_REPLICAS,
           Setting.integer("streams.num.warmup.replicas", 2, 0, 20)
-              .doc("Maximum number of replicas that restore the state of tasks before a move."),
+              .doc(
+                  "Maximum number of warm-up replicas, which restore a task's state before it"
+                      + " moves."),
           Setting.list("streams.rack.aware.assignment.tags", List.of())
               .restricted("comma-separated, each once", OwnGroupSettings::areDistinct)
-              .doc("Tags of clients over whose values standby replicas are spread."),
+              .doc("Client tags used to spread standby replicas."),
           STREAMS_SESSION_TIMEOUT_MS,
           Setting.integer("streams.task.offset.interval.ms", 60_000, 15_000, Integer.MAX_VALUE)
-              .doc("Interval at which members tell how far they have restored state."));
+              .doc("Interval at which members report the progress of state restoration."));
 
   private static final SettingValues NONE =
       SettingValues.of(

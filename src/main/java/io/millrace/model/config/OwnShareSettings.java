@@ -40,7 +40,8 @@ public final class OwnShareSettings {
   public static final Setting<Boolean> DEAD_LETTER_COPY =
       Setting.bool("errors.deadletterqueue.copy.record.enable", true)
           .doc(
-              "Whether a dead letter has the key, value and headers of its record, or only names it.");
+              "Whether a dead letter includes the original record's key, value and headers, or"
+                  + " only refers to it.");
 
   /** A setting of Kafka that has no effect here. */
   public static final Setting<Integer> ASSIGNMENT_INTERVAL_MS =

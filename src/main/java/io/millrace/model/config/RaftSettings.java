@@ -40,12 +40,14 @@ public final class RaftSettings {
   public static final Setting<Integer> VOTER_WAIT_MS =
       Setting.integer("metadata.raft.voter.wait.ms", 5_000, 0, Integer.MAX_VALUE)
           .doc(
-              "How long a voter waits for absent voters after its start, before it helps to elect a controller.");
+              "How long a voter waits at startup for voters that are down, before it takes part"
+                  + " in a controller election.");
 
   public static final Setting<Boolean> TRUST_COPY =
       Setting.bool("metadata.raft.trust.copy", false)
           .doc(
-              "Whether a node whose data directory is a copy goes on without absent voters or its object store; what only they have is then lost.");
+              "Whether a node with a copied data directory continues without unreachable voters"
+                  + " or its object store; data only they have is lost.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(RaftSettings.class);
 

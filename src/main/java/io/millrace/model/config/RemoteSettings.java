@@ -18,24 +18,26 @@ public final class RemoteSettings {
       Setting.text("remote.storage.url", "")
           .restricted("s3://BUCKET/PREFIX or a directory", RemoteSettings::isUrl)
           .doc(
-              "s3://BUCKET/PREFIX, or a directory that all nodes share. If empty, a single node"
-                  + " uses remote in data.dir, which is no backup.");
+              "Object store: s3://BUCKET/PREFIX, or a shared directory. If empty, a single node"
+                  + " uses remote in data.dir, which is not a backup.");
   public static final Setting<String> S3_ENDPOINT =
       Setting.text("remote.storage.s3.endpoint", "")
           .restricted("http[s]://HOST[:PORT][/PATH]", RemoteSettings::isEndpoint)
-          .doc("URL of a store with S3's API, such as https://s3.example.com; empty for AWS.");
+          .doc("URL of an S3-compatible store, such as https://s3.example.com; empty for AWS.");
   public static final Setting<String> S3_REGION =
       Setting.text("remote.storage.s3.region", "us-east-1")
           .restricted("letters, digits and -", text -> text.matches("[A-Za-z0-9-]{1,63}"))
           .doc("Region of the bucket.");
   public static final Setting<Boolean> S3_PATH_STYLE =
       Setting.bool("remote.storage.s3.path.style", false)
-          .doc("Whether the bucket is named in the path instead of the host, as many stores need.");
+          .doc(
+              "Whether to use path-style bucket addressing, which many S3-compatible stores"
+                  + " require.");
   public static final Setting<String> S3_CREDENTIALS_FILE =
       Setting.text("remote.storage.s3.credentials.file", "")
           .doc(
-              "File with aws_access_key_id and aws_secret_access_key below [default]; changes take"
-                  + " effect at once.");
+              "File with aws_access_key_id and aws_secret_access_key under [default]; changes"
+                  + " take effect immediately.");
   public static final Setting<Boolean> S3_CREDENTIALS_CHAIN =
       Setting.bool("remote.storage.s3.credentials.chain", false)
           .doc(
@@ -49,8 +51,8 @@ public final class RemoteSettings {
                   text.matches(
                       "|AES256|aws:kms|(arn:|alias/|mrk-|\\p{XDigit}{8}-)[\\w:/-]{1,2000}"))
           .doc(
-              "Encryption that each upload asks for: AES256, aws:kms, or the id, ARN or alias of"
-                  + " a KMS key. If empty, the bucket's default applies.");
+              "Server-side encryption of uploads: AES256, aws:kms, or the id, ARN or alias of a"
+                  + " KMS key. If empty, the bucket's default applies.");
   public static final Setting<String> S3_PROXY =
       Setting.text("remote.storage.s3.proxy", "")
           .restricted("http[s]://HOST:PORT", RemoteSettings::isProxy)
@@ -59,24 +61,26 @@ public final class RemoteSettings {
                   + " applies, also to HTTPS; HTTPS_PROXY is not read.");
   public static final Setting<Integer> S3_TIMEOUT_MS =
       Setting.integer("remote.storage.s3.timeout.ms", 30_000, 100, 3_600_000)
-          .doc("Time for which the store may be silent. An upload has as long for each 8 MiB.");
+          .doc(
+              "Timeout for a response from the object store. An upload gets this much time per 8"
+                  + " MiB.");
   public static final Setting<Long> COPY_MAX_BYTES_PER_SECOND =
       Setting.longInteger(
               "remote.log.manager.copy.max.bytes.per.second", Long.MAX_VALUE, 1, Long.MAX_VALUE)
-          .doc("Maximum average speed of this node's uploads.");
+          .doc("Maximum average upload throughput of this node.");
   public static final Setting<Long> FETCH_MAX_BYTES_PER_SECOND =
       Setting.longInteger(
               "remote.log.manager.fetch.max.bytes.per.second", Long.MAX_VALUE, 1, Long.MAX_VALUE)
-          .doc("Maximum average speed of this node's downloads.");
+          .doc("Maximum average download throughput of this node.");
   public static final Setting<Long> CACHE_BYTES =
       Setting.longInteger("remote.cache.bytes", 1L << 30, 1 << 20, Long.MAX_VALUE)
-          .doc("Space in data.dir for history that was downloaded for readers.");
+          .doc("Size of the cache in data.dir for remote data that consumers read.");
   public static final Setting<Long> UPLOAD_INTERVAL_MS =
       Setting.longInteger("remote.upload.interval.ms", 300_000, 100, 86_400_000)
-          .doc("Longest time that new records wait for their upload, and time between backups.");
+          .doc("Maximum delay before new records are uploaded, and the interval between backups.");
   public static final Setting<Long> BACKUP_RETENTION_MS =
       Setting.longInteger("remote.backup.retention.ms", 86_400_000, 0, Long.MAX_VALUE)
-          .doc("Time for which older backups are kept, and with them deleted records and topics.");
+          .doc("Retention time of older backups, including their deleted records and topics.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(RemoteSettings.class);
 

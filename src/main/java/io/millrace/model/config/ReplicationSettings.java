@@ -10,8 +10,8 @@ public final class ReplicationSettings {
   public static final Setting<Integer> REPLICA_LAG_TIME_MAX_MS =
       Setting.integer("replica.lag.time.max.ms", 30_000, 100, 3_600_000)
           .doc(
-              "A follower that is not caught up for this long leaves the in-sync replicas; up to a"
-                  + " quarter later where no records wait for it.");
+              "A follower that lags for this long is removed from the in-sync replicas (ISR); up"
+                  + " to 25 % later if it has no records to fetch.");
   public static final Setting<Integer> REPLICA_FETCH_WAIT_MAX_MS =
       Setting.integer("replica.fetch.wait.max.ms", 500, 1, 60_000)
           .doc("How long a leader holds a follower's fetch when there are no new records.");
@@ -49,10 +49,12 @@ public final class ReplicationSettings {
   public static final Setting<Long> REPLICATION_THROTTLE_BYTES_PER_SEC =
       Setting.longInteger("replication.throttle.bytes.per.sec", 52_428_800, 1_024, Long.MAX_VALUE)
           .live(SettingScope.NODE)
-          .doc("Speed at which this node copies partitions that are being added to it.");
+          .doc("Throttle for replicas that are being added to this node, as in a reassignment.");
   public static final Setting<String> LINK_CONFIG_DIR =
       Setting.text("link.config.dir", "conf/links")
-          .doc("Directory of the files with which links log in to other clusters.");
+          .doc(
+              "Directory of the client properties files that links use to authenticate to other"
+                  + " clusters.");
   public static final Setting<Integer> LINK_MEMORY_BYTES =
       Setting.integer("link.memory.bytes", 32 << 20, 8 << 20, 1 << 30)
           .doc("Memory for the fetches of all links; one reply may have half of it.");

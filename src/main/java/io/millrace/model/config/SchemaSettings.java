@@ -16,7 +16,8 @@ public final class SchemaSettings {
   public static final Setting<Long> SCHEMA_MEMORY_BYTES =
       Setting.longInteger("schema.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(
-              "Memory for parsed schemas and for decoding or encoding values; more is refused. 0 for 1/4 of the heap.");
+              "Memory for parsed schemas and for decoding or encoding values; more is rejected."
+                  + " 0 for 1/4 of the heap.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(SchemaSettings.class);
 

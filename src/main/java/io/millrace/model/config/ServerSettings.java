@@ -9,8 +9,8 @@ public final class ServerSettings {
   public static final Setting<Integer> NODE_ID =
       Setting.integer("node.id", -1, -1, Integer.MAX_VALUE)
           .doc(
-              "The id of this node in its cluster; -1 takes that of a lost node with the same"
-                  + " cluster.host and cluster.bus.port, or else a free one.");
+              "The id of this node; -1 reuses the id of a lost node with the same cluster.host"
+                  + " and cluster.bus.port, or else picks a free one.");
   public static final Setting<String> DATA_DIR =
       Setting.text("data.dir", "millrace-data").doc("The directory of all data on this node.");
   public static final Setting<Integer> EVENT_LOOPS =
@@ -29,7 +29,8 @@ public final class ServerSettings {
   public static final Setting<Long> STATE_MEMORY_BYTES =
       Setting.longInteger("state.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(
-              "Memory for topics, groups, offsets, transactional ids and schemas; more is refused. 0 for 1/2 of the heap.");
+              "Memory for topics, groups, offsets, transactional ids and schemas; more is"
+                  + " rejected. 0 for 1/2 of the heap.");
   public static final Setting<Long> KEY_INDEX_MEMORY_BYTES =
       Setting.longInteger("key.index.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(
@@ -46,20 +47,20 @@ public final class ServerSettings {
                   + " direct memory, at least 32 MiB.");
   public static final Setting<Integer> SHARD_QUEUE_MESSAGES =
       Setting.integer("shard.queue.messages", 10_000, 1, Integer.MAX_VALUE)
-          .doc("Maximum number of requests queued for one shard; more are answered THROTTLED.");
+          .doc("Maximum number of requests queued for one shard; more fail with THROTTLED.");
   public static final Setting<Long> SHARD_QUEUE_BYTES =
       Setting.longInteger("shard.queue.bytes", 134_217_728, 1_024, Long.MAX_VALUE)
-          .doc("Maximum size of requests queued for one shard; more are answered THROTTLED.");
+          .doc("Maximum size of requests queued for one shard; more fail with THROTTLED.");
   public static final Setting<Integer> SHARD_WAITING_FETCHES =
       Setting.integer("shard.waiting.fetches", 100_000, 1, Integer.MAX_VALUE)
           .doc(
-              "Maximum number of fetches waiting for records at one shard; more are answered"
+              "Maximum number of fetches waiting for records at one shard; more fail with"
                   + " THROTTLED.");
   public static final Setting<Integer> PARTITION_PENDING_ACKS =
       Setting.integer("partition.pending.acks", 10_000, 1, Integer.MAX_VALUE)
           .doc(
-              "Maximum number of batches of one partition waiting for acknowledgement; more are"
-                  + " answered THROTTLED.");
+              "Maximum number of batches of one partition waiting for acknowledgement; more fail"
+                  + " with THROTTLED.");
   public static final Setting<Integer> BUS_TICK_MS =
       Setting.integer("bus.tick.ms", 20, 1, 1_000)
           .doc(
@@ -72,14 +73,15 @@ public final class ServerSettings {
                   + " over.");
   public static final Setting<Integer> REQUEST_TIMEOUT_MS =
       Setting.integer("request.timeout.ms", 30_000, 100, Integer.MAX_VALUE)
-          .doc("Timeout of a request that does not give one itself.");
+          .doc("Default timeout for requests that do not specify one.");
   public static final Setting<Integer> START_STALL_TIMEOUT_MS =
       Setting.integer("start.stall.timeout.ms", 300_000, 1_000, Integer.MAX_VALUE)
           .doc(
-              "How long a start may make no progress before it fails. Waiting for other nodes never fails.");
+              "Startup fails after this long without progress. Waiting for other nodes never"
+                  + " times out.");
   public static final Setting<Integer> SHUTDOWN_TIMEOUT_MS =
       Setting.integer("shutdown.timeout.ms", 10_000, 0, 3_600_000)
-          .doc("How long requests in flight may still take after SIGTERM.");
+          .doc("Grace period for in-flight requests after SIGTERM.");
   public static final Setting<Integer> NUM_PARTITIONS =
       Setting.integer("num.partitions", 1, 1, 100_000)
           .live(SettingScope.CLUSTER)
@@ -87,7 +89,9 @@ public final class ServerSettings {
   public static final Setting<Boolean> AUTO_CREATE_TOPICS_ENABLE =
       Setting.bool("auto.create.topics.enable", true)
           .live(SettingScope.CLUSTER)
-          .doc("Whether a topic that a Kafka client asks for is created if it does not exist.");
+          .doc(
+              "Whether a topic is created automatically when a Kafka client requests one that"
+                  + " does not exist.");
   public static final Setting<Boolean> DELETE_TOPIC_ENABLE =
       Setting.bool("delete.topic.enable", true)
           .live(SettingScope.CLUSTER)
@@ -99,37 +103,40 @@ public final class ServerSettings {
   public static final Setting<Integer> MAX_PARTITIONS =
       Setting.integer("max.partitions", 100_000, 1, 1_000_000)
           .live(SettingScope.CLUSTER)
-          .doc("Maximum number of partitions of all topics; creating more is refused.");
+          .doc("Maximum total number of partitions across all topics.");
   public static final Setting<Integer> METADATA_PENDING_MAX =
       Setting.integer("metadata.pending.max", 1_000, 1, 1_000_000)
           .doc(
-              "Maximum number of metadata changes waiting to be committed; more are answered"
+              "Maximum number of metadata changes waiting to be committed; more fail with"
                   + " THROTTLED.");
   public static final Setting<Integer> METADATA_SNAPSHOT_RECORDS =
       Setting.integer("metadata.snapshot.records", 2_000, 1, 10_000_000)
           .doc("Number of committed metadata records after which a snapshot replaces them.");
   public static final Setting<Integer> METRICS_MAX_TOPICS =
       Setting.integer("metrics.max.topics", 1_000, 0, 1_000_000)
-          .doc("Maximum number of topics with metrics of their own; the others share one set.");
+          .doc("Maximum number of topics with per-topic metrics; the others share one set.");
   public static final Setting<Integer> METRICS_MAX_METERS =
       Setting.integer("metrics.max.meters", 50_000, 1_000, 10_000_000)
-          .doc("Maximum number of counters, gauges and timers, apart from the lags of groups.");
+          .doc("Maximum number of counters, gauges and timers, excluding consumer lag.");
   public static final Setting<Integer> METRICS_MAX_GROUP_LAGS =
       Setting.integer("metrics.max.group.lags", 2_000, 0, 100_000)
           .doc(
-              "Maximum number of lags, each of a group in a topic, in a node's metrics; the oldest are kept. With 0 none is looked up.");
+              "Maximum number of consumer lag series (one per group and topic) on a node; the"
+                  + " oldest lags are kept. 0 to disable.");
   public static final Setting<Integer> METRICS_GROUP_INTERVAL_MS =
       Setting.integer("metrics.group.interval.ms", 15_000, 100, 300_000)
-          .doc("Pause between two look-ups of the groups' lags for the metrics.");
+          .doc("Interval between updates of the consumer lag metrics.");
 
   public static final Setting<Boolean> STORED_SETTINGS_IGNORE =
       Setting.bool("stored.settings.ignore", false)
           .doc(
-              "Ignores values of 'config set' that may differ between nodes, for operators whom max.connections has locked out.");
+              "Ignores dynamic settings ('config set') that may differ between nodes, for"
+                  + " operators locked out by max.connections.");
   public static final Setting<Boolean> KAFKA_VARIABLES_ENABLE =
       Setting.bool("kafka.variables.enable", false)
           .doc(
-              "Reads KAFKA_* variables and uses volumes as Kafka's images do; the image turns it on.");
+              "Reads KAFKA_* variables and uses volumes as Kafka's images do; enabled in the"
+                  + " container image.");
   public static final Setting<Integer> PROBLEM_DELAY_MS =
       Setting.integer("problem.delay.ms", 30_000, 0, 3_600_000)
           .doc(

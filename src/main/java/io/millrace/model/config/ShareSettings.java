@@ -14,7 +14,9 @@ public final class ShareSettings {
 
   public static final Setting<Integer> GROUP_SHARE_SESSION_TIMEOUT_MS =
       Setting.integer("group.share.session.timeout.ms", 45_000, 1, Integer.MAX_VALUE)
-          .doc("A worker without a heartbeat for this long is removed from its share group.");
+          .doc(
+              "Session timeout of share groups: a worker is removed after this long without a"
+                  + " heartbeat.");
   public static final Setting<Integer> GROUP_SHARE_HEARTBEAT_INTERVAL_MS =
       Setting.integer("group.share.heartbeat.interval.ms", 5_000, 1, Integer.MAX_VALUE)
           .doc("Heartbeat interval of the workers in share groups.");
@@ -23,10 +25,10 @@ public final class ShareSettings {
           .doc("How long a worker has to acknowledge a record, or to renew its lock.");
   public static final Setting<Integer> GROUP_SHARE_DELIVERY_COUNT_LIMIT =
       Setting.integer("group.share.delivery.count.limit", 5, 1, 1_000)
-          .doc("Number of deliveries after which a record that is not accepted is a dead letter.");
+          .doc("Maximum number of delivery attempts before a record becomes a dead letter.");
   public static final Setting<Integer> GROUP_SHARE_PARTITION_MAX_RECORD_LOCKS =
       Setting.integer("group.share.partition.max.record.locks", 2_000, 1, 10_000)
-          .doc("Maximum number of records of a partition that the workers of a group hold.");
+          .doc("Maximum number of record locks per partition for each share group.");
   public static final Setting<Boolean> GROUP_SHARE_RENEW_ACKNOWLEDGE_ENABLE =
       Setting.bool("group.share.renew.acknowledge.enable", true)
           .doc("Whether workers may renew their locks.");
@@ -34,7 +36,7 @@ public final class ShareSettings {
       Setting.text("group.share.auto.offset.reset", "latest")
           .restricted(
               "latest, earliest, or a duration such as by_duration:PT1H", ShareSettings::isStart)
-          .doc("Where a queue begins in a topic that it has not read before.");
+          .doc("Where a queue starts in a topic that it has not consumed before.");
   public static final Setting<IsolationLevel> GROUP_SHARE_ISOLATION_LEVEL =
       Setting.choice("group.share.isolation.level", IsolationLevel.READ_UNCOMMITTED)
           .inAnyCase()
@@ -47,13 +49,14 @@ public final class ShareSettings {
   public static final Setting<Integer> GROUP_SHARE_KEY_WINDOW =
       Setting.integer("group.share.key.window", 100_000, 1, 10_000_000)
           .doc(
-              "Number of unfinished records of a partition among which key order looks for free keys.");
+              "Number of unfinished records per partition that key ordering scans for unblocked"
+                  + " keys.");
   public static final Setting<Long> GROUP_SHARE_RETRY_BACKOFF_MS =
       Setting.longInteger("group.share.retry.backoff.ms", 0, 0, MAX_BACKOFF_MS)
-          .doc("Delay before a released record is delivered again; it doubles with each delivery.");
+          .doc("Backoff before a released record is redelivered; it doubles with each attempt.");
   public static final Setting<Long> GROUP_SHARE_RETRY_BACKOFF_MAX_MS =
       Setting.longInteger("group.share.retry.backoff.max.ms", 3_600_000, 0, MAX_BACKOFF_MS)
-          .doc("Delay at which the doubling of share.retry.backoff.ms stops.");
+          .doc("Upper limit of the exponential backoff that starts at share.retry.backoff.ms.");
   public static final Setting<Boolean> GROUP_SHARE_SCHEDULE_ENABLE =
       Setting.bool("group.share.schedule.enable", false)
           .doc("Whether a record with the header deliver-at waits until that time.");
@@ -66,11 +69,13 @@ public final class ShareSettings {
   public static final Setting<Long> SHARE_STATE_MAX_BYTES =
       Setting.longInteger("share.state.max.bytes", 67_108_864, 1_024, Long.MAX_VALUE)
           .doc(
-              "Heap for the state of queues, within state.memory.bytes; beyond it, those with much state look at no new records.");
+              "Heap for queue state, within state.memory.bytes; at the limit, queues with large"
+                  + " state stop reading new records.");
   public static final Setting<Long> SHARE_DEAD_LETTERS_MAX_BYTES =
       Setting.longInteger("share.dead.letters.max.bytes", 2_097_152, 1_024, Long.MAX_VALUE)
           .doc(
-              "Heap in which a queue remembers the dead letters of one partition; beyond it, the oldest cannot be delivered again.");
+              "Heap for tracking a queue's dead letters in one partition; beyond it, the oldest"
+                  + " cannot be redelivered.");
   public static final Setting<Integer> SHARE_COORDINATOR_STATE_TOPIC_NUM_PARTITIONS =
       Setting.integer("share.coordinator.state.topic.num.partitions", 50, 1, 10_000)
           .doc(
@@ -78,7 +83,8 @@ public final class ShareSettings {
   public static final Setting<Integer> SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR =
       Setting.integerOrAuto("share.coordinator.state.topic.replication.factor", Short.MAX_VALUE)
           .doc(
-              "Replicas of __share_group_state when it is created; auto for as many as other topics get.");
+              "Replication factor of __share_group_state when it is created; auto: as for other"
+                  + " topics.");
   public static final Setting<Integer> SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR =
       Setting.integerOrAuto("share.coordinator.state.topic.min.isr", Short.MAX_VALUE)
           .doc(
@@ -92,7 +98,7 @@ public final class ShareSettings {
           .doc("Whether a group's dead-letter topic is created with its first dead letter.");
   public static final Setting<String> ERRORS_DEADLETTERQUEUE_TOPIC_NAME_PREFIX =
       Setting.text("errors.deadletterqueue.topic.name.prefix", "dlq.")
-          .doc("Beginning of the names of the dead-letter topics that may be created that way.");
+          .doc("Required name prefix of automatically created dead-letter topics.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(ShareSettings.class);
 

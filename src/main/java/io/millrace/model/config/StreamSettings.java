@@ -19,8 +19,8 @@ public final class StreamSettings {
   public static final Setting<Integer> STREAM_MAX_INFLIGHT_REQUESTS =
       Setting.integer("stream.max.inflight.requests", 1_024, 1, 1_000_000)
           .doc(
-              "Maximum number of unanswered requests of one connection; beyond it nothing more is"
-                  + " read from it.");
+              "Maximum number of in-flight requests per connection; at the limit, the broker"
+                  + " stops reading from it.");
   public static final Setting<Integer> STREAM_MESSAGE_MAX_BYTES =
       Setting.integer("stream.message.max.bytes", 65_536, 4_096, 16_777_216)
           .doc(
@@ -34,7 +34,7 @@ public final class StreamSettings {
           .doc("Credit in bytes of a subscription by URL; renewed automatically as it is used.");
   public static final Setting<Integer> STREAM_PING_INTERVAL_MS =
       Setting.integer("stream.ping.interval.ms", 2_000, 100, 3_600_000)
-          .doc("Interval at which the server pings a silent client.");
+          .doc("Interval at which the server pings an idle client.");
   public static final Setting<Integer> STREAM_PING_TIMEOUT_MS =
       Setting.integer("stream.ping.timeout.ms", 5_000, 200, 3_600_000)
           .doc(
@@ -57,7 +57,8 @@ public final class StreamSettings {
   public static final Setting<Integer> STREAM_BATCH_BUFFER_BYTES =
       Setting.integer("stream.batch.buffer.bytes", 0, 0, Integer.MAX_VALUE)
           .doc(
-              "Memory for single records waiting to be written on this node; more are answered THROTTLED. 0 for 1/8 of the heap, at least 32 MiB.");
+              "Memory for single records waiting to be written on this node; more fail with"
+                  + " THROTTLED. 0 for 1/8 of the heap, at least 32 MiB.");
   public static final Setting<Integer> STREAM_TAIL_BUFFER_BYTES =
       Setting.integer("stream.tail.buffer.bytes", 4_194_304, 65_536, Integer.MAX_VALUE)
           .doc(
@@ -66,7 +67,8 @@ public final class StreamSettings {
   public static final Setting<Long> STREAM_TABLE_MEMORY_BYTES =
       Setting.longInteger("stream.table.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(
-              "Heap for the keys of all tables that are filtered by value, 0 for an eighth of the heap; a table that needs more ends with LIMIT_EXCEEDED.");
+              "Heap for the keys of all tables that are filtered by value, 0 for an eighth of"
+                  + " the heap; a table that needs more fails with LIMIT_EXCEEDED.");
   public static final Setting<Long> STREAM_TABLE_CONNECTION_BYTES =
       Setting.longInteger("stream.table.connection.bytes", 0, 0, Long.MAX_VALUE)
           .doc(

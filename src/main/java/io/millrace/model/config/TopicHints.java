@@ -11,7 +11,7 @@ import java.util.Map;
 public final class TopicHints {
   private static final Setting<Long> FILE_DELETE_DELAY_MS =
       Setting.longInteger("file.delete.delay.ms", 60_000, 0, Long.MAX_VALUE)
-          .doc("If set, the maximum time for which removed records stay in the trash.");
+          .doc("If set, the maximum time that deleted records stay in the trash.");
   private static final Setting<?> PREALLOCATE =
       Setting.bool("preallocate", false)
           .doc("Whether a new segment's file is created with its full size.");

@@ -48,7 +48,8 @@ public final class TopicSettings {
       Setting.longInteger("queue.retention.ms", 0, 0, Long.MAX_VALUE)
           .in(KEEPING)
           .doc(
-              "Age up to which retention.ms waits for the unfinished records and the dead letters of queues; 0 does not wait.");
+              "Maximum age up to which unfinished records and dead letters of queues are kept"
+                  + " beyond retention.ms; 0 to disable.");
   public static final Setting<Long> RETENTION_BYTES =
       Setting.longInteger("retention.bytes", -1, -1, Long.MAX_VALUE)
           .in(KEEPING)
@@ -58,14 +59,14 @@ public final class TopicSettings {
   public static final Setting<Integer> SEGMENT_BYTES =
       Setting.integer("segment.bytes", 1_073_741_824, 1_024, Integer.MAX_VALUE)
           .in(FILES)
-          .doc("Maximum size of a segment; a new one starts before it is exceeded.");
+          .doc("Maximum size of a segment; the log rolls before it is exceeded.");
   public static final Setting<Integer> INTERNAL_SEGMENT_BYTES =
       Setting.integer("internal.segment.bytes", 0, 0, Integer.MAX_VALUE)
           .doc("Overrides segment.bytes unless it is 0. Kafka has it for tests.");
   public static final Setting<Long> SEGMENT_MS =
       Setting.longInteger("segment.ms", 7 * DAY_MS, 1, Long.MAX_VALUE)
           .in(FILES)
-          .doc("A new segment starts when the first record of the present one is older than this.");
+          .doc("The log rolls when the first record of the active segment is older than this.");
   public static final Setting<Long> SEGMENT_JITTER_MS =
       Setting.longInteger("segment.jitter.ms", 0, 0, Long.MAX_VALUE)
           .in(FILES)
@@ -77,7 +78,7 @@ public final class TopicSettings {
   public static final Setting<Integer> SEGMENT_INDEX_BYTES =
       Setting.integer("segment.index.bytes", 10_485_760, 4_096, Integer.MAX_VALUE)
           .in(FILES)
-          .doc("A new segment starts when an index of the present one reaches this size.");
+          .doc("The log rolls when an index of the active segment reaches this size.");
   public static final Setting<BrokerCompression> COMPRESSION_TYPE =
       Setting.choice("compression.type", BrokerCompression.PRODUCER)
           .in(RECORDS)
@@ -96,20 +97,20 @@ public final class TopicSettings {
       Setting.choice("flush.mode", FlushMode.ASYNC)
           .in(SAFETY)
           .doc(
-              "ack: a write is acknowledged after its fsync (group commit); async: fsync runs in"
-                  + " the background.");
+              "Durability. ack: a write is acknowledged after its fsync (group commit); async:"
+                  + " fsync runs in the background.");
   public static final Setting<Integer> MIN_INSYNC_REPLICAS =
       Setting.integerOrAuto("min.insync.replicas", Short.MAX_VALUE)
           .in(SAFETY)
           .doc(
-              "Number of in-sync replicas that acks=all needs, at most the number of replicas;"
-                  + " auto: 1, and 2 from three replicas on.");
+              "Minimum in-sync replicas for acks=all, capped at the replica count; auto: 2 with"
+                  + " three or more replicas, otherwise 1.");
   public static final Setting<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =
       Setting.bool("unclean.leader.election.enable", false)
           .in(SAFETY)
           .doc(
-              "Whether a replica that lacks acknowledged records may become leader if no other can;"
-                  + " the records are lost.");
+              "Whether an out-of-sync replica may become leader as a last resort, which can lose"
+                  + " acknowledged records.");
   public static final Setting<Boolean> VALIDATE_RECORDS =
       Setting.bool("validate.records", false)
           .in(RECORDS)
@@ -146,26 +147,31 @@ public final class TopicSettings {
   public static final Setting<Boolean> REMOTE_STORAGE_ENABLE =
       Setting.bool("remote.storage.enable", false)
           .in(TIERS)
-          .doc("Whether records are uploaded to the object store, as history and as a backup.");
+          .doc(
+              "Enables tiered storage: records are uploaded to the object store, for long"
+                  + " retention and as a backup.");
   public static final Setting<Long> LOCAL_RETENTION_MS =
       Setting.longInteger("local.retention.ms", AS_RETENTION, AS_RETENTION, Long.MAX_VALUE)
           .in(TIERS)
           .doc(
-              "How long uploaded segments also stay on the nodes; -1 for ever, -2 for retention.ms.");
+              "How long uploaded segments are also kept on local disk; -1 for no limit, -2 for"
+                  + " retention.ms.");
   public static final Setting<Long> LOCAL_RETENTION_BYTES =
       Setting.longInteger("local.retention.bytes", AS_RETENTION, AS_RETENTION, Long.MAX_VALUE)
           .in(TIERS)
           .doc(
-              "Uploaded segments leave a node while a partition is larger there; -1 for no limit, -2 for retention.bytes.");
+              "Local size of a partition above which uploaded segments are deleted from disk; -1"
+                  + " for no limit, -2 for retention.bytes.");
   public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
       Setting.bool("remote.log.copy.disable", false)
           .in(TIERS)
-          .doc("Whether uploads are stopped; what is uploaded stays readable.");
+          .doc("Stops uploads to tiered storage; existing remote data stays readable.");
   public static final Setting<Boolean> REMOTE_LOG_DELETE_ON_DISABLE =
       Setting.bool("remote.log.delete.on.disable", false)
           .in(TIERS)
           .doc(
-              "Whether remote.storage.enable may be turned off, which deletes the records that only the object store has.");
+              "Allows disabling remote.storage.enable, which deletes the records that exist only"
+                  + " in the object store.");
 
   public static final Setting<Boolean> SCHEMA_REGISTRY =
       Setting.bool("schema.registry", false)
@@ -201,24 +207,29 @@ public final class TopicSettings {
       Setting.bool("deletion.protection", false)
           .in(SAFETY)
           .doc(
-              "Whether deleting the topic or its records, and settings that keep less, are refused.");
+              "Protects against deleting the topic or its records, and against settings that"
+                  + " reduce its retention.");
 
   public static final Setting<Boolean> KEY_SCHEMA_VALIDATION =
       Setting.bool("confluent.key.schema.validation", false)
           .in(RECORDS)
-          .doc("Whether keys must name a schema that the registry has for them.");
+          .doc(
+              "Whether the broker validates that each key refers to a schema registered for its"
+                  + " subject.");
   public static final Setting<SubjectNameStrategy> KEY_SUBJECT_NAME_STRATEGY =
       Setting.choice("confluent.key.subject.name.strategy", SubjectNameStrategy.TOPIC)
           .in(RECORDS)
-          .doc("The subject in which the schema of a key must be.");
+          .doc("Naming strategy for the subject that key schemas must be registered under.");
   public static final Setting<Boolean> VALUE_SCHEMA_VALIDATION =
       Setting.bool("confluent.value.schema.validation", false)
           .in(RECORDS)
-          .doc("Whether values must name a schema that the registry has for them.");
+          .doc(
+              "Whether the broker validates that each value refers to a schema registered for"
+                  + " its subject.");
   public static final Setting<SubjectNameStrategy> VALUE_SUBJECT_NAME_STRATEGY =
       Setting.choice("confluent.value.subject.name.strategy", SubjectNameStrategy.TOPIC)
           .in(RECORDS)
-          .doc("The subject in which the schema of a value must be.");
+          .doc("Naming strategy for the subject that value schemas must be registered under.");
 
   /** The settings that came with the schema registry. */
   private static final List<Setting<?>> OF_SCHEMAS =

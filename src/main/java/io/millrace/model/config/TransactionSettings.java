@@ -13,7 +13,7 @@ public final class TransactionSettings {
   public static final Setting<Integer> TRANSACTIONAL_ID_EXPIRATION_MS =
       Setting.integer("transactional.id.expiration.ms", 604_800_000, 1, Integer.MAX_VALUE)
           .live(SettingScope.CLUSTER)
-          .doc("A transactional id without a transaction for this long is forgotten.");
+          .doc("Time without a transaction after which a transactional id expires.");
   public static final Setting<Integer> TRANSACTIONAL_ID_CLEANUP_INTERVAL_MS =
       Setting.integer(
               "transaction.remove.expired.transaction.cleanup.interval.ms",

@@ -189,7 +189,7 @@ class LinkIT {
     try (KafkaProducer<String, String> open = inTransaction(east, "lost", "lost", "undecided")) {
       west.link("lost", east, "--topics lost");
       until("the open transaction is copied", () -> west.offset("lost", OffsetSpec.latest()) == 2);
-      west.tryCommand("link promote lost --timeout 0").assertFailed(1, "called off");
+      west.tryCommand("link promote lost --timeout 0").assertFailed(1, "cancelled");
       AbortTransactionSpec abort =
           new AbortTransactionSpec(new TopicPartition("lost", 0), 0, (short) 0, 0);
       assertThatThrownBy(() -> west.admin().abortTransaction(abort).all().get())

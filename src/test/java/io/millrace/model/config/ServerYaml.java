@@ -6,12 +6,12 @@ import java.util.List;
 final class ServerYaml {
   private static final String HEAD =
       """
-      # Settings of a Millrace broker. Every setting is here, commented out, with its default: take the
-      # '#' before a line away and change the value. A key may also be written nested (http: {port: 8080}).
+      # Settings of a Millrace broker. Every setting is listed with its default. To change one, uncomment
+      # its line and edit the value. Keys may also be nested (http: {port: 8080}).
       #
-      # What counts, strongest first: --set key=value, the environment (MILLRACE_HTTP_PORT for
+      # Precedence, highest first: --set key=value, the environment (MILLRACE_HTTP_PORT for
       # http.port), this file (--config FILE), the default. A setting that is marked 'live' can also be
-      # changed with 'millrace config set' while the broker runs; that value wins over all of these.
+      # changed with 'millrace config set' while the broker runs; that value overrides all of these.
       """;
 
   private ServerYaml() {}
