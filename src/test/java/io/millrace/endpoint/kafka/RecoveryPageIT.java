@@ -92,11 +92,11 @@ class RecoveryPageIT {
     startAlone(data(1));
     until(
         "why names the file", () -> online("why").out().contains(segment.getFileName().toString()));
-    follow("Damaged partitions", 1);
+    follow("Corrupt partitions", 1);
     write("orders");
     assertThat(online("consume", "orders", "--from", "earliest", "--max", "1").out())
         .startsWith("0@100");
-    follow("Damaged partitions", 1);
+    follow("Corrupt partitions", 1);
     assertThat(read("saved")).isEqualTo(RECORDS);
     online("topic", "delete", "saved").succeeded();
     stop(1);
@@ -117,7 +117,7 @@ class RecoveryPageIT {
       Files.write(journal, Arrays.copyOf(Files.readAllBytes(journal), 100));
     }
     assertThatThrownBy(() -> start(3)).hasMessageContaining("millrace node rejoin");
-    follow("A refused start", 3);
+    follow("A node does not start", 3);
     start(3);
     awaitWell();
   }
@@ -127,8 +127,8 @@ class RecoveryPageIT {
     Files.move(data(3), folder.resolve("lost disk"));
     assertThat(TerminalRun.result("node", "rejoin", "--data", data(1).toString()).err())
         .contains("no majority", "--force");
-    assertThat(follow("A lost majority", 2)).contains("Nothing was changed");
-    follow("A lost majority", 2);
+    assertThat(follow("Loss of quorum", 2)).contains("Nothing was changed");
+    follow("Loss of quorum", 2);
     start(2);
     until("the survivor serves", () -> read("orders").equals(RECORDS));
     assertThatThrownBy(() -> start(1)).hasMessageContaining("millrace node rejoin");
