@@ -1,5 +1,6 @@
 package io.millrace.endpoint;
 
+import io.millrace.bus.Ticks;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ListenerSettings;

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.bus.Ticks;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.endpoint.FailedHandshakes;
@@ -10,7 +11,6 @@ import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.ListenerVerticle;
 import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.Resources;
-import io.millrace.endpoint.Ticks;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;

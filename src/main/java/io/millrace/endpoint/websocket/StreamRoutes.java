@@ -3,6 +3,7 @@ package io.millrace.endpoint.websocket;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
+import io.millrace.bus.Ticks;
 import io.millrace.bus.client.KeyClient;
 import io.millrace.endpoint.ConnectionMemory;
 import io.millrace.endpoint.HttpPeer;
@@ -11,7 +12,6 @@ import io.millrace.endpoint.IncomingRequests;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.OutboundLimit;
 import io.millrace.endpoint.Resources;
-import io.millrace.endpoint.Ticks;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.Needs;
