@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.BinaryEncoder;
@@ -44,8 +45,10 @@ public abstract class AvroRecordCodec<R> implements RecordCodec<R> {
   private static final int HEADER_BYTES = 10;
   private static final short MARKER = (short) 0xC301;
 
-  private final Map<Short, Schemas<? extends R, ?, ?, ?>> byNumber = new HashMap<>();
-  private final Map<Class<?>, Schemas<? extends R, ?, ?, ?>> byType = new HashMap<>();
+  private final Map<Short, RecordKind<? extends R, ?, ?, ?>> byNumber = new HashMap<>();
+  private final Map<Class<?>, RecordKind<? extends R, ?, ?, ?>> byType = new HashMap<>();
+  private final Map<Short, Schemas<? extends R, ?, ?, ?>> parsed = new ConcurrentHashMap<>();
+  private final ReleasedSchemas released;
   private final ThreadLocal<AvroReader> readers = ThreadLocal.withInitial(AvroReader::new);
 
   /**
@@ -88,15 +91,20 @@ public abstract class AvroRecordCodec<R> implements RecordCodec<R> {
   /** A codec for records of these kinds, including their values of earlier releases. */
   protected AvroRecordCodec(
       List<RecordKind<? extends R, ?, ?, ?>> kinds, ReleasedSchemas released) {
+    this.released = released;
     for (RecordKind<? extends R, ?, ?, ?> kind : kinds) {
-      Schemas<? extends R, ?, ?, ?> schemas = Schemas.of(kind, released);
-      byNumber.put(kind.number(), schemas);
-      byType.put(kind.type(), schemas);
+      byNumber.put(kind.number(), kind);
+      byType.put(kind.type(), kind);
     }
   }
 
   private Schemas<? extends R, ?, ?, ?> schemas(R record) {
-    return Objects.requireNonNull(byType.get(record.getClass()));
+    return schemasOf(Objects.requireNonNull(byType.get(record.getClass())));
+  }
+
+  /** Parses a kind's schemas at its first record, which spares a start most of them. */
+  private Schemas<? extends R, ?, ?, ?> schemasOf(RecordKind<? extends R, ?, ?, ?> kind) {
+    return parsed.computeIfAbsent(kind.number(), number -> Schemas.of(kind, released));
   }
 
   @Override
@@ -177,10 +185,11 @@ public abstract class AvroRecordCodec<R> implements RecordCodec<R> {
       throw new UnreadableRecordException(
           "a key of " + key.remaining() + " bytes does not begin with a record kind");
     }
-    Schemas<? extends R, ?, ?, ?> schemas = byNumber.get(key.duplicate().getShort(key.position()));
-    if (schemas == null) {
+    RecordKind<? extends R, ?, ?, ?> kind = byNumber.get(key.duplicate().getShort(key.position()));
+    if (kind == null) {
       return Optional.empty();
     }
+    Schemas<? extends R, ?, ?, ?> schemas = schemasOf(kind);
     try {
       return Optional.of(read(schemas, key, value));
     } catch (UnreadableRecordException e) {
