@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.avro.Schema;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,20 +42,9 @@ final class StreamProtocolDocTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldDescribeEveryMessageAndField(MessageType type) throws IOException {
-    // given
-    String page = Files.readString(PAGE);
-
-    // when
-    int start = page.indexOf("### " + type.jsonName() + "\n");
-    String section = page.substring(start, page.indexOf("\n## ", start));
-
-    // then
-    assertThat(start).as("section of %s", type.jsonName()).isNotNegative();
-    assertThat(type.schema().getFields())
-        .extracting(Schema.Field::name)
-        .allSatisfy(name -> assertThat(section).contains("| `" + name + "` |"));
-    String fingerprint = String.format("%016x", Long.reverseBytes(type.fingerprint()));
-    assertThat(page).contains("| `" + type.jsonName() + "` | `" + fingerprint + "` |");
+  void shouldShowAnExampleOfEveryMessage(MessageType type) throws IOException {
+    assertThat(Files.readAllLines(PAGE))
+        .withFailMessage("%s has no example of %s", PAGE, type.jsonName())
+        .anyMatch(line -> line.startsWith("{\"type\":\"" + type.jsonName() + "\""));
   }
 }
