@@ -19,7 +19,7 @@ class KafkaDifferencesTest {
   void shouldHaveARowForEachAllowedDifferenceAndNoOther() throws IOException {
     // given
     String page = Files.readString(REFERENCE);
-    int start = page.indexOf("## What differs in single requests");
+    int start = page.indexOf("## Differences in individual requests");
     String table = page.substring(page.indexOf("|---", start), page.indexOf("\n## ", start));
 
     // when
