@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
 
 /**
  * Real Java and JavaScript workers of three queues on three nodes, while workers and nodes fail.
- * The seed chooses settings, jobs and faults; the timing is the machine's. See "Real workers" in
+ * The seed chooses settings, jobs and faults; the timing is the machine's. See "Queue worker tests" in
  * docs/development/testing.md.
  */
 public final class WorkersRun implements AutoCloseable {
