@@ -26,31 +26,32 @@ public final class ClientSettings {
           .doc("The transport: TCP (port 7070) or WebSocket (port 8080).");
   public static final Setting<Integer> REQUEST_TIMEOUT_MS =
       Setting.integer("request.timeout.ms", 30_000, 1, Integer.MAX_VALUE)
-          .doc("How long a request that was sent may stay without an answer.");
+          .doc("Maximum time to wait for the response to a request.");
   public static final Setting<Integer> CONNECTION_SETUP_TIMEOUT_MS =
       Setting.integer("socket.connection.setup.timeout.ms", 10_000, 1, Integer.MAX_VALUE)
-          .doc("How long connecting, TLS and the protocol's greeting may take.");
+          .doc("Timeout for connecting, including the TLS and protocol handshakes.");
   public static final Setting<Integer> RECONNECT_BACKOFF_MS =
       Setting.integer("reconnect.backoff.ms", 50, 0, Integer.MAX_VALUE)
-          .doc("Wait before the first attempt to connect again; doubles with every failure.");
+          .doc("Initial backoff before reconnecting; doubles with every failure.");
   public static final Setting<Integer> RECONNECT_BACKOFF_MAX_MS =
       Setting.integer("reconnect.backoff.max.ms", 1_000, 0, Integer.MAX_VALUE)
-          .doc("Longest wait between two attempts to connect.");
+          .doc("Maximum backoff between connection attempts.");
   public static final Setting<Integer> PING_INTERVAL_MS =
       Setting.integer("connection.ping.ms", 2_000, 10, Integer.MAX_VALUE / 4)
-          .doc("A broker that is silent for so long is asked whether it still lives.");
+          .doc("The client pings a broker after receiving nothing from it for this long.");
   public static final Setting<Integer> PING_TIMEOUT_MS =
       Setting.integer("connection.ping.timeout.ms", 5_000, 20, Integer.MAX_VALUE / 4)
-          .doc("A broker that is silent for so long is given up, and connected to again.");
+          .doc("The client reconnects after receiving nothing from a broker for this long.");
   public static final Setting<IsolationLevel> ISOLATION_LEVEL =
       Setting.choice("isolation.level", IsolationLevel.READ_COMMITTED)
           .doc(
-              "Whether consumers get the records of transactions that are open or were aborted; and"
-                  + " whether the latest offset is behind these, or before the first that is"
-                  + " open.");
+              "With read_committed, consumers do not receive records of open or aborted"
+                  + " transactions, and the latest offset is the last stable offset.");
   public static final Setting<Integer> MAX_QUEUED_REQUESTS =
       Setting.integer("max.queued.requests", 10_000, 1, Integer.MAX_VALUE)
-          .doc("Requests, other than produce, that may wait for a connection or an answer.");
+          .doc(
+              "Maximum number of requests, other than produce, that wait for a connection"
+                  + " or a response.");
   public static final Setting<Integer> SEND_BUFFER_BYTES =
       Setting.integer("send.buffer.bytes", 131_072, -1, Integer.MAX_VALUE)
           .doc("The socket's send buffer; -1 for the operating system's default.");
@@ -63,14 +64,14 @@ public final class ClientSettings {
   public static final Setting<String> SASL_JAAS_CONFIG =
       Setting.text("sasl.jaas.config", "")
           .doc(
-              "User name and password, in the form of Kafka clients; empty for a client that does"
-                  + " not log in.");
+              "User name and password in Kafka's JAAS format; empty for no password"
+                  + " authentication.");
   public static final Setting<String> SASL_MECHANISM =
       Setting.text("sasl.mechanism", "SCRAM-SHA-256")
-          .doc("How the client logs in: SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN.");
+          .doc("The authentication mechanism: SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN.");
   public static final Setting<String> SASL_TOKEN =
       Setting.text("sasl.oauthbearer.token", "")
-          .doc("A token or ticket to log in with, in place of sasl.jaas.config.");
+          .doc("A token or ticket to authenticate with, instead of sasl.jaas.config.");
 
   public static final Setting<String> SASL_TOKEN_FILE =
       Setting.text("sasl.oauthbearer.token.file", "")
@@ -81,10 +82,9 @@ public final class ClientSettings {
       Setting.bool("tls.enabled", false).doc("Whether the connection is encrypted.");
   public static final Setting<String> TLS_TRUST_PEM =
       Setting.text("tls.trust.pem", "")
-          .doc("File of the certificates that are trusted; empty for the JDK's authorities.");
+          .doc("File of trusted CA certificates; empty for the JDK's truststore.");
   public static final Setting<String> TLS_CERTIFICATE_PEM =
-      Setting.text("tls.certificate.pem", "")
-          .doc("File of this client's certificate, if brokers ask for one.");
+      Setting.text("tls.certificate.pem", "").doc("File of the client certificate, for mTLS.");
   public static final Setting<String> TLS_KEY_PEM =
       Setting.text("tls.key.pem", "").doc("File of the private key to tls.certificate.pem.");
   public static final Setting<Boolean> TLS_VERIFY_HOSTNAME =

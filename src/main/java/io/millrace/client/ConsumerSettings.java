@@ -12,59 +12,62 @@ public final class ConsumerSettings {
   public static final Setting<OffsetReset> AUTO_OFFSET_RESET =
       Setting.choice("auto.offset.reset", OffsetReset.LATEST)
           .doc(
-              "Where to begin when a subscription does not say, and where to go on when a position"
-                  + " is no longer in the log.");
+              "Where to start if the subscription has no start offset, or if the offset is"
+                  + " out of range.");
   public static final Setting<Integer> FETCH_MAX_BYTES =
       Setting.integer("fetch.max.bytes", 8_388_608, 1, Integer.MAX_VALUE)
-          .doc(
-              "Credit in bytes: so many may be under way or wait in this client; one batch may"
-                  + " exceed it.");
+          .doc("Maximum bytes in flight or buffered in this client; one batch may exceed it.");
   public static final Setting<Integer> FETCH_MAX_RECORDS =
       Setting.integer("fetch.max.records", 1_000_000, 1, Integer.MAX_VALUE)
-          .doc("Credit in records: so many may be under way or wait in this client.");
+          .doc("Maximum number of records in flight or buffered in this client.");
   public static final Setting<Integer> MAX_POLL_RECORDS =
       Setting.integer("max.poll.records", 500, 1, Integer.MAX_VALUE)
-          .doc("Most records in one poll, or in one batch of a GroupWorker.");
+          .doc("Maximum number of records in one poll, or in one batch of a GroupWorker.");
   public static final Setting<Integer> MAX_POLL_BYTES =
       Setting.integer("max.poll.bytes", 4_194_304, 1, Integer.MAX_VALUE)
           .doc(
-              "Most bytes of keys, values and headers in one poll or batch; a larger record comes alone.");
+              "Maximum bytes of keys, values and headers in one poll or batch; a larger"
+                  + " record is delivered alone.");
   public static final Setting<Integer> DECOMPRESSION_MAX_BYTES =
       Setting.integer("decompression.max.bytes", 67_108_864, 1_024, Integer.MAX_VALUE)
           .doc("Largest batch after decompression.");
   public static final Setting<Integer> RECONNECT_TIMEOUT_MS =
       Setting.integer("reconnect.timeout.ms", 0, 0, Integer.MAX_VALUE)
           .doc(
-              "A subscription that has no broker for so long fails with CONNECTION_LOST; 0 to wait"
-                  + " for ever.");
+              "A subscription fails with CONNECTION_LOST after being disconnected for this"
+                  + " long; 0 retries indefinitely.");
   public static final Setting<String> GROUP_ID =
       Setting.text("group.id", "")
-          .doc("The consumer group to be a member of; empty to read everything alone.");
+          .doc("The consumer group to join; empty for a standalone consumer.");
   public static final Setting<String> GROUP_INSTANCE_ID =
       Setting.text("group.instance.id", "")
-          .doc("A lasting id, under which a restarted consumer gets its partitions back.");
+          .doc(
+              "The id for static membership, with which a restarted consumer keeps its"
+                  + " partitions.");
   public static final Setting<String> GROUP_REMOTE_ASSIGNOR =
       Setting.text("group.remote.assignor", "")
           .doc("uniform or range; empty for the broker's choice.");
   public static final Setting<Boolean> ENABLE_AUTO_COMMIT =
       Setting.bool("enable.auto.commit", true)
           .doc(
-              "Whether positions are committed now and then, when partitions are given up, and at"
-                  + " the end; else only as the application says.");
+              "Whether offsets are committed automatically: periodically, when partitions"
+                  + " are revoked, and on close.");
   public static final Setting<Integer> AUTO_COMMIT_INTERVAL_MS =
       Setting.integer("auto.commit.interval.ms", 5_000, 1, Integer.MAX_VALUE)
-          .doc("How often positions are committed with enable.auto.commit.");
+          .doc("The interval between offset commits with enable.auto.commit.");
   public static final Setting<Integer> MAX_POLL_INTERVAL_MS =
       Setting.integer("max.poll.interval.ms", 300_000, 1, Integer.MAX_VALUE)
           .doc(
-              "A member that does not poll for so long, or whose handler runs for so long, loses its partitions.");
+              "Maximum time between polls, or in a handler, before the member loses its"
+                  + " partitions.");
   public static final Setting<Integer> HANDLER_BACKOFF_MS =
       Setting.integer("handler.backoff.ms", 200, 1, Integer.MAX_VALUE)
           .doc(
-              "Wait before a GroupWorker calls a handler again that has thrown; doubles with every attempt.");
+              "Initial backoff before a GroupWorker retries a failed handler; doubles with"
+                  + " every attempt.");
   public static final Setting<Integer> HANDLER_BACKOFF_MAX_MS =
       Setting.integer("handler.backoff.max.ms", 30_000, 1, Integer.MAX_VALUE)
-          .doc("Longest wait between two attempts of a handler.");
+          .doc("Maximum backoff between attempts of a handler.");
   public static final Setting<Integer> RETRY_BACKOFF_MS = ProducerSettings.RETRY_BACKOFF_MS;
   public static final Setting<Integer> RETRY_BACKOFF_MAX_MS = ProducerSettings.RETRY_BACKOFF_MAX_MS;
 

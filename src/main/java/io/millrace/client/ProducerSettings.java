@@ -16,36 +16,35 @@ public final class ProducerSettings {
   public static final Setting<String> ACKS =
       Setting.text("acks", "all")
           .doc(
-              "When a record counts as sent: 0 when it is written to the socket, 1 when the leader"
-                  + " has it, all (or -1) when every in-sync replica has.");
+              "The durability of a send: 0 completes when the record is written to the"
+                  + " socket, 1 when the leader has it, all (or -1) when every in-sync replica has"
+                  + " it.");
   public static final Setting<Integer> BATCH_SIZE =
       Setting.integer("batch.size", 16_384, 0, Integer.MAX_VALUE - 1_024)
-          .doc(
-              "Records of one partition are sent together up to so many bytes; 0 sends each"
-                  + " alone.");
+          .doc("Maximum size in bytes of a partition's batch; 0 disables batching.");
   public static final Setting<Integer> LINGER_MS =
       Setting.integer("linger.ms", 5, 0, Integer.MAX_VALUE)
           .doc("How long a batch waits for more records while it is not full.");
   public static final Setting<CompressionType> COMPRESSION_TYPE =
       Setting.choice("compression.type", CompressionType.NONE)
-          .doc("How batches are compressed, as a unit.");
+          .doc("The compression codec for batches.");
   public static final Setting<Long> BUFFER_MEMORY =
       Setting.longInteger("buffer.memory", 33_554_432L, 1_024, Long.MAX_VALUE)
           .doc("Bytes of records that may wait to be sent or acknowledged.");
   public static final Setting<Integer> MAX_BLOCK_MS =
       Setting.integer("max.block.ms", 60_000, 0, Integer.MAX_VALUE)
           .doc(
-              "How long a record waits for its topic to be known and, in the blocking producer, a"
-                  + " send for room in buffer.memory.");
+              "Maximum time that a record waits for topic metadata and, in the blocking"
+                  + " producer, for space in buffer.memory.");
   public static final Setting<Integer> RETRIES =
       Setting.integer("retries", Integer.MAX_VALUE, 0, Integer.MAX_VALUE)
-          .doc("How often a batch is sent again after an error that may pass.");
+          .doc("Maximum number of retries of a batch after retriable errors.");
   public static final Setting<Integer> RETRY_BACKOFF_MS =
       Setting.integer("retry.backoff.ms", 100, 0, Integer.MAX_VALUE)
-          .doc("Wait before the first retry; doubles with every failure.");
+          .doc("Initial backoff before a retry; doubles with every failure.");
   public static final Setting<Integer> RETRY_BACKOFF_MAX_MS =
       Setting.integer("retry.backoff.max.ms", 1_000, 0, Integer.MAX_VALUE)
-          .doc("Longest wait between two retries.");
+          .doc("Maximum backoff between retries.");
   public static final Setting<Integer> DELIVERY_TIMEOUT_MS =
       Setting.integer("delivery.timeout.ms", 120_000, 1, Integer.MAX_VALUE)
           .doc("A record is acknowledged or failed within this time.");
@@ -53,32 +52,31 @@ public final class ProducerSettings {
       Setting.integer(
               "max.in.flight.requests.per.connection", MAX_IDEMPOTENT_IN_FLIGHT, 1, 1_000_000)
           .doc(
-              "Unacknowledged batches of each partition; more than 1 without idempotence may change"
-                  + " the order when a batch is sent again.");
+              "Maximum number of unacknowledged batches per partition. Without idempotence,"
+                  + " a value above 1 lets retries reorder records.");
   public static final Setting<Integer> MAX_REQUEST_SIZE =
       Setting.integer("max.request.size", 1_048_576, 0, Integer.MAX_VALUE - 1_024)
           .doc("Largest record and batch that is sent, before compression.");
   public static final Setting<Boolean> ENABLE_IDEMPOTENCE =
       Setting.bool("enable.idempotence", true)
           .doc(
-              "Whether a record that is sent again is written once, in its order; unless it was"
-                  + " set, settings that exclude it turn it off.");
+              "Whether retried records are written exactly once and in order. Unless it is"
+                  + " set explicitly, conflicting settings disable it.");
   public static final Setting<String> TRANSACTIONAL_ID =
       Setting.text("transactional.id", "")
           .doc(
-              "Names the transactions of this producer, so that one that the application sends"
-                  + " again after a restart, with the same commit id, is written once; the first"
-                  + " transaction of a newer producer fences an older one. Empty for another name"
-                  + " at each start.");
+              "Identifies the producer across restarts, so that a transaction retried with"
+                  + " the same commit id is written once. A newer producer's first transaction"
+                  + " fences the older producer. Empty for a new id at each start.");
   public static final Setting<Integer> METADATA_MAX_AGE_MS =
       Setting.integer("metadata.max.age.ms", 300_000, 1, Integer.MAX_VALUE)
-          .doc("How long what is known of a topic is used before it is asked for again.");
+          .doc("Maximum age of cached topic metadata before it is refreshed.");
   public static final Setting<String> PARTITIONER_CLASS =
       Setting.text("partitioner.class", "default")
           .doc(
-              "Who chooses partitions: default (murmur2 of the key, as Kafka; evenly by batches"
-                  + " without key), uniform (evenly by batches), round-robin, or a class with a"
-                  + " constructor without parameters.");
+              "The partitioner: default (murmur2 of the key, as in Kafka; batches without"
+                  + " keys are spread evenly), uniform (all batches are spread evenly),"
+                  + " round-robin, or a class with a no-argument constructor.");
 
   private static final List<Setting<?>> ALL =
       ClientSettings.and(Setting.constantsOf(ProducerSettings.class));

@@ -48,11 +48,11 @@ final class PackagePlan {
           row("model", "value types everyone shares"),
           row("model.config", "every topic and broker setting: type, default, doc")
               .importing("model"),
-          row("model.control", "what the controller of a cluster is asked and answers")
+          row("model.control", "controller requests and responses")
               .importing("model", "model.config", "model.access", "model.image", "model.link"),
-          row("model.transaction", "what transaction coordinators are asked and answer")
+          row("model.transaction", "transaction coordinator requests and responses")
               .importing("model"),
-          row("model.group", "what group coordinators are asked and answer")
+          row("model.group", "group coordinator requests and responses")
               .importing("model", "model.transaction")
               .using(RE2J),
           row("model.share", "the records of queues: acknowledgements, states, what is stored")
@@ -60,25 +60,22 @@ final class PackagePlan {
           row("model.keys", "the keys that a reader asks a partition for")
               .importing("model", "model.group"),
           row("model.quota", "quotas of clients, and which of them applies").importing("model"),
-          row("model.schema", "schemas, and what the schema coordinator is asked and answers")
+          row("model.schema", "schemas, and schema coordinator requests and responses")
               .importing("model"),
           row("model.access", "principals, and what ACLs allow them")
               .importing("model", "model.group", "model.quota"),
-          row("model.restore", "what nodes are asked and answer in a restore from the trash")
+          row("model.restore", "requests and responses of a restore from the trash")
               .importing("model"),
           row("model.link", "links to other clusters, and their mirrors")
               .importing("model", "model.config"),
           row("model.image", "the immutable cluster image")
               .importing("model", "model.config", "model.access", "model.quota", "model.link"),
-          row("access", "decides what principals may do").importing("model.*"),
-          row(
-                  "access.login",
-                  "the log-in of clients: SASL mechanisms, passwords, tokens, certificates")
+          row("access", "authorization").importing("model.*"),
+          row("access.login", "authentication: SASL mechanisms, passwords, tokens, certificates")
               .importing("model.*")
               .using(KAFKA_COMMON, JOSE),
-          row("quota", "what clients use of their quotas").importing("model.*"),
-          row("diagnosis", "what is wrong in a cluster, and why; what has happened")
-              .importing("model.*"),
+          row("quota", "quota usage of clients").importing("model.*"),
+          row("diagnosis", "cluster problems, their causes, and events").importing("model.*"),
           row("avro", "Avro's binary form, read with bounds").using(AVRO),
           row("record", "the record batch: header, compression, key hash, slices")
               .importing("model")
@@ -86,7 +83,7 @@ final class PackagePlan {
           // The ports are above what implements them: log.segment imports log, never the reverse.
           row("log", "the storage engine's ports: the log of a partition, the disk")
               .importing("record", "model.*"),
-          row("log.retention", "which segments are deleted, and what time it is for that")
+          row("log.retention", "retention: its rules and its clock")
               .importing("log", "record", "model.*"),
           row("log.segment", "the log in segments: files, indexes, recovery")
               .importing("log", "log.retention", "record", "model.*"),
@@ -96,17 +93,15 @@ final class PackagePlan {
               .importing("log", "log.segment", "schema.format", "record", "model.*"),
           row("log.compaction", "the last record of each key")
               .importing("log", "log.keys", "log.segment", "record", "model.*"),
-          row("log.scrub", "reads cold segments again, to find damage early")
+          row("log.scrub", "rereads cold segments to detect corruption early")
               .importing("log", "record", "model.*"),
-          row(
-                  "log.journal",
-                  "the journal that lets one fsync serve many partitions, and its replay")
+          row("log.journal", "the write-ahead log and its replay")
               .importing("log", "log.segment", "model.*"),
           row("log.directory", "the data directory: lock, identity, checkpoints, its partitions")
               .importing("log", "log.journal", "log.segment", "record", "model.*"),
           row("log.inspect", "reads and checks the files of a log without opening it")
               .importing("log", "log.segment", "log.directory", "record", "model.*"),
-          row("tier", "history in an object store: the port to it, objects, uploads, reads")
+          row("tier", "tiered storage: the object store port, objects, uploads, reads")
               .importing("log", "log.retention", "record", "model.*"),
           row("tier.directory", "the object store in a directory").importing("tier", "log"),
           row("tier.s3", "the object store on S3").importing("tier", "model.config").using(AWS_SDK),
@@ -125,7 +120,7 @@ final class PackagePlan {
               .importing("avro", "coordinator")
               .using(AVRO),
           row("group", "consumer groups").importing("coordinator", "model.*").using(RE2J),
-          row("group.assignor", "who reads which partition").importing("group", "model.*"),
+          row("group.assignor", "partition assignment").importing("group", "model.*"),
           generated("group.record", "records of the groups"),
           row("group.codec", "facts about groups as keys and values of records")
               .importing("coordinator.*", "group", "group.record", "model.*")
@@ -302,7 +297,7 @@ final class PackagePlan {
           row("link.kafka", "the source of a link, over Kafka's protocol")
               .importing("link", "bus", "protocol.kafka", "model.*")
               .using(KAFKA_CLIENTS),
-          row("endpoint.access", "log-ins, access control and the audit log of clients")
+          row("endpoint.access", "authentication, authorization and the audit log")
               .importing("access.*", "diagnosis", "quota", "bus.*", "record", "model.*")
               .using(VERTX),
           row("endpoint", "what every listener shares: TLS, limits, frames")
@@ -461,13 +456,13 @@ final class PackagePlan {
           row("client", "the Java client")
               .importing("protocol.stream.*", "record", "schema.format", "model.*")
               .using(AVRO, JSON_BINDING, VERTX_CORE, KAFKA_COMMON),
-          row("checker", "holds what clients saw against what brokers promise")
+          row("checker", "checks client histories against the delivery guarantees")
               .importing("model")
               .using(JSON_BINDING),
-          row("workload", "clients that send and read for a while, and write down what happens")
+          row("workload", "test clients that produce, consume and record a history")
               .importing("checker", "client", "model.*")
               .using(VERTX_CORE, KAFKA_CLIENTS),
-          row("cli.input", "records out of files as people save them")
+          row("cli.input", "parses input files into records")
               .importing("model")
               .using(JSON, CSV, ZSTD),
           row("cli.kafka", "Kafka's tools, for the image")
