@@ -174,7 +174,7 @@ final class ConsoleLoad {
     double[] times = new double[ROUNDS];
     for (int i = 0; i < ROUNDS; i++) {
       Object unused = page.eval("location.hash = '#/nowhere'");
-      page.awaitText("There is no such page");
+      page.awaitText("Page not found");
       times[i] =
           ((Number)
                   page.eval(

@@ -7,7 +7,7 @@ export const useTopics = ({search = '', sort = 'name', limit = 100, internal = f
   useAnswer(`v1/topics?search=${encodeURIComponent(search)}&sort=${sort}&limit=${limit}&internal=${internal}${records ? '&records=true' : ''}`, everyMs);
 
 /** How long the records of a topic are kept, in words. */
-export const kept = (t) => t.compact ? 'newest of each key' : duration(t.retentionMs);
+export const kept = (t) => t.compact ? 'latest of each key' : duration(t.retentionMs);
 
 /** The number of a topic's records. Compaction leaves fewer than its offsets. */
 export const recordCount = (t) => `${t.compact && t.recordCount > 0 ? '≤ ' : ''}${count(t.recordCount)}`;

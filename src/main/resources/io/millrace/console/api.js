@@ -3,7 +3,7 @@
 import {parse} from './value.js';
 
 const WAIT_MS = 30000;
-const UNREACHABLE = {name: 'UNREACHABLE', message: 'This node does not answer.', retriable: true};
+const UNREACHABLE = {name: 'UNREACHABLE', message: 'This node is not responding.', retriable: true};
 
 /** What the log-in has brought. The tab keeps it through a reload, until it expires or the user logs out. */
 let ticket = null;

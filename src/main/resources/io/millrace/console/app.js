@@ -35,8 +35,8 @@ function Page({parts: [section = 'overview', name, tab], query, turn}) {
   const isThere = PAGES.includes(page) || ON_DEMAND.includes(page);
   useEffect(() => { if (isThere) load(page).then((file) => setLoaded({page, Shown: file.default}), () => setLoaded({page: 'lost'})); }, [page]);
   useEffect(() => later(() => PAGES.forEach((each) => load(each).catch(() => {})), REST_MS), []);
-  if (!isThere) return html`<h1 tabindex="-1">There is no such page</h1><p><a href="#/">To the overview</a></p>`;
-  if (loaded.page === 'lost') return html`<h1 tabindex="-1">This page did not arrive</h1><p>Load it again when this node answers.</p>`;
+  if (!isThere) return html`<h1 tabindex="-1">Page not found</h1><p><a href="#/">Go to the overview</a></p>`;
+  if (loaded.page === 'lost') return html`<h1 tabindex="-1">This page failed to load</h1><p>Reload it when this node is reachable.</p>`;
   return loaded.page === page && html`<${loaded.Shown} key=${page === 'why' ? turn : `${page} ${name}`} name=${name} tab=${tab} query=${query} turn=${turn} />`;
 }
 
@@ -74,7 +74,7 @@ function Find({sections, close}) {
       autofocus value=${text} onInput=${(e) => { setText(e.target.value); setChosen(0); }} onKeyDown=${key} />
     <ul id="hits" role="listbox" aria-label="Found">${hits.map(([kind, label, href], i) => html`
       <li key=${href} id="hit${i}" role="option" aria-selected=${i === chosen} onClick=${() => go(href)}><span><${Text} of=${label} /></span><small>${kind}</small></li>`)}</ul>
-    <p class="soft">${topics.answer ? (hits.length ? `${plural(topics.answer.count, 'topic')} ${text ? 'found' : 'in all'}` : 'Nothing has such a name.') : ' '}</p>
+    <p class="soft">${topics.answer ? (hits.length ? `${plural(topics.answer.count, 'topic')} ${text ? 'found' : 'in total'}` : 'No matches.') : ' '}</p>
   <//>`;
 }
 
@@ -86,11 +86,11 @@ function Choice({name, label, options}) {
 }
 
 function Help({close}) {
-  return html`<${Dialog} title="Keys and view" close=${close}>
+  return html`<${Dialog} title="Shortcuts and display" close=${close}>
     <dl class="keys">${KEYS.map(([key, what]) => html`<div key=${key}><dt><kbd>${key}</kbd></dt><dd>${what}</dd></div>`)}</dl>
-    <${Choice} name="keys" label="Keys" options=${[['on', 'on'], ['off', 'off']]} />
-    <${Choice} name="clock" label="Times" options=${[['local', 'of this computer'], ['utc', 'UTC']]} />
-    <${Choice} name="theme" label="Colours" options=${[['system', 'as the system'], ['light', 'light'], ['dark', 'dark']]} />
+    <${Choice} name="keys" label="Shortcuts" options=${[['on', 'on'], ['off', 'off']]} />
+    <${Choice} name="clock" label="Time zone" options=${[['local', 'local'], ['utc', 'UTC']]} />
+    <${Choice} name="theme" label="Theme" options=${[['system', 'system'], ['light', 'light'], ['dark', 'dark']]} />
   <//>`;
 }
 
@@ -120,7 +120,7 @@ function useReach() {
       setLapsed(Boolean(health.leaseLapsedMs));
       setState((s) => {
         if (s.ok === answers) return s;
-        if (answers) say(`This node answers again, after ${duration(Math.round((Date.now() - s.since) / 1000) * 1000)}.`);
+        if (answers) say(`Reconnected after ${duration(Math.round((Date.now() - s.since) / 1000) * 1000)}.`);
         return {ok: answers, since: answers ? 0 : Date.now()};
       });
       cancel = later(look, LOOK_MS);
@@ -137,7 +137,7 @@ function useReach() {
  */
 function NoController() {
   const problem = useProblems().answer?.problems.find((p) => p.id.startsWith('no-controller:'));
-  return html`<p class="lost-line" role="alert">${problem?.text || 'This node has no lease from a controller.'} What you see is old or unknown. <a href="#/why">Why</a></p>`;
+  return html`<p class="lost-line" role="alert">${problem?.text || 'This node has no lease from a controller.'} The data shown may be stale or missing. <a href="#/why">Why</a></p>`;
 }
 
 /**
@@ -204,17 +204,17 @@ function App() {
   if (!cluster.answer && !cluster.error) return null;
   const close = () => setOpen(null);
   return html`
-    <a class="skip" href="#main" onClick=${(e) => { e.preventDefault(); document.querySelector('h1')?.focus(); }}>To the content</a>
+    <a class="skip" href="#main" onClick=${(e) => { e.preventDefault(); document.querySelector('h1')?.focus(); }}>Skip to content</a>
     <header class="top">
       <a class="brand" href="#/"><img src=${new URL('icon.svg', import.meta.url)} alt="" width="20" height="20" />Millrace</a>
       <span class="cluster"><${Text} of=${name} /></span>
       <nav aria-label="Sections">${links(sections.slice(0, 5))}${sections.length > 5 && html`<button class="quiet more" aria-expanded=${more} onClick=${() => setMore(!more)}>More</button><span class="rest ${more ? 'open' : ''}">${links(sections.slice(5))}</span>`}</nav>
       <button class="find" onClick=${() => setOpen('find')}>Find <kbd>/</kbd></button>
-      <button class="quiet" onClick=${() => setOpen('help')} aria-label="Keys and view">?</button>
-      ${locked ? html`<button onClick=${() => setOpen('login')}>Log in</button>` : html`<span class="reach ${reach.ok && !reach.lapsed ? '' : 'lost'}" role="status">${reach.lapsed ? 'no lease' : reach.ok ? 'connected' : 'no answer'}</span>`}
+      <button class="quiet" onClick=${() => setOpen('help')} aria-label="Shortcuts and display">?</button>
+      ${locked ? html`<button onClick=${() => setOpen('login')}>Log in</button>` : html`<span class="reach ${reach.ok && !reach.lapsed ? '' : 'lost'}" role="status">${reach.lapsed ? 'no lease' : reach.ok ? 'connected' : 'unreachable'}</span>`}
       ${!locked && isLoggedIn() && html`<button class="quiet" onClick=${logOut}>Log out</button>`}
     </header>
-    ${!reach.ok && html`<p class="lost-line" role="alert">This node has not answered since ${clock(reach.since, false, false)}. What you see is from then. It is asked again every 2 s; live records go on where they stopped.</p>`}
+    ${!reach.ok && html`<p class="lost-line" role="alert">This node has not responded since ${clock(reach.since, false, false)}. The data shown is from that time. Retrying every 2 s; live records will resume where they stopped.</p>`}
     ${reach.lapsed && html`<${NoController} />`}
     <main id="main">${locked && !cluster.answer ? html`<h1 tabindex="-1">Log in to see this cluster</h1>` : html`<${Page} ...${at} />`}</main>
     <footer><span>Millrace ${cluster.answer?.serverVersion}</span><span id="said" role="status"></span></footer>

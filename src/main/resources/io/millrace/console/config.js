@@ -15,7 +15,7 @@ const LOGGER = 'logger.';
 /** The defaults by which records are deleted. */
 const DELETING = /^topic\.defaults\..*(retention|cleanup|compaction)/;
 /** @type {Record<string, string>} */
-const SOURCES = {node: 'set', cluster: 'set for the cluster', 'other-node': 'another node keeps more', start: 'given at the start', default: 'default'};
+const SOURCES = {node: 'set', cluster: 'set for the cluster', 'other-node': 'another node retains more', start: 'set at startup', default: 'default'};
 
 /** @param {string} node empty for the cluster */
 const pathOf = (node) => node === '' ? 'v1/cluster/settings' : `v1/cluster/brokers/${node}/settings`;
@@ -65,9 +65,9 @@ function Change({setting, nodes, close}) {
     close();
   };
   const {submit, error, setError} = useSubmit(() => save(value));
-  const said = name.startsWith('topic.defaults.') ? 'Holds for all topics without a value of their own.'
-    : node === '' && own.length > 0 ? `The value that is set for node ${own.join(', ')} still wins there.` : ' ';
-  return html`<${Dialog} title=${setting.name || 'The level of a logger'} close=${close}><form class="stack" onSubmit=${submit}>
+  const said = name.startsWith('topic.defaults.') ? 'Applies to all topics that do not override it.'
+    : node === '' && own.length > 0 ? `The value that is set for node ${own.join(', ')} still overrides it there.` : ' ';
+  return html`<${Dialog} title=${setting.name || 'Set a log level'} close=${close}><form class="stack" onSubmit=${submit}>
     <p>${setting.text}</p>
     ${!setting.name && html`<label><span>Package or class</span><input required value=${logger} onInput=${(/** @type {Input} */ e) => setLogger(e.target.value)} spellcheck="false" /></label>`}
     ${setting.scope === 'node' && html`<label><span>For</span><select value=${node} onChange=${(/** @type {Input} */ e) => setNode(e.target.value)}>
@@ -100,9 +100,9 @@ export default function Config() {
       : html`<button class="quiet" aria-label="Change ${s.name}" onClick=${() => setChange(s)}>Change…</button>`],
   ];
   return html`<div class="title"><h1 tabindex="-1">Settings</h1><button onClick=${addLogger}>Set a log level…</button></div>
-    <div class="bar"><label class="grow"><span>With the words</span><input type="search" placeholder="retention" value=${search} onInput=${(/** @type {Input} */ e) => setSearch(e.target.value)} /></label>
-      <label class="check"><input type="checkbox" checked=${withAll} onChange=${() => setWithAll(!withAll)} />Those that need a restart too</label></div>
+    <div class="bar"><label class="grow"><span>Search</span><input type="search" placeholder="retention" value=${search} onInput=${(/** @type {Input} */ e) => setSearch(e.target.value)} /></label>
+      <label class="check"><input type="checkbox" checked=${withAll} onChange=${() => setWithAll(!withAll)} />Include settings that need a restart</label></div>
     <${Failed} error=${error} again=${again} /><${Missing} nodes=${answer.missing} />
-    ${rows.length === 0 ? html`<p class="empty">No setting has these words.</p>` : html`<${Table} rows=${rows} columns=${columns} />`}
+    ${rows.length === 0 ? html`<p class="empty">No matching settings.</p>` : html`<${Table} rows=${rows} columns=${columns} />`}
     ${change && html`<${Change} setting=${change} nodes=${nodes} close=${() => { setChange(null); again(); }} />`}`;
 }

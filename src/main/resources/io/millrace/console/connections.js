@@ -10,7 +10,7 @@ function Disconnect({subject, close}) {
   const {submit, error} = useSubmit(async () => {
     const {disconnected, missing} = await request('DELETE', `v1/connections?subject=${encodeURIComponent(subject)}`);
     const done = `${plural(disconnected, 'connection')} closed.`;
-    if (missing.length > 0) throw new Error(`${done} Node ${missing.join(', ')} did not answer.`);
+    if (missing.length > 0) throw new Error(`${done} Node ${missing.join(', ')} did not respond.`);
     say(done);
     close();
   });
@@ -37,7 +37,7 @@ export default function Connections() {
     ['Address', 'p2', (c) => c.address],
     ['Subscriptions', 'wraps', (c) => c.subscriptions.map(withLag)],
     ['Node', 'num w6 p3', (c) => c.node],
-    ['For', 'num w6 p3', (c) => ago(c.sinceMs)],
+    ['Age', 'num w6 p3', (c) => ago(c.sinceMs)],
     [' ', 'num wide', (c) => c.subject && html`<button class="quiet tight" aria-label="Disconnect ${c.subject}" onClick=${() => setSubject(c.subject)}>Disconnect…</button>`],
   ];
   return html`<div class="title"><h1 tabindex="-1">Connections</h1><p class="soft">WebSocket, TCP and event streams. Kafka's clients are not listed.</p></div>

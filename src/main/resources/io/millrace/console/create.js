@@ -2,7 +2,7 @@
 import {html, useState, useSubmit, Dialog, Failed, topicAddress} from './ui.js';
 import {request} from './api.js';
 
-const KEPT = [['86400000', '1 day'], ['604800000', '7 days'], ['2592000000', '30 days'], ['-1', 'ever'], ['table', 'ever, the latest of each key (a table)']];
+const KEPT = [['86400000', '1 day'], ['604800000', '7 days'], ['2592000000', '30 days'], ['-1', 'unlimited'], ['table', 'the latest record of each key (a table)']];
 const TABLE = {'cleanup.policy': 'compact', 'key.index.enable': 'true', 'key.history.enable': 'true'};
 
 export function CreateTopic({close}) {
@@ -16,8 +16,8 @@ export function CreateTopic({close}) {
   });
   return html`<${Dialog} title="Create a topic" close=${close}><form class="stack" onSubmit=${submit}>
     <label><span>Name</span><input value=${name} onInput=${(e) => setName(e.target.value)} autofocus autocomplete="off" spellcheck="false" placeholder="flights.arrivals" /></label>
-    <label><span>Partitions</span><input type="number" min="1" max="1000" value=${partitions} onInput=${(e) => setPartitions(e.target.value)} /><small>As many members of a group can read at once. ${retention === 'table' ? 'A table keeps this number.' : 'More can be added, not taken away.'}</small></label>
-    <label><span>Records are kept for</span><select value=${retention} onChange=${(e) => setRetention(e.target.value)}>${KEPT.map(([ms, text]) => html`<option value=${ms}>${text}</option>`)}</select></label>
+    <label><span>Partitions</span><input type="number" min="1" max="1000" value=${partitions} onInput=${(e) => setPartitions(e.target.value)} /><small>Limits how many consumers of a group can read in parallel. ${retention === 'table' ? 'It cannot be changed for a table.' : 'It can be increased, but not decreased.'}</small></label>
+    <label><span>Retention</span><select value=${retention} onChange=${(e) => setRetention(e.target.value)}>${KEPT.map(([ms, text]) => html`<option value=${ms}>${text}</option>`)}</select></label>
     <${Failed} error=${error} />
     <p class="actions"><button class="main">Create</button></p></form><//>`;
 }

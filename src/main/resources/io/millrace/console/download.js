@@ -90,7 +90,7 @@ async function collect({topic, url, format, decodes, signal}, progress) {
     for (let at = 0; at < piece.records.length && !signal.stopped; at += STEP) {
       const found = piece.records.slice(at, at + STEP).map((/** @type {any} */ record) => plain(record));
       const records = await complete(topic, found, decodes);
-      if (records.length < found.length) notes.add('Some records were deleted meanwhile, and are left out.');
+      if (records.length < found.length) notes.add('Some records were deleted during the download, and are omitted.');
       for (const record of records) {
         const part = format.line(record);
         size += new TextEncoder().encode(part).length;
@@ -134,8 +134,8 @@ export default function Download({topic, url, which, close}) {
   return html`<${Dialog} title="Download records" close=${close}><form class="stack" onSubmit=${submit}>
     <p><${Text} of=${which} />: up to ${count(MAX_RECORDS)} records or ${bytes(MAX_BYTES).replace('.0', '')}.</p>
     <label><span>Format</span><select value=${chosen} onChange=${(/** @type {any} */ e) => setChosen(Number(e.target.value))} autofocus>${FORMATS.map(({label}, i) => html`<option value=${i}>${label}</option>`)}</select>
-      <small>Binary content is in Base64.${chosen > 0 && ' A cell that begins like a formula gets an apostrophe before it. Take semicolons where the decimal sign is a comma.'}</small></label>
-    <label class="check"><input type="checkbox" checked=${decodes} onChange=${() => setDecodes(!decodes)} />Decode what has a schema</label>
+      <small>Binary content is in Base64.${chosen > 0 && ' Cells that look like formulas are prefixed with an apostrophe. Use semicolons if your decimal separator is a comma.'}</small></label>
+    <label class="check"><input type="checkbox" checked=${decodes} onChange=${() => setDecodes(!decodes)} />Decode with the schema registry</label>
     <p class="effect" role="status">${state.text}</p>${state.notes?.map((/** @type {string} */ note) => html`<p class="note"><${Text} of=${note} /></p>`)}
     <${Failed} error=${error} /><p class="actions"><button class="main" disabled=${state.busy}>Download</button></p></form><//>`;
 }

@@ -47,7 +47,7 @@ const UNIT_MS = {s: 1000, m: 60000, h: 3600000, d: 86400000};
 
 export const duration = known((ms) => {
   const s = Number(ms) / 1000;
-  if (s < 0 || s > 1e11) return 'for ever';
+  if (s < 0 || s > 1e11) return 'forever';
   if (s === 0) return '0 s';
   for (const [unit, size] of [['day', 86400], ['h', 3600]]) {
     if (s >= size && s % size === 0) return unit === 'day' ? plural(s / size, 'day') : `${s / size} h`;

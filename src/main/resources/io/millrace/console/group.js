@@ -23,41 +23,41 @@ export default function Group({name, tab = 'partitions', query}) {
   const isQueue = g.type === 'share';
   const topics = [...new Set(g.partitions.map((p) => p.topic))];
   return html`
-    <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div><p class="actions"><button disabled=${topics.length === 0} onClick=${() => setMove(true)}>Move its positions…</button><button disabled=${g.members.length > 0} title=${g.members.length ? 'Its members have to stop first' : undefined} onClick=${() => setRemove(true)}>Delete…</button></p></div>
-    <${Facts} facts=${[['Type', isQueue ? 'queue' : undefined], ['State', stateOf(g, problem)], ['Behind by', duration(g.behindMs)], [isQueue ? 'Unfinished' : 'Unread', short(g.lag)], ['Behind a transaction', g.behindTransaction && short(g.behindTransaction)], ['Members', count(g.members.length)], ['Topics', topics.length ? topics.map((t, i) => html`${i > 0 && ', '}<${TopicLink} name=${t} />`) : undefined]]} />
+    <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div><p class="actions"><button disabled=${topics.length === 0} onClick=${() => setMove(true)}>Reset offsets…</button><button disabled=${g.members.length > 0} title=${g.members.length ? 'Stop its consumers first' : undefined} onClick=${() => setRemove(true)}>Delete…</button></p></div>
+    <${Facts} facts=${[['Type', isQueue ? 'queue' : undefined], ['State', stateOf(g, problem)], ['Time lag', duration(g.behindMs)], [isQueue ? 'Unfinished' : 'Lag', short(g.lag)], ['Blocked by a transaction', g.behindTransaction && short(g.behindTransaction)], ['Members', count(g.members.length)], ['Topics', topics.length ? topics.map((t, i) => html`${i > 0 && ', '}<${TopicLink} name=${t} />`) : undefined]]} />
     <${Failed} error=${error} again=${again} />
-    ${problem && html`<section class="because" aria-label="Why it is behind"><${Why} problem=${problem} /></section>`}
-    <${Chart} title="Behind by" of="group:${name}" format=${(s) => duration(s * 1000)} steps=${[0.1, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14400, 43200, 86400]} height=${120} />
+    ${problem && html`<section class="because" aria-label="Cause of the lag"><${Why} problem=${problem} /></section>`}
+    <${Chart} title="Time lag" of="group:${name}" format=${(s) => duration(s * 1000)} steps=${[0.1, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14400, 43200, 86400]} height=${120} />
     <${Tabs} label="About this group" current=${tab} tabs=${[['partitions', 'Partitions', groupAddress(name)], ...(isQueue ? [['records', 'Records', groupAddress(name, '/records')], ['dead', 'Dead letters', groupAddress(name, '/dead')]] : []), ['members', `Members ${g.members.length}`, groupAddress(name, '/members')]]} />
     ${tab === 'members' ? html`<${Members} group=${g} />` : isQueue && tab !== 'partitions' ? html`<${OnDemand} key=${tab} file="jobs" name=${name} dead=${tab === 'dead'} changed=${again} close=${() => location.reload()} />` : isQueue ? html`<${OnDemand} file="queue" partitions=${g.partitions} close=${() => location.reload()} />` : html`<${Positions} group=${g} skip=${setSkip} />`}
     ${skip && html`<${OnDemand} file="skip" group=${g} ...${skip} close=${() => { setSkip(null); again(); why.again(); }} />`}
     ${move && html`<${Move} name=${name} topics=${topics} close=${() => { setMove(false); again(); }} />`}
     ${remove && html`<${Confirm} title="Delete the group" name=${name} label="Delete the group" close=${() => setRemove(false)} run=${async () => { await request('DELETE', groupPath(name)); say(`${name} is deleted.`); location.hash = '#/groups'; }}>
-      <p><strong>Its ${plural(g.partitions.length, 'position')} are forgotten.</strong> A consumer with this name begins anew, at the first or the last record. The records stay.</p><//>`}`;
+      <p><strong>This deletes its ${plural(g.partitions.length, 'committed offset')}.</strong> Consumers with this group id then start at the earliest or latest offset. No records are deleted.</p><//>`}`;
 }
 
 function Members({group}) {
   const {members} = group;
-  if (members.length === 0) return html`<p class="empty">No member is there.${group.rebalanceCause && html` The last change: <${Text} of=${group.rebalanceCause} />.`}</p>`;
+  if (members.length === 0) return html`<p class="empty">The group has no active members.${group.rebalanceCause && html` Last rebalance: <${Text} of=${group.rebalanceCause} />.`}</p>`;
   return html`<${Table} rows=${members} id=${(m) => m.memberId} columns=${[
     ['Member', '', (m) => html`<${Text} of=${m.instanceId || m.memberId} /> <span class="soft p2"><${Text} of=${m.clientHost.replace('/', '')} /></span>`],
     ['Client', 'p3 w14', (m) => html`<${Text} of=${m.clientId} />`],
     ['Partitions', 'num', (m) => count(m.partitionCount)],
     ['Records/s', 'num', (m) => short(m.recordsPerSecond)],
-    ['Between reads', 'num p2', (m) => duration(m.betweenReadsMs)],
+    ['Fetch interval', 'num p2', (m) => duration(m.betweenReadsMs)],
   ]} />`;
 }
 
 function Positions({group, skip}) {
-  if (group.partitions.length === 0) return html`<p class="empty">It has no positions yet: nobody has committed one.</p>`;
+  if (group.partitions.length === 0) return html`<p class="empty">The group has no committed offsets yet.</p>`;
   const late = (p) => Number(p.behindMs ?? p.lag ?? 0);
   return html`<${Table} rows=${group.partitions.slice().sort((a, b) => late(b) - late(a))} id=${(p) => `${p.topic} ${p.partition}`} columns=${[
     ['Partition', '', (p) => html`<${Text} of=${p.topic} /> <b>${p.partition}</b>`],
     ['Member', 'p2 w14', (p) => p.memberId ? html`<${Text} of=${p.memberId} />` : UNKNOWN],
-    ['Position', 'num wide p3', (p) => count(p.position)],
-    ['End', 'num wide p3', (p) => count(p.endOffset)],
-    ['Unread', 'num p2', (p) => short(p.lag)],
-    ['Behind by', 'num', behind],
+    ['Committed', 'num wide p3', (p) => count(p.position)],
+    ['End offset', 'num wide p3', (p) => count(p.endOffset)],
+    ['Lag', 'num p2', (p) => short(p.lag)],
+    ['Time lag', 'num', behind],
     [' ', 'num w4', (p) => p.lag > 0 && html`<button class="quiet tight" aria-label="Skip a record of ${p.topic} ${p.partition}" onClick=${() => skip(p)}>Skip…</button>`],
   ]} />`;
 }
@@ -73,7 +73,7 @@ function Move({name, topics, close}) {
   const isKnown = to !== 'timestamp' || !Number.isNaN(instant(time));
   const {submit, error, setError} = useSubmit(async () => {
     const moved = await request('POST', url, body);
-    say(`${plural(moved.partitions.length, 'position')} moved.`);
+    say(`${plural(moved.partitions.length, 'offset')} reset.`);
     close();
   });
   useEffect(() => {
@@ -87,16 +87,16 @@ function Move({name, topics, close}) {
   const again = (plan?.partitions || []).reduce((sum, p) => sum + Math.max(0, -by(p)), 0);
   const skipped = (plan?.partitions || []).reduce((sum, p) => sum + Math.max(0, by(p)), 0);
   const changes = plan?.partitions.some((p) => p.from !== p.to);
-  const effects = [again && `${plural(again, 'record')} would be read again`, skipped && `${plural(skipped, 'record')} would never be read`].filter(Boolean);
-  const effect = !plan ? ' ' : effects.length ? `${effects.join(', and ')}.` : changes ? 'Positions are set where there are none.' : 'Nothing would change.';
-  return html`<${Dialog} title=${html`Move the positions of <${Text} of=${name} />`} close=${close} wide><form class="stack" onSubmit=${submit}>
+  const effects = [again && `${plural(again, 'record')} would be read again`, skipped && `${plural(skipped, 'record')} would be skipped`].filter(Boolean);
+  const effect = !plan ? ' ' : effects.length ? `${effects.join(', and ')}.` : changes ? 'Offsets would be set for partitions that have none.' : 'Nothing would change.';
+  return html`<${Dialog} title=${html`Reset the offsets of <${Text} of=${name} />`} close=${close} wide><form class="stack" onSubmit=${submit}>
     <div class="two"><label><span>Topic</span><select value=${topic} onChange=${(e) => setTopic(e.target.value)}>${topics.map((t) => html`<option value=${t}>${t}</option>`)}</select></label>
-      <label><span>To</span><select value=${to} onChange=${(e) => setTo(e.target.value)}><option value="timestamp">a time</option><option value="earliest">the first record</option><option value="latest">the end</option></select></label>
+      <label><span>To</span><select value=${to} onChange=${(e) => setTo(e.target.value)}><option value="timestamp">a time</option><option value="earliest">the earliest offset</option><option value="latest">the latest offset</option></select></label>
       ${to === 'timestamp' && html`<label><span>Time</span><input value=${time} aria-invalid=${!isKnown} onInput=${(e) => setTime(e.target.value)} /><small>${isKnown ? clock(instant(time), true, false) : 'like 15:28, 2 h ago or 2026-12-18 15:28'}</small></label>`}</div>
     <p class="effect ${skipped ? 'warn' : ''}" role="status">${effect}</p>
-    <div class="plan" tabindex="0" role="group" aria-label="What would move"><${Table} rows=${plan?.partitions || []} id=${(p) => p.partition} columns=${[
-      ['Partition', 'w8', (p) => p.partition], ['Now', 'num wide', (p) => count(p.from)], ['Then', 'num wide', (p) => count(p.to)], ['Difference', 'num p2', (p) => `${by(p) > 0 ? '+' : ''}${count(by(p))}`]]} /></div>
+    <div class="plan" tabindex="0" role="group" aria-label="Preview of the reset"><${Table} rows=${plan?.partitions || []} id=${(p) => p.partition} columns=${[
+      ['Partition', 'w8', (p) => p.partition], ['Current', 'num wide', (p) => count(p.from)], ['New', 'num wide', (p) => count(p.to)], ['Difference', 'num p2', (p) => `${by(p) > 0 ? '+' : ''}${count(by(p))}`]]} /></div>
     <${Failed} error=${error} />
     ${plan?.message && html`<p class="note"><${Text} of=${plan.message} /></p>`}
-    <p class="actions"><button class="main" disabled=${!plan?.allowed || !changes}>Move ${plan ? plural(plan.partitions.length, 'position') : ''}</button></p></form><//>`;
+    <p class="actions"><button class="main" disabled=${!plan?.allowed || !changes}>Reset ${plan ? plural(plan.partitions.length, 'offset') : ''}</button></p></form><//>`;
 }

@@ -3,8 +3,8 @@ import {html, useState, useSteady, Awaited, Failed, GroupLink, Missing, Table, T
 import {behind, useGroups, useProblems} from './answers.js';
 import {UNKNOWN, count, plural, short} from './format.js';
 
-const WORDS = {Empty: 'no members', Dead: 'gone', Stable: 'keeps up'};
-export const stateOf = (group, problem) => group.state === 'Stable' && group.behindTransaction && group.lag === '0' ? 'waits for a transaction' : /^(group|queue)-behind/.test(problem?.id) ? 'falls behind' : /^queue-(?!dead-letters(?!-refused)|records-removed|retention|compacted)/.test(problem?.id) ? 'is held up' : problem?.id.startsWith('not-committing') ? 'does not commit' : group.state === 'Stable' && group.behindTransaction ? 'is held back' : group.state === 'Stable' && (group.lag ?? null) === null ? 'has members' : WORDS[group.state] || 'rebalances';
+const WORDS = {Empty: 'no members', Dead: 'dead', Stable: 'stable'};
+export const stateOf = (group, problem) => group.state === 'Stable' && group.behindTransaction && group.lag === '0' ? 'waits for a transaction' : /^(group|queue)-behind/.test(problem?.id) ? 'lagging' : /^queue-(?!dead-letters(?!-refused)|records-removed|retention|compacted)/.test(problem?.id) ? 'blocked' : problem?.id.startsWith('not-committing') ? 'not committing' : group.state === 'Stable' && group.behindTransaction ? 'held back' : group.state === 'Stable' && (group.lag ?? null) === null ? 'has members' : WORDS[group.state] || 'rebalancing';
 
 export function GroupTable({groups}) {
   const [sort, setSort] = useState('-behindMs');
@@ -19,8 +19,8 @@ export function GroupTable({groups}) {
     ['Topics', 'soft p3', (g) => g.topics ? html`<${Text} of=${g.topics.join(', ')} />` : UNKNOWN],
     ['State', 'w10 p2', (g) => html`<${Warn} when=${problem(g)?.level === 'warn'}>${stateOf(g, problem(g))}<//>`],
     ['Members', 'num p3', (g) => count(g.memberCount), 'memberCount'],
-    ['Unread', 'num p2', (g) => short(g.lag), 'lag'],
-    ['Behind by', 'num', behind, 'behindMs'],
+    ['Lag', 'num p2', (g) => short(g.lag), 'lag'],
+    ['Time lag', 'num', behind, 'behindMs'],
   ]} />`;
 }
 
@@ -30,7 +30,7 @@ export default function Groups() {
   if (!answer && !error) return html`<${Awaited} title="Groups" />`;
   const found = answer?.groups.filter((g) => `${g.name} ${(g.topics || []).join(' ')}`.toLowerCase().includes(search.toLowerCase()));
   return html`<div class="title"><h1 tabindex="-1">Groups</h1></div>
-    <div class="bar"><label class="grow"><span>Names or topics with</span><input type="search" value=${search} onInput=${(e) => setSearch(e.target.value)} /></label><span class="found" role="status">${found ? plural(found.length, 'group') : ' '}</span></div>
-    <${Failed} error=${error} />${answer?.notExamined > 0 ? html`<p class="note">Not examined, and so without figures: ${plural(answer.notExamined, 'group')}. A group's own page examines it.</p>` : html`<${Missing} nodes=${answer?.missing} />`}
-    ${found?.length === 0 ? html`<p class="empty">${search ? 'No group has that in its name or topics.' : html`No group yet. One appears when a consumer with a <code>group.id</code> connects: <code>millrace consume TOPIC --group NAME</code>.`}</p>` : found && html`<${GroupTable} groups=${found} />`}`;
+    <div class="bar"><label class="grow"><span>Group or topic</span><input type="search" value=${search} onInput=${(e) => setSearch(e.target.value)} /></label><span class="found" role="status">${found ? plural(found.length, 'group') : ' '}</span></div>
+    <${Failed} error=${error} />${answer?.notExamined > 0 ? html`<p class="note">Not examined, so the lag is unknown: ${plural(answer.notExamined, 'group')}. Open a group to examine it.</p>` : html`<${Missing} nodes=${answer?.missing} />`}
+    ${found?.length === 0 ? html`<p class="empty">${search ? 'No matching groups.' : html`No group yet. One appears when a consumer with a <code>group.id</code> connects: <code>millrace consume TOPIC --group NAME</code>.`}</p>` : found && html`<${GroupTable} groups=${found} />`}`;
 }

@@ -44,8 +44,8 @@ function Ask({name, dead, action, job, close}) {
   const label = job ? `${verb} the ${noun}` : `${verb} all ${noun}s`;
   const what = job ? nameOf(job) : `its ${dead ? 'dead letters' : 'unfinished records'}`;
   const effect = purges
-    ? html`<p><strong>The queue will never deliver ${what}.</strong> A record that a worker has is not purged. The topic does not change.</p>`
-    : html`<p>The queue delivers ${what} again, with new attempts. No other reader of the topic is affected.</p>`;
+    ? html`<p><strong>The queue will never deliver ${what}.</strong> Records that a worker has locked are not purged. The topic does not change.</p>`
+    : html`<p>The queue delivers ${what} again, with new attempts. No other consumer of the topic is affected.</p>`;
   if (purges && !job) return html`<${Confirm} title=${label} name=${name} label=${label} run=${run} close=${close}>${effect}<//>`;
   return html`<${Dialog} title=${label} close=${close}><form class="stack" onSubmit=${submit}>${effect}<${Failed} error=${error} />
     <p class="actions"><button class="main ${purges ? 'danger' : ''}">${label}</button></p></form><//>`;
@@ -72,7 +72,7 @@ export default function Jobs({name, dead, changed}) {
   ];
   return html`<${Failed} error=${error} again=${again} />
     ${failed.map((p) => html`<p class="note"><${Warn}><${Text} of=${`${p.topic} ${p.partition}: ${p.error}`} /><//></p>`)}
-    ${records.length + failed.length === 0 && html`<p class="empty">${dead ? 'No dead letter can be delivered again.' : 'No record is unfinished.'}</p>`}
+    ${records.length + failed.length === 0 && html`<p class="empty">${dead ? 'No dead letters to redeliver.' : 'No unfinished records.'}</p>`}
     ${records.length > 0 && html`<${Table} rows=${records} id=${nameOf} columns=${columns} />
       ${records.length === SHOWN && html`<p class="note">These are the first ${SHOWN}.</p>`}
       <p class="actions">${dead && html`<button onClick=${() => setOrder({action: 'redeliver'})}>Redeliver all…</button>`}<button onClick=${() => setOrder({action: 'purge'})}>Purge all…</button></p>`}

@@ -13,16 +13,16 @@ const MAX_NAMED = 5;
 const PROMOTION_MS = 300000;
 /** The settings in the form, each with its label, and its placeholder unless it is a checkbox. */
 const FIELDS = [
-  ['bootstrap.servers', 'Kafka listeners of the source', 'kafka.example:9092'],
+  ['bootstrap.servers', 'Bootstrap servers of the source', 'kafka.example:9092'],
   ['topics', 'Topics, as a pattern', '.*'],
   ['groups', 'Groups, as a pattern', '.*'],
-  ['topics.exclude', 'Topics to leave out', 'none'],
-  ['groups.exclude', 'Groups to leave out', 'none'],
+  ['topics.exclude', 'Topics to exclude', 'none'],
+  ['groups.exclude', 'Groups to exclude', 'none'],
   ['prefix', 'Prefix of the mirrors', 'none'],
-  ['rate.bytes.per.second', 'Bytes a second for each node', 'no limit'],
-  ['client.config', 'File in link.config.dir for TLS and the log-in', 'none'],
-  ['insecure.allow', 'Allow a log-in without TLS, and unchecked host names'],
-  ['reuse', 'Go back: reuse topics that the source promoted'],
+  ['rate.bytes.per.second', 'Bytes per second per node', 'no limit'],
+  ['client.config', 'File in link.config.dir for TLS and authentication', 'none'],
+  ['insecure.allow', 'Allow authentication without TLS, and unverified hostnames'],
+  ['reuse', 'Fail back: reuse topics that the source promoted'],
 ];
 
 const linkPath = (/** @type {string} */ name) => `v1/links/${encodeURIComponent(name)}`;
@@ -38,7 +38,7 @@ const lagOf = (/** @type {Json} */ of) => hasLag(of) && of.lag >= 0 ? count(of.l
 const behindOf = (/** @type {Json} */ of) => hasLag(of) && of.behindMs >= 0 ? behind(/** @type {any} */ (of)) : UNKNOWN;
 const causeOf = (/** @type {Json} */ {cause}) => cause && html`<p class="warn"><${Text} of=${cause} /></p>`;
 /** @type {Columns} */
-const PROGRESS = [['State', 'w8 wraps', stateOf], ['Records behind', 'num wide p2', lagOf], ['Behind by', 'num', behindOf]];
+const PROGRESS = [['State', 'w8 wraps', stateOf], ['Lag', 'num wide p2', lagOf], ['Time lag', 'num', behindOf]];
 /** The columns of rows that are a name and a text. */
 const texts = (/** @type {string[]} */ ...labels) => labels.map((label, i) => [label, i ? 'wraps' : 'wraps third', (/** @type {Json} */ row) => html`<${Text} of=${row[i]} />`]);
 
@@ -95,9 +95,9 @@ function Comparison({name, topics, accepted, setAccepted}) {
   ];
   const offsets = made?.totalOffsets > 0 ? ` Records: ${count(made.comparedOffsets)} of ${plural(made.totalOffsets, 'offset')}.` : '';
   const counts = made?.counts.map((/** @type {Json} */ c) => `${plural(c.count, c.kind)} ${c.verdict}`).join(', ');
-  return html`<section class="above"><h2>Both sides</h2>
+  return html`<section class="above"><h2>Comparison</h2>
       <p class="actions"><button disabled=${made?.done === false} onClick=${submit}>Compare</button>
-        <label class="check"><input type="checkbox" checked=${records} onChange=${() => setRecords(!records)} />Read all records too</label></p>
+        <label class="check"><input type="checkbox" checked=${records} onChange=${() => setRecords(!records)} />Also compare all records</label></p>
       <${Failed} error=${error} />
       <p role="status">${made && (made.done ? `Of what the source shows: ${counts || 'nothing'}.` : 'Comparing…')}${offsets}</p>
       ${made?.caveats.map((/** @type {string} */ caveat) => html`<p key=${caveat} class="soft">Note: ${caveat}.</p>`)}</section>
@@ -111,12 +111,12 @@ function End({verb, accepted, link, mirrors, isWhole, ...rest}) {
   const lag = mirrors.reduce((sum, m) => sum + Math.max(0, m.lag), 0);
   const heardMs = mirrors.flatMap((m) => m.partitions).reduce((least, p) => Math.min(least, p.heardMs), Date.now());
   return html`<${Confirm} title="${label} ${isWhole ? 'the link' : plural(mirrors.length, 'mirror')}" name=${link.name} label=${label} ...${rest}>
-    ${verb === 'promote' ? html`<p><strong>Once both sides are equal, copying ends for good, and ${names} can be written to here.</strong> Later writes at the source are not copied.</p>
-      <p>Stop the producers at the source first, then the consumers. The promotion waits until the source stands still and no transaction is open. A difference holds it up, unless you have accepted it after a comparison. After five minutes it is called off.</p>
+    ${verb === 'promote' ? html`<p><strong>Once both clusters match, mirroring stops permanently, and ${names} can be written to here.</strong> Later writes at the source are not copied.</p>
+      <p>Stop the producers at the source first, then the consumers. The promotion waits until the source is idle and no transaction is open. A difference blocks it, unless you have accepted it after a comparison. It is cancelled after five minutes.</p>
       ${accepted.length > 0 && html`<p>Accepted: <${Text} of=${accepted.join(', ')} /></p>`}`
-    : html`<p><strong>Copying ends now and for good, and ${names} can be written to here. ${lag > 0 ? `At least ${plural(lag, 'record')} of the source will be missing.` : 'Records that are not copied yet will be missing.'}</strong>${heardMs < 0 ? ' Their number is not known.' : mirrors.length > 0 && ` The source was last heard ${ago(heardMs)} ago.`}</p>
-      <p>Open transactions are aborted, and consumers may read records again.${!mirrors.some(isStopped) && ' If the source still answers, promote instead.'}</p>`}
-    ${!isWhole && html`<p>Switch topics together that share transactions or groups.</p>`}<//>`;
+    : html`<p><strong>Mirroring stops immediately and permanently, and ${names} can be written to here. ${lag > 0 ? `At least ${plural(lag, 'record')} of the source will be missing.` : 'Records that are not copied yet will be missing.'}</strong>${heardMs < 0 ? ' Their number is not known.' : mirrors.length > 0 && ` The source was last reached ${ago(heardMs)} ago.`}</p>
+      <p>Open transactions are aborted, and consumers may read records again.${!mirrors.some(isStopped) && ' If the source is still reachable, promote instead.'}</p>`}
+    ${!isWhole && html`<p>Topics that share transactions or groups should be switched together.</p>`}<//>`;
 }
 
 /** @param {{link: Json}} props the address for clients, once they can write here */
@@ -131,10 +131,10 @@ function Switched({link}) {
 
 /** @param {Json} partition of a mirror that has failed over */
 function lacking({endOffset, sourceEndOffset, heardMs}) {
-  if (endOffset < 0) return 'Not known: no leader told its end.';
+  if (endOffset < 0) return 'Unknown: no leader reported its end offset.';
   const lag = BigInt(sourceEndOffset) - BigInt(endOffset);
   return `The source's records from offset ${count(endOffset)} on${sourceEndOffset < 0 ? '; their number is not known'
-    : `, ${lag > 0 ? `at least ${count(lag)}` : 'if it got any since'}; it was last heard at ${clock(heardMs, true, false)}`}.`;
+    : `, ${lag > 0 ? `at least ${count(lag)}` : 'if it got any since'}; it was last reached at ${clock(heardMs, true, false)}`}.`;
 }
 
 /** @param {{link: Json}} props all that the source has or had, and this cluster has not */
@@ -160,7 +160,7 @@ function Link({name}) {
   const switchTo = async (/** @type {string} */ verb) => {
     const terms = verb === 'promote' ? {accept: accepted, timeoutMs: PROMOTION_MS} : {};
     await request('POST', `${linkPath(name)}/${verb}`, isWhole ? terms : {...terms, topics: ticked});
-    say({pause: 'Paused.', resume: 'Copying goes on.', promote: 'The promotion has begun.', failover: 'The failover has begun.'}[verb]);
+    say({pause: 'Paused.', resume: 'Mirroring has resumed.', promote: 'The promotion has begun.', failover: 'The failover has begun.'}[verb]);
     setTicked([]);
     again();
   };
@@ -190,13 +190,13 @@ function Link({name}) {
   return html`<div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>
       <p class="actions">${[
         has('copying') && button('Pause', pause.submit),
-        has('paused', 'stopped', 'promoting') && button(has('promoting') ? 'Call the promotion off' : 'Resume', resume.submit),
+        has('paused', 'stopped', 'promoting') && button(has('promoting') ? 'Cancel the promotion' : 'Resume', resume.submit),
         has('copying', 'paused', 'promoting') && button('Promote…', () => setOpen('promote')),
         has('copying', 'paused', 'stopped', 'promoting') && button('Fail over…', () => setOpen('failover')),
         isWhole && !hasEnded(link) && button('Change…', () => setOpen('change')),
         isWhole && mirrors.length === 0 && button('Delete…', () => setOpen('delete'))]}</p>
-      <p class="soft" role="status">${!isWhole ? html`The buttons act on ${plural(ticked.length, 'ticked mirror')}. <button class="quiet tight inline" onClick=${() => setTicked([])}>Untick all</button>` : mirrors.length > 0 && 'The buttons act on the whole link, or on the mirrors that you tick. It can be deleted once all have ended.'}</p></div>
-    <${Facts} facts=${[['Source', html`<span class="one"><${Text} of=${link.source} /></span>`], ['State', stateOf(link)], ['Records behind', lagOf(link)], ['Behind by', behindOf(link)], ['Offsets of', link.syncedMs < 0 || hasEnded(link) ? undefined : `${plural(link.groups, 'group')}, copied ${ago(link.syncedMs)} ago`]]} />
+      <p class="soft" role="status">${!isWhole ? html`The buttons act on ${plural(ticked.length, 'selected mirror')}. <button class="quiet tight inline" onClick=${() => setTicked([])}>Clear selection</button>` : mirrors.length > 0 && 'The buttons act on the whole link, or on the mirrors that you select. It can be deleted once all have ended.'}</p></div>
+    <${Facts} facts=${[['Source', html`<span class="one"><${Text} of=${link.source} /></span>`], ['State', stateOf(link)], ['Lag', lagOf(link)], ['Time lag', behindOf(link)], ['Offsets of', link.syncedMs < 0 || hasEnded(link) ? undefined : `${plural(link.groups, 'group')}, copied ${ago(link.syncedMs)} ago`]]} />
     <${Failed} error=${error} again=${again} /><${Failed} error=${pause.error || resume.error} />
     ${link.cause && !(first?.state === 'stopped' && first.cause === link.cause) && html`<p class="note">Problem: <${Text} of=${link.cause} /></p>`}
     ${link.waitsFor && html`<p class="note">The promotion waits: <${Text} of=${link.waitsFor} /></p>`}

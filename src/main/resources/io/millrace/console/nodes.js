@@ -30,7 +30,7 @@ function Forget({node, close}) {
     close();
   });
   return html`<${Dialog} title=${`Forget node ${node.nodeId}`} close=${close}><form class="stack" onSubmit=${submit}>
-    <p>It would leave the list of nodes. If it is started again, it joins anew.</p>
+    <p>This removes the node from the cluster. If it is started again, it joins as a new member.</p>
     <${Consequences} report=${report} /><${Failed} error=${error || refusal} />
     <p class="actions"><button class="main danger" disabled=${!report}>Forget node ${node.nodeId}</button></p></form><//>`;
 }
@@ -52,15 +52,15 @@ function Drain({node, all, close}) {
     close();
   });
   return html`<${Dialog} title=${`Drain node ${node.nodeId}`} close=${close}><form class="stack" onSubmit=${submit}>
-    <p>Others would lead its ${plural(node.leads, 'partition')} at once. It would give up its ${plural(node.replicas, 'replica')}${sizes && `, ${bytes(node.recordsBytes)}`}. Then it can be stopped for good.</p>
+    <p>Leadership of its ${plural(node.leads, 'partition')} would move immediately. It would give up its ${plural(node.replicas, 'replica')}${sizes && `, ${bytes(node.recordsBytes)}`}. Then it can be decommissioned.</p>
     <${Consequences} report=${report} />
     ${sizes && report && !drops && html`<dl class="facts">${speed > 0 && html`<div><dt title=${THROTTLE}>Time at the throttle of ${bytes(speed)}/s</dt><dd>at least ${duration(node.recordsBytes / speed * 1000)}</dd></div>`}<div><dt>Fullest disk afterwards</dt><dd class=${fits ? '' : 'warn'}>node ${fullest}, ${percent(full)}</dd></div></dl>`}
-    ${!fits && html`<p class="note">It may not fit: free the disk of node ${fullest} first.</p>`}
+    ${!fits && html`<p class="note">The data may not fit: free disk space on node ${fullest} first.</p>`}
     <${Failed} error=${error || refusal} />
     <p class="actions"><button class="main ${report?.warnings.length ? 'danger' : ''}" disabled=${!fits || !report}>Drain node ${node.nodeId}</button></p></form><//>`;
 }
 
-const stateOf = (node) => node.fenced ? 'away' : node.draining ? (node.replicas > 0 ? 'draining' : 'drained') : node.outOfSync > 0 ? 'catching up' : 'ready';
+const stateOf = (node) => node.fenced ? 'down' : node.draining ? (node.replicas > 0 ? 'draining' : 'drained') : node.outOfSync > 0 ? 'catching up' : 'ready';
 
 export default function Nodes() {
   const {answer, error, again} = useAnswer('v1/cluster', 5000);
@@ -73,7 +73,7 @@ export default function Nodes() {
   const stay = async (b) => {
     try {
       await request('DELETE', drainPath(b.nodeId));
-      say(`Node ${b.nodeId} stays.`);
+      say(`The drain of node ${b.nodeId} is cancelled.`);
     } catch (problem) {
       say(problem.message);
     }
@@ -82,33 +82,33 @@ export default function Nodes() {
   const columns = [
     ['Node', '', (b) => html`<b>${b.nodeId}</b> <span class="soft p3"><${Text} of=${(b.endpoints?.http || b.endpoints?.kafka || '').replace(/:\d+$/, '')} /></span>`],
     ['Rack', 'w6 p2', (b) => b.rack ? html`<${Text} of=${b.rack} />` : UNKNOWN],
-    ['State', 'w10', (b) => isOld ? html`<${Warn}>${answer.missing.includes(b.nodeId) ? 'silent' : 'unknown'}<//>` : html`<${Warn} when=${b.fenced || b.outOfSync > 0}>${stateOf(b)}<//>`],
-    ['Leads', 'num p3', (b) => isOld ? UNKNOWN : count(b.leads)],
+    ['State', 'w10', (b) => isOld ? html`<${Warn}>${answer.missing.includes(b.nodeId) ? 'unreachable' : 'unknown'}<//>` : html`<${Warn} when=${b.fenced || b.outOfSync > 0}>${stateOf(b)}<//>`],
+    ['Leaders', 'num p3', (b) => isOld ? UNKNOWN : count(b.leads)],
     ['Replicas', 'num p2', (b) => count(b.replicas)],
     ['Written/s', 'num p4', (b) => short(b.recordsInPerSecond)],
     ['Read/s', 'num p4', (b) => short(b.recordsOutPerSecond)],
     ['CPU', 'num p2', (b) => percent(b.cpu)],
     ['Disk', 'w12', (b) => b.diskBytes === undefined ? UNKNOWN : html`<${Disk} node=${b} />`],
-    ['Up for', 'num p4', (b) => ago(b.startedMs)],
+    ['Uptime', 'num p4', (b) => ago(b.startedMs)],
     ['', 'num w8 p2', (b) => nodes.length === 1 ? UNKNOWN : b.fenced && (!b.draining || b.replicas === 0) ? html`<button class="quiet" onClick=${() => setForget(b)}>Forget…<span class="hidden"> node ${b.nodeId}</span></button>`
       : b.draining ? html`<button class="quiet" onClick=${() => stay(b)}>Keep<span class="hidden"> node ${b.nodeId}</span></button>`
       : html`<button class="quiet" onClick=${() => setDrain(b)}>Drain…<span class="hidden"> node ${b.nodeId}</span></button>`],
   ];
   return html`
-    <div class="title"><h1 tabindex="-1">Nodes</h1>${answer && html`<p class="soft">${isOld ? 'As last known.' : away.length ? `${away.length} of ${nodes.length} away.` : nodes.length === 1 ? 'It is ready.' : `All ${nodes.length} are ready.`} ${answer.controller >= 0 ? `Node ${answer.controller} is the controller.` : 'There is no controller now.'} Cluster ${answer.clusterId}.</p>`}</div>
+    <div class="title"><h1 tabindex="-1">Nodes</h1>${answer && html`<p class="soft">${isOld ? 'Last known state.' : away.length ? `${away.length} of ${nodes.length} down.` : nodes.length === 1 ? 'It is ready.' : `All ${nodes.length} are ready.`} ${answer.controller >= 0 ? `Node ${answer.controller} is the controller.` : 'There is no controller now.'} Cluster ${answer.clusterId}.</p>`}</div>
     <${Failed} error=${error} again=${again} /><${Missing} nodes=${answer?.missing} away=${nodes} />
     ${answer && html`<${Table} rows=${nodes} id=${(b) => b.nodeId} columns=${columns} />`}
     ${nodes.some((b) => b.remote) && html`<${Store} nodes=${nodes} />`}
-    <div class="pair"><${Moves} nodes=${nodes} /><${Events} title="What changed" kind="node" /></div>
+    <div class="pair"><${Moves} nodes=${nodes} /><${Events} title="Recent changes" kind="node" /></div>
     ${forget && html`<${Forget} node=${forget} close=${() => { setForget(null); again(); }} />`}
     ${drain && html`<${Drain} node=${drain} all=${nodes} close=${() => { setDrain(null); again(); }} />`}`;
 }
 
 function Moves({nodes}) {
   const moving = nodes.filter((b) => b.draining && b.replicas > 0);
-  const spread = () => request('POST', 'v1/cluster/rebalance').then(({moves}) => say(moves ? `${plural(moves, 'replica moves', 'replicas move')}.` : 'They are spread evenly.'), (e) => say(e.message));
+  const spread = () => request('POST', 'v1/cluster/rebalance').then(({moves}) => say(moves ? `${plural(moves, 'replica moves', 'replicas move')}.` : 'The cluster is already balanced.'), (e) => say(e.message));
   return html`<section><h2>Moves</h2><p>${moving.length === 0 ? 'No node is being drained.' : moving.map((b) => `Node ${b.nodeId} still has ${plural(b.replicas, 'replica')}. `)}</p>
-    ${nodes.length > 1 && html`<p class="actions"><button onClick=${spread}>Spread replicas and leaders evenly</button></p>`}</section>`;
+    ${nodes.length > 1 && html`<p class="actions"><button onClick=${spread}>Rebalance replicas and leaders</button></p>`}</section>`;
 }
 
 function Disk({node}) {

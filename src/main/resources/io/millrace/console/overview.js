@@ -12,7 +12,7 @@ function FirstSteps() {
     ['With curl', `curl ${new URL('v1/topics/flights/records', document.baseURI)} \\\n  -H 'Content-Type: application/json' -d '{"valueJson":{"flight":"MR441"}}'`],
     ['With a Kafka client', `bootstrap.servers=${location.hostname}:9092`],
   ];
-  return html`<section class="first"><p>Topics appear here as soon as somebody writes to them. <button onClick=${() => setCreate(true)}>Create a topic</button></p>
+  return html`<section class="first"><p>Topics appear here as soon as a producer writes to them. <button onClick=${() => setCreate(true)}>Create a topic</button></p>
     ${steps.map(([title, text]) => html`<div key=${title}><h2>${title}</h2><pre tabindex="0">${text}</pre><${Copy} text=${text} /></div>`)}
     ${create && html`<${CreateTopic} close=${() => setCreate(false)} />`}</section>`;
 }
@@ -37,6 +37,6 @@ export default function Overview() {
       <div class="pair"><${Chart} title="Records per second" of="records" format=${short} /><${Chart} title="Bytes per second" of="bytes" format=${bytes} /></div>
       <div class="pair">
         <section><h2><a href="#/topics">Busiest topics</a></h2><${Failed} error=${topics.error} /><${Table} rows=${topics.answer?.topics || []} columns=${[['Topic', '', (t) => html`<${TopicLink} name=${t.name} />`], ['Records/s', 'num', (t) => short(t.recordsInPerSecond)], ['Bytes/s', 'num', (t) => bytes(t.bytesInPerSecond)]]} /></section>
-        <section><h2><a href="#/groups">Groups furthest behind</a></h2><${Failed} error=${groups.error} />${groups.answer?.notExamined > 0 && html`<p class="note">Not examined: ${plural(groups.answer.notExamined, 'group')}.</p>`}${late.length === 0 ? html`<p class="empty">${groups.answer ? 'No group reads yet.' : 'The groups do not answer.'}</p>` : html`<${Table} rows=${late} columns=${[['Group', '', (g) => html`<${GroupLink} name=${g.name} />`], ['Unread', 'num', (g) => short(g.lag)], ['Behind by', 'num', behind]]} />`}</section>
+        <section><h2><a href="#/groups">Highest consumer lag</a></h2><${Failed} error=${groups.error} />${groups.answer?.notExamined > 0 && html`<p class="note">Not examined: ${plural(groups.answer.notExamined, 'group')}.</p>`}${late.length === 0 ? html`<p class="empty">${groups.answer ? 'No consumer groups yet.' : 'Consumer groups are unavailable.'}</p>` : html`<${Table} rows=${late} columns=${[['Group', '', (g) => html`<${GroupLink} name=${g.name} />`], ['Lag', 'num', (g) => short(g.lag)], ['Time lag', 'num', behind]]} />`}</section>
       </div>`}`;
 }

@@ -16,7 +16,7 @@ function amounts({topic, records, localBytes, storedBytes, compacts, uncountedPa
     records !== '0' && `about ${plural(Number(records), 'record')}, ${bytes(localBytes)} on the nodes`,
     storedBytes !== '0' && `${bytes(storedBytes)} in the object store`,
     compacts && 'older records of each key by compaction',
-    uncountedPartitions > 0 && `an unknown amount in ${plural(uncountedPartitions, 'partition')} that did not answer`,
+    uncountedPartitions > 0 && `an unknown amount in ${plural(uncountedPartitions, 'partition')} that did not respond`,
   ];
   return `Deletes from ${topic || 'a topic that you may not see'}: ${parts.filter(Boolean).join(', ')}.`;
 }
@@ -51,5 +51,5 @@ export function Deletes({of: {deletes, error, warnings = []}}) {
  */
 export function ResetDeletes({path, name}) {
   const {deletes} = usePreview(path, {[name]: null});
-  return deletes?.length ? html`<p class="effect warn">Removing this value keeps less. ${sentences(deletes)}</p>` : null;
+  return deletes?.length ? html`<p class="effect warn">Removing this value reduces retention. ${sentences(deletes)}</p>` : null;
 }

@@ -7,7 +7,7 @@ import {count} from './format.js';
 
 /** @param {{partitions: Json[]}} props */
 export default function Queue({partitions}) {
-  if (partitions.length === 0) return html`<p class="empty">No worker has asked for records yet.</p>`;
+  if (partitions.length === 0) return html`<p class="empty">No worker has fetched records yet.</p>`;
   /** @type {(label: string, name: string, priority?: string) => [string, string, (p: Json) => string]} */
   const figure = (label, name, priority = '') => [label, `num ${priority}`, (p) => count(p[name])];
   /** @type {(label: string, name: string) => unknown[]} */

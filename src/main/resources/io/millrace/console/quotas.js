@@ -8,11 +8,11 @@ import {bytes, count} from './format.js';
 const BY_ADDRESS = 'connection_creation_rate';
 /** @type {Record<string, {unit: string, words: (value: number) => string}>} */
 const KEYS = {
-  producer_byte_rate: {unit: 'Bytes a second', words: (n) => `write ${bytes(n)} a second`},
-  consumer_byte_rate: {unit: 'Bytes a second', words: (n) => `read ${bytes(n)} a second`},
+  producer_byte_rate: {unit: 'Bytes per second', words: (n) => `write ${bytes(n)} per second`},
+  consumer_byte_rate: {unit: 'Bytes per second', words: (n) => `read ${bytes(n)} per second`},
   request_percentage: {unit: 'Percent of one thread', words: (n) => `use ${n} % of a thread`},
-  controller_mutation_rate: {unit: 'Partitions a second', words: (n) => `create or delete ${n} partitions a second`},
-  [BY_ADDRESS]: {unit: 'Connections a second', words: (n) => `open ${count(n)} connections a second`},
+  controller_mutation_rate: {unit: 'Partitions per second', words: (n) => `create or delete ${n} partitions per second`},
+  [BY_ADDRESS]: {unit: 'Connections per second', words: (n) => `open ${count(n)} connections per second`},
 };
 /** @type {['user' | 'clientId' | 'address', string][]} */
 const NAMES = [['user', 'user'], ['clientId', 'client id'], ['address', 'address']];
@@ -44,9 +44,9 @@ function SetQuota({old, all, close}) {
   return html`<${Dialog} title=${isNew ? 'Set a quota' : 'Change the quota'} close=${close}><form class="stack" onSubmit=${submit}>
     <label><span>Quota</span><select name="key" disabled=${!isNew} autofocus=${isNew} ...${field('key')}>${Object.keys(KEYS).map((key) => html`<option value=${key}>${key}</option>`)}</select></label>
     <div class="two">${names.map(([name, label]) => html`<label key=${name}><span>For the ${label}</span><input name=${name} disabled=${!isNew} autocomplete="off" spellcheck="false" ...${field(name)} /></label>`)}</div>
-    ${isNew && html`<small>* gives a quota of this size to each that has none of its own.</small>`}
+    ${isNew && html`<small>* sets the default for clients without their own quota.</small>`}
     <label><span>${KEYS[typed.key]?.unit}</span><input name="value" type="number" min="0" step="any" required autofocus=${!isNew} ...${field('value')} /></label>
-    <p class="effect" role="status">${isComplete && html`On each broker, <${Text} of=${clients(quota)} /> may ${limit(quota)}, and is slowed down beyond that.${replaced && ` So far it may ${limit(replaced)}.`}`}</p>
+    <p class="effect" role="status">${isComplete && html`On each broker, <${Text} of=${clients(quota)} /> may ${limit(quota)}, and is throttled beyond that.${replaced && ` Currently it may ${limit(replaced)}.`}`}</p>
     <${Failed} error=${error} /><p class="actions"><button class="main" disabled=${!isComplete}>Set</button></p></form><//>`;
 }
 
@@ -58,7 +58,7 @@ function RemoveQuota({quota, close}) {
     close();
   });
   return html`<${Dialog} title="Remove the quota" close=${close}><form class="stack" onSubmit=${submit}>
-    <p>So far, <${Text} of=${clients(quota)} /> may ${limit(quota)}. <strong>Afterwards a more general quota applies, or no limit.</strong></p>
+    <p>Currently, <${Text} of=${clients(quota)} /> may ${limit(quota)}. <strong>Afterwards a more general quota applies, or no limit.</strong></p>
     <${Failed} error=${error} /><p class="actions"><button class="main danger">Remove the quota</button></p></form><//>`;
 }
 
@@ -73,12 +73,12 @@ export default function Quotas() {
   /** @type {[string, string, (quota: Quota) => unknown][]} */
   const columns = [
     ['Clients', 'wraps', (q) => html`<${Text} of=${clients(q)} />`],
-    ['May', 'wraps', limit],
+    ['Limit', 'wraps', limit],
     ['Quota', 'p3', (q) => html`<code>${q.key}</code>`],
     [' ', 'num w16 wraps', (q) => [action(q, 'Change', setChanged), action(q, 'Remove', setRemoved)]],
   ];
   return html`<div class="title"><h1 tabindex="-1">Quotas</h1><button class="main" onClick=${() => setChanged(NEW)}>Set a quota</button>
-      <p class="soft">What clients may use of each broker. The most specific quota applies.</p></div>
+      <p class="soft">Quotas limit clients on each broker. The most specific quota applies.</p></div>
     <${Failed} error=${error} />
     ${answer.quotas.length === 0 ? html`<p class="empty">There is no quota.</p>` : html`<${Table} rows=${answer.quotas} id=${idOf} columns=${columns} />`}
     ${changed && html`<${SetQuota} old=${changed} all=${answer.quotas} close=${close} />`}

@@ -156,7 +156,7 @@ export function Records({topic, query, writeLike}) {
   useEffect(() => {
     const [p, offset] = (query.get('open') || '').split(':');
     if (!offset) return;
-    readOne(name, Number(p), offset).then((r) => setOpen(toRow(r)), () => say('That record is not there any more.'));
+    readOne(name, Number(p), offset).then((r) => setOpen(toRow(r)), () => say('That record no longer exists.'));
   }, []);
 
   const step = (by) => {
@@ -192,22 +192,22 @@ export function Records({topic, query, writeLike}) {
   };
 
   const liveStatus = () => {
-    if (open) return 'Waits while a record is open';
+    if (open) return 'Paused while a record is open';
     if (paused) return 'Paused';
-    if (live.lost) return 'Goes on when this node is back';
+    if (live.lost) return 'Resumes when this node is reachable';
     if (live.note) return oneLine(live.note);
-    if (still) return 'Holds still while you are in the list';
-    return live.sampled ? `A sample of ${short(topic.recordsInPerSecond)} a second` : state.busy ? ' ' : 'All that come';
+    if (still) return 'Paused while you are in the list';
+    return live.sampled ? `A sample of ${short(topic.recordsInPerSecond)} per second` : state.busy ? ' ' : 'Showing all new records';
   };
   const status = () => {
     if (state.error) return ' ';
     if (state.busy && narrowed) return `Searching, ${short(state.scanned || 0)} so far`;
     if (way === 'live') return liveStatus();
-    if (way === 'timestamp' && !instant(at.timestamp)) return 'Say it like 15:28, 2 h ago or 2026-12-18 15:28';
-    if (state.end) return `No ${state.end} record${narrowed && ' has that'}`;
+    if (way === 'timestamp' && !instant(at.timestamp)) return 'Enter a time such as 15:28, 2 h ago or 2026-12-18 15:28';
+    if (state.end) return `No ${state.end} record${narrowed && ' matches'}`;
     return state.over ? `${plural(state.records.length, 'record')}${way === 'timestamp' && !turn ? ` from ${clock(since, true, false)} on` : ''}` : ' ';
   };
-  const nothing = () => narrowed ? 'No record has that.' : way === 'live' ? 'No record yet. What is written appears here at once.' : way === 'newest' ? 'No record yet.' : 'No record from there on.';
+  const nothing = () => narrowed ? 'No matching records.' : way === 'live' ? 'No record yet. New records appear here as they arrive.' : way === 'newest' ? 'No record yet.' : 'No records after that point.';
   // Newer records can always come, older ones cannot.
   const isOldest = state.end === 'older' || (state.done && state.onward === 'older') || (!turn && way === 'earliest');
   const pager = (label) => html`<nav class="actions pager" aria-label=${label}>${(isNewestFirst ? ['Newer', 'Older'] : ['Older', 'Newer']).map((side) => html`<button class="quiet" disabled=${!state.older || (side === 'Older' && isOldest)}
@@ -221,11 +221,11 @@ export function Records({topic, query, writeLike}) {
       ${way === 'timestamp' && html`<label key="time"><span class="hidden">Time</span><input class="offset" value=${at.timestamp} aria-invalid=${!instant(at.timestamp)} onInput=${(e) => setTime(e.target.value)} /></label>`}
       ${way === 'offset' && html`<label key="offset"><span class="hidden">Offset</span><input class="offset" inputmode="numeric" value=${at.offset} onChange=${(e) => setAt({...at, offset: e.target.value.replace(/\D/g, '')})} /></label>`}
       <label key="partition"><span class="hidden">Partition</span><select value=${partition} onChange=${(e) => setPartition(e.target.value)}><option value="">All partitions</option>${topic.partitions.map((p) => html`<option value=${p.partition}>Partition ${p.partition}</option>`)}</select></label>
-      ${field('match', 'With this in key, value or headers', 'Text, key:MR441 or from:FRA')}
+      ${field('match', 'Search in key, value or headers', 'Text, key:MR441 or from:FRA')}
       <button>Search</button>
       <div class="bar query">${field('where', 'Where', "key = 'PHX' AND value.delay > 15")}${field('select', 'Select', 'delay,gate.name')}</div>
     </form>
-    <div class="status-line">${way === 'live' && html`<button class="quiet pause" disabled=${!!open} onClick=${() => setPaused(!paused)}>${paused ? 'Go on' : 'Pause'}</button>`}<span role="status">${status()}</span>${way !== 'live' && pager('Pages')}<button class="quiet" onClick=${() => setDownloads(true)}>Download…</button></div>
+    <div class="status-line">${way === 'live' && html`<button class="quiet pause" disabled=${!!open} onClick=${() => setPaused(!paused)}>${paused ? 'Resume' : 'Pause'}</button>`}<span role="status">${status()}</span>${way !== 'live' && pager('Pages')}<button class="quiet" onClick=${() => setDownloads(true)}>Download…</button></div>
     ${downloads && html`<${OnDemand} file="download" topic=${name} url="${findWhole}&from=${from}" which=${which} close=${() => setDownloads(false)} />`}
     <${Failed} error=${state.error} />${state.missing?.map((m) => html`<p class="note">Partition ${m.partition} was not searched: <${Text} of=${m.message} /></p>`)}
     <div class="split ${open ? 'opened' : ''}" onKeyDown=${keys}>
@@ -302,8 +302,8 @@ function Opened({record, topic, step, close, writeLike}) {
     <div class="value-head"><h3>Value</h3><span class="soft">${v.kind === 'null' ? '' : bytes(r.size ?? v.size)}${r.valueSchemaId ?? r.schemaId ? `, schema ${r.valueSchemaId ?? r.schemaId}` : ''}</span>
       ${v.kind !== 'null' && html`<fieldset class="segments small"><legend class="hidden">Show the value as</legend>${shapes.map(([s, label]) => html`<label key=${s}><input type="radio" name="shape" checked=${s === chosen} onChange=${() => setShape(s)} /><span>${label}</span></label>`)}</fieldset>`}</div>
     ${r.schemaError && html`<p class="note"><${Text} of=${r.schemaError} /></p>`}
-    ${v.kind === 'null' ? html`<p>No value: the key is deleted.</p>` : html`<pre class="whole" tabindex="0" aria-label="Value"><bdi>${content()}</bdi></pre>`}
-    ${!whole && html`<p class="soft">The rest is being read.</p>`}
+    ${v.kind === 'null' ? html`<p>No value (a tombstone): the key is deleted.</p>` : html`<pre class="whole" tabindex="0" aria-label="Value"><bdi>${content()}</bdi></pre>`}
+    ${!whole && html`<p class="soft">Loading the rest.</p>`}
     ${whole && !all && v.size > (chosen === 'hex' ? 4096 : SHOWN) && html`<p class="more"><button onClick=${() => setAll(true)}>Show all ${bytes(v.size)}</button></p>`}
   </aside>`;
 }

@@ -18,16 +18,16 @@ function AcceptLoss({topic, partition, close}) {
   const {answer: plan, error} = useAnswer('plan', 0, () => accept(true));
   const title = `Accept the loss in partition ${partition}`;
   if (!plan?.accepted) {
-    return (plan || error) && html`<${Dialog} title=${title} close=${close}>${plan && html`<p>Nothing can be given up. <${Text} of=${plan.text} /></p>`}<${Failed} error=${error} /><//>`;
+    return (plan || error) && html`<${Dialog} title=${title} close=${close}>${plan && html`<p>No loss can be accepted. <${Text} of=${plan.text} /></p>`}<${Failed} error=${error} /><//>`;
   }
   const run = async () => {
     const done = await accept(false);
-    if (!done.accepted) throw new Error(`Nothing was given up. ${done.text}`);
+    if (!done.accepted) throw new Error(`No loss was accepted. ${done.text}`);
     say(`The loss is accepted. ${done.text}`);
   };
-  return html`<${Confirm} title=${title} name=${topic} label="Give up the records" run=${run} close=${close}>
+  return html`<${Confirm} title=${title} name=${topic} label="Accept data loss" run=${run} close=${close}>
     <p><strong><${Text} of=${plan.text} /></strong></p>
-    <p>This cannot be undone. If the missing node or files can come back, bring them back instead.</p><//>`;
+    <p>This cannot be undone. If you can recover the missing node or files, do that instead.</p><//>`;
 }
 
 /** @param {Props} props */
@@ -37,8 +37,8 @@ function AbortHanging({topic, partition, startOffset, close}) {
     say('The transaction is aborted.');
   };
   return html`<${Confirm} title="Abort the transaction in partition ${partition}" name="abort" label="Abort the transaction" run=${run} close=${close}>
-    <p><strong>Its records in this partition, from offset ${count(startOffset)} on, are dropped</strong>, even if it was committed in others. Readers of committed records go on.</p>
-    <p>This is refused if a coordinator knows the transaction.</p><//>`;
+    <p><strong>Its records in this partition, from offset ${count(startOffset)} on, are dropped</strong>, even if it was committed in others. This unblocks read_committed consumers.</p>
+    <p>The abort is rejected if a coordinator knows the transaction.</p><//>`;
 }
 
 /** @param {Props} props with a `startOffset`, the transaction that begins there is meant */

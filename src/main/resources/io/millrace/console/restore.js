@@ -87,11 +87,11 @@ function RestoreForm({topic = '', trash, close}) {
   });
   return html`<${Dialog} title=${topic ? 'Restore deleted records' : 'Restore a topic'} close=${close}>${report ? html`<${Outcome} report=${report} close=${close} />` : html`
     <form class="stack" onSubmit=${submit}>
-      <p>The records return at their offsets, in a new topic. No existing topic changes.</p>
+      <p>The records are restored into a new topic, with their original offsets. No existing topic changes.</p>
       ${!topic && html`<${InTrash} trash=${trash} choose=${choose} />
         <label><span>Topic</span><input ...${field('topic')} required autofocus autocomplete="off" spellcheck="false" /></label>`}
-      <label><span>New name</span><input ...${field('newName')} placeholder=${form.topic} autocomplete="off" spellcheck="false" /><small>Needed while a topic has the old name.</small></label>
-      <label><span>Before</span><input type="datetime-local" step="1" ...${field('before')} /><small>Optional: a time before the mistake, in your time zone.</small></label>
+      <label><span>New name</span><input ...${field('newName')} placeholder=${form.topic} autocomplete="off" spellcheck="false" /><small>Required if the topic still exists.</small></label>
+      <label><span>Before</span><input type="datetime-local" step="1" ...${field('before')} /><small>Optional: a time before the deletion, in your time zone.</small></label>
       <label><span>From</span><select ...${field('source')}><option value="auto">the store if it has the topic, else the trash</option><option value="trash">the trash</option><option value="store">the object store</option></select></label>
       <${Failed} error=${error} />
       <p class="actions"><button class="main" disabled=${isBusy}>${isBusy ? 'Restoring…' : 'Restore'}</button></p></form>`}<//>`;

@@ -49,9 +49,9 @@ function Draft({name, base, done}) {
   });
   return html`<form class="stack" onSubmit=${submit}>
     <textarea rows="18" aria-label="Schema" value=${draft} onInput=${typing((text) => { setDraft(text); setFits(null); })} spellcheck="false"></textarea>
-    <p class="effect ${fits && !fits.is_compatible ? 'warn' : ''}" role="status">${fits && (fits.is_compatible ? 'It fits what is there.' : html`It does not fit: <${Text} of=${(fits.messages || []).join(' ')} />`)}</p>
+    <p class="effect ${fits && !fits.is_compatible ? 'warn' : ''}" role="status">${fits && (fits.is_compatible ? 'The schema is compatible.' : html`The schema is incompatible: <${Text} of=${(fits.messages || []).join(' ')} />`)}</p>
     <${Failed} error=${error} />
-    <p class="actions"><button class="main">${fits?.is_compatible ? 'Register it' : 'Would it fit?'}</button><button type="button" onClick=${done}>Leave it</button></p></form>`;
+    <p class="actions"><button class="main">${fits?.is_compatible ? 'Register it' : 'Check compatibility'}</button><button type="button" onClick=${done}>Cancel</button></p></form>`;
 }
 
 /** @param {{name: string, versions: number[], version?: number, done: () => void, close: () => void}} props without a version, all are deleted */
@@ -65,8 +65,8 @@ function Delete({name, versions, version, done, close}) {
     else done();
   };
   return html`<${Confirm} title="Delete ${what}" name=${name} label="Delete ${what}" run=${run} close=${close}>
-    <p><strong>Producers no longer find ${version ? what : `its ${plural(versions.length, 'version')}`}</strong>, and new versions are not checked against ${version || versions.length === 1 ? 'it' : 'them'}.${version && isAll && ' It is the only one, so the subject goes with it.'}</p>
-    <p>Records that are written already can still be decoded: this is a soft delete.</p><//>`;
+    <p><strong>Producers no longer find ${version ? what : `its ${plural(versions.length, 'version')}`}</strong>, and new versions are not checked against ${version || versions.length === 1 ? 'it' : 'them'}.${version && isAll && ' It is the only one, so the subject is deleted too.'}</p>
+    <p>Existing records can still be decoded: this is a soft delete.</p><//>`;
 }
 
 /** @param {{name: string}} props */

@@ -27,7 +27,7 @@ export async function read(topic, partition, offset, max, decode) {
  */
 export async function readOne(topic, partition, offset, decode = 'schema') {
   const {records: [found]} = await read(topic, partition, offset, 1, decode);
-  if (found?.offset !== offset) throw new Error('That record is not there any more.');
+  if (found?.offset !== offset) throw new Error('That record no longer exists.');
   return found;
 }
 

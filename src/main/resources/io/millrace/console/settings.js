@@ -19,12 +19,12 @@ export function Settings({topic, groups, again}) {
   if (!answer) return html`<${Failed} error=${error} />`;
   const settings = answer.settings.filter((s) => topic.settings[s.name]).map((s) => ({...s, value: topic.settings[s.name].value, isDefault: topic.settings[s.name].default}));
   const areas = [...new Set([...AREAS, ...settings.map((s) => s.area)])].filter((area) => settings.some((s) => s.area === area));
-  return html`<div class="settings">${areas.map((area) => html`<section key=${area}><h2>${area}</h2>${settings.filter((s) => s.area === area).map((s) => html`<div class="setting" key=${s.name}>
+  return html`<div class="settings">${areas.map((area) => html`<section key=${area}><h2>${area === 'Keeping' ? 'Retention' : area}</h2>${settings.filter((s) => s.area === area).map((s) => html`<div class="setting" key=${s.name}>
       <code>${s.name}</code><b>${inWords(s)}${!s.isDefault && html`<small>default: ${inWords({...s, value: s.default})}</small>`}</b><p>${s.text}</p>
       <button class="quiet" aria-label="Change ${s.name}" onClick=${() => setChange(s)}>Change…</button></div>`)}</section>`)}
       <section><h2>Records and topic</h2>
         <div class="setting act"><p>Keeps ${plural(topic.replicationFactor, 'replica')} of each partition.</p><button onClick=${() => setReplicate(true)}>Change the replication factor…</button></div>
-        <div class="setting act"><p>Copies its deleted and its present records into a new topic.</p><button onClick=${() => setRestore(true)}>Restore deleted records…</button></div>
+        <div class="setting act"><p>Copies its deleted and current records into a new topic.</p><button onClick=${() => setRestore(true)}>Restore deleted records…</button></div>
         ${!topic.mirror && html`<div class="setting act"><p>Deletes all records. The topic, its settings and its groups stay.</p><button onClick=${() => setRemove('records')}>Empty the topic…</button></div>`}
         <div class="setting act"><p>Deletes the topic with its records.</p><button onClick=${() => setRemove('topic')}>Delete the topic…</button></div></section></div>
     ${remove && html`<${Remove} topic=${topic} groups=${groups} what=${remove} close=${() => setRemove(null)} />`}
@@ -43,13 +43,13 @@ function Replicate({topic, close}) {
   const more = factor >= 1 ? factor - topic.replicationFactor : 0;
   const {submit, error} = useSubmit(async () => {
     await request('PATCH', topicPath(topic.name), {replicationFactor: factor});
-    say(`${topic.name} is to have ${plural(factor, 'replica')}.`);
+    say(`${topic.name} will have ${plural(factor, 'replica')}.`);
     close();
   });
   const said = more > 0 ? `Copies each partition to ${plural(more, 'more node')}.`
     : more < 0 ? `Deletes the copies beyond ${factor} of each partition.${factor === 1 ? ' A lost disk then loses records.' : ''}` : ' ';
   return html`<${Dialog} title="Replication factor" close=${close}><form class="stack" onSubmit=${submit}>
-    <label><span>Nodes that have each partition</span><input type="number" min="1" required value=${typed} onInput=${(e) => setTyped(e.target.value)} autofocus /></label>
+    <label><span>Replicas per partition</span><input type="number" min="1" required value=${typed} onInput=${(e) => setTyped(e.target.value)} autofocus /></label>
     <p class="effect ${more < 0 ? 'warn' : ''}" role="status">${said}</p>
     <${Failed} error=${error} />
     <p class="actions"><button class="main ${more < 0 ? 'danger' : ''}" disabled=${more === 0}>Change</button></p></form><//>`;
@@ -66,8 +66,8 @@ function Remove({topic, groups, what, close}) {
   return html`<${Confirm} title=${what === 'records' ? 'Empty the topic' : 'Delete the topic'} name=${topic.name} label=${`Delete the ${what}`} run=${run} close=${close}>
     <${Deletes} of=${preview} />
     <p>They can be restored only while the trash or a backup still has them.</p>
-    ${topic.mirror && html`<p>Its link copies it anew, unless the link is paused or the source no longer has it.</p>`}
-    <p>${readers.length ? html`${plural(readers.length, 'group reads', 'groups read')} it now: ${readers.map((g, i) => html`${i > 0 && ', '}<${Text} of=${g.name} />`)}.` : 'No group reads it now.'} ${topic.recordsInPerSecond >= 1 && `${short(topic.recordsInPerSecond)} records a second are written to it.`}</p><//>`;
+    ${topic.mirror && html`<p>Its link copies it again, unless the link is paused or the source no longer has it.</p>`}
+    <p>${readers.length ? html`${plural(readers.length, 'group reads', 'groups read')} it now: ${readers.map((g, i) => html`${i > 0 && ', '}<${Text} of=${g.name} />`)}.` : 'No group reads it now.'} ${topic.recordsInPerSecond >= 1 && `${short(topic.recordsInPerSecond)} records per second are written to it.`}</p><//>`;
 }
 
 function Change({topic, setting, close}) {
@@ -90,5 +90,5 @@ function Change({topic, setting, close}) {
     <${Deletes} of=${effect} />
     ${!setting.isDefault && html`<${ResetDeletes} path=${topicPath(topic.name)} name=${setting.name} />`}
     <${Failed} error=${error} />
-    <p class="actions"><button class="main ${gone ? 'danger' : ''}" disabled=${!effect.deletes}>${gone ? 'Change, and delete' : 'Change'}</button>${!setting.isDefault && html`<button type="button" onClick=${() => save(null).catch(setError)}>Back to the default</button>`}</p></form><//>`;
+    <p class="actions"><button class="main ${gone ? 'danger' : ''}" disabled=${!effect.deletes}>${gone ? 'Change, and delete' : 'Change'}</button>${!setting.isDefault && html`<button type="button" onClick=${() => save(null).catch(setError)}>Reset to default</button>`}</p></form><//>`;
 }

@@ -51,13 +51,13 @@ export default function Skip({group, topic, partition, position, close}) {
   });
   const members = group.members.length;
   const refusal = now?.position !== seen ? `The group is no longer at offset ${count(seen)}, so there is nothing to skip.`
-    : found && !found.offset ? 'It has read all records that are there.'
+    : found && !found.offset ? 'The group has consumed all records.'
     : members > 0 && `The group is running, with ${plural(members, 'member')} whose commits would undo this. Stop its consumers, skip the record here, then start them again.`;
   return html`<${Dialog} title=${html`Skip a record of <${Text} of=${topic} /> ${partition}`} close=${close}><form class="stack" onSubmit=${submit}>
     ${found?.record && html`<${Preview} topic=${topic} record=${found.record} /><small>This is the first record that the group has not committed. A consumer can also fail on a later one: see its log.</small>`}
-    ${found?.damaged && html`<p>The offsets ${count(found.damaged.fromOffset)} to ${count(found.offset)} are damaged, and are skipped together.</p>`}
-    ${found?.offset && html`<p><strong>The group <${Text} of=${group.name} /> will never read it</strong>, and goes on at offset ${count(String(BigInt(found.offset) + 1n))}.
-      ${found.record && found.offset !== seen && ` From its position ${count(seen)} up to it, no committed record exists.`} The record stays in the topic. Other partitions and groups do not move.</p>`}
+    ${found?.damaged && html`<p>The offsets ${count(found.damaged.fromOffset)} to ${count(found.offset)} are corrupt, and are skipped together.</p>`}
+    ${found?.offset && html`<p><strong>The group <${Text} of=${group.name} /> will never read it</strong>, and continues at offset ${count(String(BigInt(found.offset) + 1n))}.
+      ${found.record && found.offset !== seen && ` From its committed offset ${count(seen)} up to it, no committed record exists.`} The record stays in the topic. Other partitions and groups do not move.</p>`}
     <p class="note" role="status">${refusal}</p><${Failed} error=${error || unread} />
     <p class="actions"><button class="main danger" disabled=${!found || Boolean(refusal)}>Skip the record</button></p></form><//>`;
 }

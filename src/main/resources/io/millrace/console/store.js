@@ -9,7 +9,7 @@ const COLUMNS = [
   ['Leader', '', (n) => `Node ${n.nodeId}`],
   ['Stored', 'num p2', (n) => bytes(n.remote.storedBytes)],
   ['Not uploaded', 'num', (n) => bytes(n.remote.uploadLagBytes)],
-  ['Waiting for', 'num', (n) => duration(n.remote.uploadLagMs)],
+  ['Upload lag', 'num', (n) => duration(n.remote.uploadLagMs)],
   ['Disk full in', 'num', (n) => duration(n.remote.diskFullInMs)],
 ];
 

@@ -12,7 +12,7 @@ import {Timeline} from './timeline.js';
 function Near({name}) {
   const part = name.split(/[._-]/).sort((a, b) => b.length - a.length)[0];
   const {answer} = useTopics({search: part, limit: 3, internal: true});
-  return answer?.count > 0 && html`<p>Names like it: ${answer.topics.map((t, i) => html`${i > 0 && ', '}<${TopicLink} name=${t.name} />`)}</p>`;
+  return answer?.count > 0 && html`<p>Similar names: ${answer.topics.map((t, i) => html`${i > 0 && ', '}<${TopicLink} name=${t.name} />`)}</p>`;
 }
 
 export default function Topic({name, tab = 'records', query, turn}) {
@@ -26,7 +26,7 @@ export default function Topic({name, tab = 'records', query, turn}) {
   return html`
     <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>${t.mirror ? html`<p class="soft">A read-only mirror of <${Text} of=${t.mirror.sourceTopic} />${t.mirror.source && html` at <${Text} of=${t.mirror.source} />`}, by the link <a href=${linkAddress(t.mirror.link)}><${Text} of=${t.mirror.link} /></a>: <${Warn} when=${t.mirror.state !== 'copying'}>${t.mirror.state}<//>.</p>`
       : html`<button onClick=${() => setLike({})}>Write a record</button>`}</div>
-    <${Facts} facts=${[['Records', recordCount(t)], ['Records/s', short(t.recordsInPerSecond)], ['Bytes/s', bytes(t.bytesInPerSecond)], ['Size', bytes(t.sizeBytes)], ['Kept', kept(t)], ['Partitions', `${t.partitionCount} × ${plural(replicas, 'replica')}`]]} />
+    <${Facts} facts=${[['Records', recordCount(t)], ['Records/s', short(t.recordsInPerSecond)], ['Bytes/s', bytes(t.bytesInPerSecond)], ['Size', bytes(t.sizeBytes)], ['Retention', kept(t)], ['Partitions', `${t.partitionCount} × ${plural(replicas, 'replica')}`]]} />
     <${Tabs} label="About this topic" current=${tab === 'timeline' ? 'records' : tab} tabs=${tabs.map(([id, label, rest]) => [id, label, topicAddress(name, rest)])} />
     <${Failed} error=${error} again=${again} />
     ${tab === 'records' && html`<${Records} key=${turn} topic=${t} query=${query} writeLike=${!t.mirror && setLike} />`}
@@ -58,17 +58,17 @@ function Partitions({topic, query, again}) {
   const unserved = partitions.filter((p) => p.error || (p.leader ?? null) === null);
   const blocked = partitions.filter((p) => p.blockingTransaction);
   return html`<${Chart} title="Records per second" of="topic:${topic.name}" format=${short} height=${120} />
-    <p class="soft lead">${missing.length ? html`${plural(missing.length, 'partition')} short of a replica. <a href="#/why?about=${away === undefined ? `topic+${encodeURIComponent(topic.name)}` : `node+${away}`}">Why</a>` : unserved.length === 0 && 'Every replica is in sync.'}</p>
-    ${blocked.map((p) => html`<p class="note">Readers of committed records wait in partition ${p.partition} at ${count(p.lastStableOffset)}, for the transaction <${Text} of=${p.blockingTransaction.transactionalId || `of producer ${p.blockingTransaction.producerId}`} />${p.blockingTransaction.ageMs >= 0 && `, open for ${duration(p.blockingTransaction.ageMs)}`}. ${topic.mirror ? 'Only the source can end it.' : p.blockingTransaction.transactionalId ? html`<a href="#/transactions">Abort it…</a>`
+    <p class="soft lead">${missing.length ? html`${plural(missing.length, 'partition')} under-replicated. <a href="#/why?about=${away === undefined ? `topic+${encodeURIComponent(topic.name)}` : `node+${away}`}">Why</a>` : unserved.length === 0 && 'Every replica is in sync.'}</p>
+    ${blocked.map((p) => html`<p class="note">Consumers with read_committed wait in partition ${p.partition} at ${count(p.lastStableOffset)}, for the transaction <${Text} of=${p.blockingTransaction.transactionalId || `of producer ${p.blockingTransaction.producerId}`} />${p.blockingTransaction.ageMs >= 0 && `, open for ${duration(p.blockingTransaction.ageMs)}`}. ${topic.mirror ? 'Only the source can end it.' : p.blockingTransaction.transactionalId ? html`<a href="#/transactions">Abort it…</a>`
       : html`<button class="quiet" onClick=${() => setRepair({partition: p.partition, startOffset: p.lastStableOffset})}>Abort it…</button>`}</p>`)}
-    ${unserved.slice(0, 10).map((p) => html`<p class="note">Partition ${p.partition} is not served. <a href="#/why?about=partition+${topic.name}+${p.partition}">Why</a>
+    ${unserved.slice(0, 10).map((p) => html`<p class="note">Partition ${p.partition} is offline. <a href="#/why?about=partition+${topic.name}+${p.partition}">Why</a>
       <button class="quiet" onClick=${() => setRepair({partition: p.partition})}>Accept the loss…</button></p>`)}
     ${repair && html`<${OnDemand} file="repair" topic=${topic.name} ...${repair} close=${() => { setRepair(null); again(); }} />`}
     <${Table} rows=${partitions} id=${(p) => p.partition} columns=${[
       ['Partition', 'w6', (p) => p.partition],
       ['Leader', 'w6', (p) => p.leader ?? html`<${Warn}>none<//>`],
-      ['Replicas in sync', '', (p) => html`${p.inSyncReplicas.join(', ')}${p.inSyncReplicas.length < p.replicas.length && html` <${Warn}>without ${p.replicas.filter((r) => !p.inSyncReplicas.includes(r)).join(', ')}<//>`}${p.error && html` <${Warn}>${p.error.name}<//>`}`],
-      ['First offset', 'num wide p3', (p) => count(p.startOffset)],
+      ['In-sync replicas', '', (p) => html`${p.inSyncReplicas.join(', ')}${p.inSyncReplicas.length < p.replicas.length && html` <${Warn}>without ${p.replicas.filter((r) => !p.inSyncReplicas.includes(r)).join(', ')}<//>`}${p.error && html` <${Warn}>${p.error.name}<//>`}`],
+      ['Start offset', 'num wide p3', (p) => count(p.startOffset)],
       ['End offset', 'num wide p2', (p) => count(p.endOffset)],
       ['Size', 'num p3', (p) => bytes(p.sizeBytes)],
       ['Records/s', 'num p2', (p) => rates ? short(rates[p.partition]) : ' '],

@@ -18,7 +18,7 @@ function Abort({transaction, close}) {
   };
   return html`<${Confirm} title="Abort the transaction" name="abort" label="Abort the transaction" run=${run} close=${close}>
     <p><strong>What <${Text} of=${transactionalId} /> has written in the last ${ago(startMs)} is dropped</strong>${partitions.length > 0 && html`, in <${Text} of=${topicsOf(transaction)} />`}, with the offsets that it has sent.</p>
-    <p>Readers of committed records go on. The producer's commit fails, and its application may have to be restarted.</p><//>`;
+    <p>This unblocks read_committed consumers. The producer's commit fails, and its application may have to be restarted.</p><//>`;
 }
 
 export default function Transactions() {
@@ -38,7 +38,7 @@ export default function Transactions() {
     ['Timeout', 'num p2', (t) => duration(t.timeoutMs)],
     [' ', 'num', (t) => html`<button class="quiet" aria-label="Abort ${t.transactionalId}" onClick=${() => setAborted(t)}>Abort…</button>`],
   ];
-  return html`<div class="title"><h1 tabindex="-1">Transactions</h1><p class="soft">Readers of committed records wait behind a transaction that is open.</p></div>
+  return html`<div class="title"><h1 tabindex="-1">Transactions</h1><p class="soft">An open transaction blocks read_committed consumers.</p></div>
     <${Failed} error=${error} again=${again} />
     ${problems.length > 0 && html`<section class="above" aria-label="Needs attention"><${Problems} problems=${problems} /></section>`}
     ${answer?.count === 0 && html`<p class="above">No coordinator has an open transaction that you may see.</p>`}

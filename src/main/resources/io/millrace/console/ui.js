@@ -47,17 +47,17 @@ export function useAnswer(url, everyMs = 0, ask = get) {
 export function Failed({error, again, children}) {
   if (!error) return null;
   return html`<div class="failed" role="alert">
-    <p><strong>${error.message}</strong>${error.retriable ? ' Asked again every 2 s.' : ''}</p>
-    ${/AUTHORIZATION_FAILED|^403/.test(error.name) && html`<p>You lack the right for this. An administrator can grant it under Users.</p>`}
+    <p><strong>${error.message}</strong>${error.retriable ? ' Retrying every 2 s.' : ''}</p>
+    ${/AUTHORIZATION_FAILED|^403/.test(error.name) && html`<p>You do not have permission for this. An administrator can grant it under Users.</p>`}
     ${children}
-    <p class="soft">${error.status ? `${error.status} ` : ''}${error.name}${again && !error.retriable && html` <button onClick=${again}>Ask again</button>`}</p>
+    <p class="soft">${error.status ? `${error.status} ` : ''}${error.name}${again && !error.retriable && html` <button onClick=${again}>Retry</button>`}</p>
   </div>`;
 }
 
 /** Whose figures an answer lacks; of nodes that are away the page says so itself. */
 export function Missing({nodes = [], away = []}) {
   const silent = nodes.filter((node) => !away.some((b) => b.nodeId === node && b.fenced));
-  return silent.length > 0 && html`<p class="note">Without node ${silent.join(', ')}: no answer came.</p>`;
+  return silent.length > 0 && html`<p class="note">Node ${silent.join(', ')} did not respond, so its data is missing.</p>`;
 }
 
 /** A name or text that somebody else has chosen. */
@@ -80,7 +80,7 @@ export function useLate() {
 }
 
 /** A page before its first answer: its heading alone, so that nothing jumps. */
-export const Awaited = ({title, crumb, error}) => html`<div class="title"><div>${crumb}<h1 tabindex="-1" class=${crumb ? 'name' : ''}>${crumb ? html`<${Text} of=${title} />` : title}</h1></div>${useLate() && !error && html`<p class="soft">The answer takes long.</p>`}</div>`;
+export const Awaited = ({title, crumb, error}) => html`<div class="title"><div>${crumb}<h1 tabindex="-1" class=${crumb ? 'name' : ''}>${crumb ? html`<${Text} of=${title} />` : title}</h1></div>${useLate() && !error && html`<p class="soft">Still loading.</p>`}</div>`;
 
 export const Facts = ({facts}) => html`<dl class="facts line">${facts.filter(([, value]) => value !== undefined && value !== UNKNOWN).map(([what, value]) =>
   html`<div key=${what}><dt>${what}</dt><dd>${value}</dd></div>`)}</dl>`;
@@ -150,7 +150,7 @@ export function Dialog({title, close, children, wide}) {
  */
 export function OnDemand({file, ...props}) {
   const {answer, error} = useAnswer(`./${file}.js`, 0, (url) => import(url));
-  return answer ? h(answer.default, props) : error && html`<${Dialog} title="This did not arrive" close=${props.close}><p>Load the page again when this node answers.</p><//>`;
+  return answer ? h(answer.default, props) : error && html`<${Dialog} title="This dialog failed to load" close=${props.close}><p>Reload the page when this node is reachable.</p><//>`;
 }
 
 /** What a form does when it is sent, and the error if that fails. A form that waits is not sent twice. */

@@ -65,7 +65,7 @@ function Rights({again}) {
   return html`<form class="bar" onSubmit=${(e) => { e.preventDefault(); explain(); }}>
       <label><span>May</span><input placeholder="ann" aria-label="user" required ...${field('user')} /></label>${choice('operation', OPERATIONS)}${choice('resourceType', TYPES)}
       ${acl.resourceType !== 'CLUSTER' && html`<input placeholder="flights.*" aria-label="name" required ...${field('resourceName')} />`}
-      <button class="main">Ask</button><button type="button" onClick=${change('ALLOW')}>Allow</button><button type="button" onClick=${change('DENY')}>Forbid</button></form>
+      <button class="main">Check</button><button type="button" onClick=${change('ALLOW')}>Allow</button><button type="button" onClick=${change('DENY')}>Deny</button></form>
     <p class="effect" role="status"><${Text} of=${reply.text} /></p><${Failed} error=${reply.error} />`;
 }
 
@@ -77,18 +77,18 @@ export default function Users() {
   const withdraw = (acl) => call('changeAcls', {acls: [acl], delete: true}).then(again, (e) => say(e.message));
   return html`<div class="title"><h1 tabindex="-1">Users</h1><button class="main" onClick=${() => setPassword({})}>Create a user</button></div>
     <${Failed} error=${error} />
-    ${answer.users.length === 0 ? html`<p class="empty">There is no user. With <code>security.mode=enforce</code> everybody has to log in as one.</p>` : html`<${Table} rows=${answer.users} columns=${[
+    ${answer.users.length === 0 ? html`<p class="empty">There is no user. With <code>security.mode=enforce</code> all clients must authenticate.</p>` : html`<${Table} rows=${answer.users} columns=${[
       ['User', '', (u) => html`<${Text} of=${u.name} />`],
-      ['May', 'p2', (u) => u.admin ? 'everything' : plural(answer.acls.filter((a) => a.user === u.name).length, 'ACL')],
+      ['Permissions', 'p2', (u) => u.admin ? 'everything' : plural(answer.acls.filter((a) => a.user === u.name).length, 'ACL')],
       ['', 'num', (u) => html`<button class="quiet" onClick=${() => setPassword({user: u})}>Password…</button>`],
       [' ', 'num', (u) => html`<button class="quiet" onClick=${() => setRemove(u)}>Delete…</button>`],
     ]} />`}
-    <section class="rights"><h2>Rights</h2><${Rights} again=${again} />
+    <section class="rights"><h2>Permissions (ACLs)</h2><${Rights} again=${again} />
       ${answer.acls.length > 0 && html`<${Table} rows=${answer.acls} id=${inWords} columns=${[
         ['ACLs', '', (a) => html`<${Warn} when=${a.permission === 'DENY'}><${Text} of=${inWords(a)} /><//>`],
         [' ', 'num', (a) => html`<button class="quiet" aria-label="Remove: ${inWords(a)}" onClick=${() => withdraw(a)}>Remove</button>`],
       ]} />`}</section>
     ${password && html`<${Password} user=${password.user} close=${() => { setPassword(null); again(); }} />`}
     ${remove && html`<${Confirm} title="Delete the user" name=${remove.name} label="Delete the user" close=${() => { setRemove(null); again(); }} run=${() => call('deleteUser', {name: remove.name})}>
-      <p><strong>Its connections are closed.</strong> ACLs that name it stay.</p><//>`}`;
+      <p><strong>Its connections are closed.</strong> Its ACLs are kept.</p><//>`}`;
 }

@@ -82,12 +82,12 @@ function aboutValue(value, shown) {
     return shown.schemaId && !isEncodable(shown) ? 'Written as it is stored. The console cannot encode an edited value of this kind.' : 'Written as it is stored.';
   }
   if (value.as === 'schema') return `Checked and encoded with ${isEncodable(shown) ? `schema ${shown.schemaId}` : 'the latest schema of the topic'}.`;
-  if (value.as === 'base64') return 'Written as the bytes that it stands for.';
+  if (value.as === 'base64') return 'Decoded from Base64 and written as bytes.';
   try {
     JSON.parse(value.text);
-    return 'JSON, written byte for byte as it stands, without a schema.';
+    return 'JSON, written byte for byte, without a schema.';
   } catch {
-    return /^\s*[{[]/.test(value.text) ? 'Begins like JSON, but is none. It would be written as text.' : value.text ? 'Text.' : 'An empty text.';
+    return /^\s*[{[]/.test(value.text) ? 'Not valid JSON. It would be written as text.' : value.text ? 'Text.' : 'An empty string.';
   }
 }
 
@@ -126,9 +126,9 @@ function WriteForm({name, partitions, stored, shown, close}) {
       <${FormChoice} label="Key is" part=${key} set=${setKey} offered=${['text', 'base64']} /></div>
     <div class="two"><label><span>Partition</span><select value=${partition} onChange=${typing(setPartition)}><option value="">by its key</option>${Array.from({length: partitions}, (_, p) => html`<option value=${p}>${p}</option>`)}</select></label>
       <${FormChoice} label="Value is" part=${value} set=${setValue} offered=${Object.keys(FORMS).filter((as) => as !== 'schema' || !shown.schemaId || isEncodable(shown))} /></div>
-    <label><span>Value</span><textarea rows="7" value=${value.text} disabled=${deletes} onInput=${typing((text) => setValue({...value, text}))} spellcheck="false"></textarea><small>${deletes ? 'None: whoever keeps the newest record of each key deletes this one.' : aboutValue(value, shown)}</small></label>
+    <label><span>Value</span><textarea rows="7" value=${value.text} disabled=${deletes} onInput=${typing((text) => setValue({...value, text}))} spellcheck="false"></textarea><small>${deletes ? 'A tombstone: compacted topics and tables delete this key.' : aboutValue(value, shown)}</small></label>
     <label class="check"><input type="checkbox" checked=${deletes} onChange=${() => setDeletes(!deletes)} />No value, to delete the key</label>
-    <label><span>Headers, one a line</span><textarea rows="2" value=${lines} placeholder="source: console" onInput=${typing(setLines)} spellcheck="false"></textarea></label>
+    <label><span>Headers, one per line</span><textarea rows="2" value=${lines} placeholder="source: console" onInput=${typing(setLines)} spellcheck="false"></textarea></label>
     ${all.filter((header) => !isLine(header)).map((header) => html`<label class="check"><input type="checkbox" checked=${!dropped.includes(header)} onChange=${() => toggle(header)} /><div>Keep the header <code><${Text} of=${header.name} /></code> as it is stored</div></label>`)}
     <${Failed} error=${error} /><p class="actions"><button class="main">Write</button></p></form><//>`;
 }

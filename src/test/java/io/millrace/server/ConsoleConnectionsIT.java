@@ -39,7 +39,7 @@ final class ConsoleConnectionsIT {
       console.fill("dialog input", "rooms");
       console.fill("dialog select", "table");
       console.click("Create");
-      page.awaitText("newest of each key");
+      page.awaitText("latest of each key");
       assertThat(page.eval(OPEN_PAGE.formatted(ticket(broker, "a"), ticket(broker, "b"))))
           .isEqualTo("second undefined");
 

@@ -30,16 +30,16 @@ class ConsoleIT {
   /** The pages by their addresses, and a text that each shows when it is complete. */
   private static final List<List<String>> PAGES =
       List.of(
-          List.of("#/", "Groups furthest behind"),
+          List.of("#/", "Highest consumer lag"),
           List.of("#/topics", "orders.v2"),
-          List.of("#/topics/flights", "All that come"),
+          List.of("#/topics/flights", "Showing all new records"),
           List.of("#/topics/flights/records?from=earliest&open=0:0", "Write one like it"),
           List.of("#/topics/flights/partitions", "Every replica is in sync"),
           List.of("#/topics/flights/groups", "delays"),
           List.of("#/topics/flights/settings", "retention.ms"),
           List.of("#/groups", "delays"),
-          List.of("#/groups/delays", "Move its positions"),
-          List.of("#/groups/delays/members", "No member is there"),
+          List.of("#/groups/delays", "Reset offsets"),
+          List.of("#/groups/delays/members", "no active members"),
           List.of("#/nodes", "It is ready"),
           List.of("#/why?about=group+delays", "What to do"),
           List.of("#/transactions", "No coordinator has an open transaction"),
@@ -48,7 +48,7 @@ class ConsoleIT {
           List.of("#/users", "Create a user"),
           List.of("#/quotas", "There is no quota"),
           List.of("#/config", "topic.defaults.retention.ms"),
-          List.of("#/nowhere", "There is no such page"));
+          List.of("#/nowhere", "Page not found"));
 
   @TempDir private static Path data;
   @TempDir private static Path profile;
@@ -217,7 +217,7 @@ class ConsoleIT {
       console.visit("#/groups/boarding");
       page.awaitText("40 records in seats");
       assertThat((String) page.eval("document.querySelector('.facts').textContent"))
-          .contains("Unread40Behind a transaction25");
+          .contains("Lag40Blocked by a transaction25");
       console.visit("#/groups");
       var unused =
           page.await(
@@ -269,16 +269,16 @@ class ConsoleIT {
     unused = page.await("document.querySelector('td a')");
     tabTo("td a");
     page.press("Enter");
-    page.awaitText("Move its positions");
+    page.awaitText("Reset offsets");
     tabTo(".actions button");
     page.press("Enter");
     unused = page.await("document.querySelector('dialog .plan td')");
     tabTo("label:nth-child(2) select");
     page.press("ArrowDown", "ArrowDown");
-    page.awaitText("2 records would never be read");
+    page.awaitText("2 records would be skipped");
     tabTo("button.main");
     page.press("Enter");
-    page.awaitText("2 positions moved");
+    page.awaitText("2 offsets reset");
 
     // then: back is where one came from
     unused = page.eval("history.back()");
@@ -378,11 +378,11 @@ class ConsoleIT {
   void shouldGoOnAfterARestart() throws Exception {
     // given
     console.visit("#/topics/flights");
-    page.awaitText("All that come");
+    page.awaitText("Showing all new records");
 
     // when
     broker.close();
-    page.awaitText("This node has not answered since");
+    page.awaitText("This node has not responded since");
     broker.start();
     broker.post(
         "/v1/topics/flights/records", "[{\"value\":\"first after it\"},{\"value\":\"second\"}]");
@@ -391,7 +391,7 @@ class ConsoleIT {
     page.awaitText("first after it");
     page.awaitText("second");
     var unused = page.await("!document.querySelector('.lost-line')");
-    page.awaitText("This node answers again");
+    page.awaitText("Reconnected after");
   }
 
   /** What a page of another application can do with a ticket. */

@@ -138,7 +138,7 @@ class ConsoleLinksIT {
     assertThat(broker.send("PATCH", "/v1/links/old", quick).statusCode()).isEqualTo(200);
 
     visitLink(link -> !link.getString("cause").isEmpty());
-    assertThat(console.text(".note")).contains("would log in without TLS");
+    assertThat(console.text(".note")).contains("would authenticate without TLS");
     assertThat(console.text(".facts")).as("no lag is known").endsWith("Statecopying");
     console.click("Change…");
     console.click("insecure.allow");
@@ -161,7 +161,7 @@ class ConsoleLinksIT {
         .doesNotContain("Delete…");
     console.click("Pause");
     console.click("Resume");
-    page.awaitText("Copying goes on");
+    page.awaitText("Mirroring has resumed");
   }
 
   private static void showMirror() throws Exception {
@@ -170,7 +170,7 @@ class ConsoleLinksIT {
     page.awaitText("Partition 0, offset 2");
     assertThat(console.text("main"))
         .contains(origin + ", by the link old: copying")
-        .doesNotContain("Write", "Kept");
+        .doesNotContain("Write", "Retention");
     console.assertUsable("a mirror");
     console.visit("#/topics/east.orders/settings");
     page.awaitText("Delete the topic");
@@ -225,12 +225,13 @@ class ConsoleLinksIT {
     console.assertUsable("a comparison");
     try (KafkaProducer<String, String> open = source.openTransaction("shop", "orders", 1)) {
       console.click("Promote…");
-      assertThat(console.text("dialog strong")).contains("copying ends for good, and east.orders");
+      assertThat(console.text("dialog strong"))
+          .contains("mirroring stops permanently, and east.orders");
       console.assertUsable("promote");
       console.confirm("old", "Promote");
       visitLink(link -> link.getString("waitsFor").contains("transaction"));
       page.awaitText("The promotion waits: east.orders-0: a transaction is open");
-      page.awaitText("Call the promotion off");
+      page.awaitText("Cancel the promotion");
       console.assertUsable("a promotion waits");
       console.visit("#/topics/east.orders/partitions");
       page.awaitText("Only the source can end it");

@@ -83,7 +83,7 @@ class ConsoleTasksIT {
   @BeforeEach
   void forgetRefusals() {
     console.visit("#/nowhere");
-    page.awaitText("There is no such page");
+    page.awaitText("Page not found");
     // The browser reports each answer of 400 and more.
     var unused = page.errors();
   }
@@ -163,7 +163,7 @@ class ConsoleTasksIT {
     console.fill("dialog input", "senders");
     console.click("Purge all records");
     page.awaitText("7 records purged.");
-    page.awaitText("No record is unfinished.");
+    page.awaitText("No unfinished records.");
   }
 
   @Test
@@ -260,7 +260,7 @@ class ConsoleTasksIT {
     // then
     assertThat(console.text("td.value")).isEqualTo(DIGITS);
     assertThat(console.text("td.rkey")).hasSize(401).endsWith("…");
-    page.awaitText("Holds still while you are in the list");
+    page.awaitText("Paused while you are in the list");
     page.send("Input.dispatchMouseEvent", JsonObject.of("type", "mouseMoved", "x", 0, "y", 0));
     console.visit("#/topics/digits/records?from=earliest");
     page.awaitText("1 record");
@@ -323,7 +323,7 @@ class ConsoleTasksIT {
     console.click("Newer");
 
     // then
-    page.awaitText("No newer record has that");
+    page.awaitText("No newer record matches");
     assertThat(older).containsExactlyInAnyOrderElementsOf(hits);
     assertThat(newer).hasSize(121).containsAll(hits).contains("hit-later");
   }
@@ -502,7 +502,7 @@ class ConsoleTasksIT {
 
     // when
     console.visit("#/groups/boards?skip=gates:0:0");
-    page.awaitText("goes on at offset 5");
+    page.awaitText("continues at offset 5");
     console.click("Skip the record");
 
     // then
@@ -605,7 +605,7 @@ class ConsoleTasksIT {
     console.click("Register");
     console.click("Try a new version");
     console.fill("textarea", USER.formatted(",{\"name\":\"age\",\"type\":\"int\",\"default\":0}"));
-    console.click("Would it fit?");
+    console.click("Check compatibility");
     console.click("Register it");
     page.awaitText("Delete version 2");
     console.fill("[aria-label='Compare with']", "1");
@@ -669,7 +669,7 @@ class ConsoleTasksIT {
     console.fill("[name=user]", "ann");
     console.fill("[name=clientId]", "*");
     console.fill("[name=value]", "1000000");
-    page.awaitText("user ann with each client id may write 1.00 MB a second");
+    page.awaitText("user ann with each client id may write 1.00 MB per second");
     console.assertUsable("quota");
 
     // when
@@ -677,12 +677,12 @@ class ConsoleTasksIT {
     console.awaitNoDialog();
     console.click("Change producer_byte_rate of user ann with each client id");
     console.fill("[name=value]", "2000");
-    page.awaitText("So far it may write 1.00 MB");
+    page.awaitText("Currently it may write 1.00 MB");
     console.click("Set");
     console.awaitNoDialog();
 
     // then
-    page.awaitText("write 2.00 kB a second");
+    page.awaitText("write 2.00 kB per second");
     console.assertUsable("quotas");
     console.click("Remove producer_byte_rate of user ann with each client id");
     console.click("Remove the quota");
@@ -731,7 +731,7 @@ class ConsoleTasksIT {
     page.awaitText("is lost.");
     unused = page.errors();
     console.assertUsable("loss");
-    console.confirm("__transaction_state", "Give up the records");
+    console.confirm("__transaction_state", "Accept data loss");
     page.awaitText("The loss is accepted");
     console.visit("#/topics/taxes/partitions");
     console.click("Abort it…");
@@ -781,14 +781,14 @@ class ConsoleTasksIT {
     console.logIn("guest", "a secret of guest");
     console.visit("#/quotas");
     page.awaitText("may not DESCRIBE_CONFIGS cluster");
-    page.awaitText("You lack the right for this");
+    page.awaitText("You do not have permission for this");
     console.visit("#/schemas");
     console.click("Register a schema");
     console.fill("[name=subject]", "crew-value");
     console.fill("dialog textarea", "\"string\"");
     console.click("Register");
     assertThat(console.text("dialog .failed"))
-        .contains("may not WRITE topic 'crew'", "You lack the right");
+        .contains("may not WRITE topic 'crew'", "You do not have permission");
     var unused = page.errors();
     console.assertUsable("refused");
   }
