@@ -1,23 +1,23 @@
 # docs/kubernetes.md explains these values.
 image:
   repository: millrace
-  # Empty for the chart's version.
+  # Defaults to the chart's version.
   tag: ""
-  # The name of a Secret for a private registry.
+  # An image pull Secret for a private registry.
   pullSecret: ""
   pullPolicy: ""
-  # Such as sha256:..., which wins over the tag.
+  # An image digest (sha256:...), which overrides the tag.
   digest: ""
 
-# Objects are named RELEASE-nameOverride, or fullnameOverride, or else RELEASE. Set one in a subchart. Only for a new cluster.
+# Objects are named RELEASE-nameOverride, or fullnameOverride, or else RELEASE. Set one in a subchart. Cannot change after installation.
 nameOverride: ""
 fullnameOverride: ""
 
-# A lower number is refused until the nodes that would go are drained.
+# The number of nodes. To scale down, first drain the nodes that will be removed.
 nodes: 3
 clusterDomain: cluster.local
 
-# Of each node. docs/kubernetes.md has the steps to change them.
+# The persistent volume of each node. To change it later, follow docs/kubernetes.md.
 storage:
   size: 20Gi
   className: ""
@@ -32,18 +32,18 @@ serviceAccountName: ""
 priorityClassName: ""
 # automountServiceAccountToken: false
 
-# Of all objects and pods.
+# Extra labels and annotations for all objects, and for pods.
 commonLabels: {}
 commonAnnotations: {}
 podLabels: {}
 podAnnotations: {}
 
-# Each of these replaces the chart's own: user 999, a read-only root, and a preference for one pod on a machine.
+# These replace the defaults: user 999, a read-only root file system, and preferred pod anti-affinity.
 podSecurityContext: {}
 containerSecurityContext: {}
 affinity: {}
 
-# Added to the pods of nodes, in Kubernetes' format.
+# Added to the nodes' pod spec, in Kubernetes' format.
 topologySpreadConstraints: []
 extraEnv: []
 extraEnvFrom: []
@@ -58,9 +58,9 @@ jobs:
   resources: {}
 
 upgrade:
-  # The time that an upgrade waits for a healthy cluster before it fails.
+  # How long a rolling upgrade waits for a healthy cluster before it fails.
   waitSeconds: 120
-  # Upgrades although a node is down or out of sync.
+  # Upgrade even if a node is down or out of sync.
   repair: false
 
 disruptionBudget:
@@ -69,7 +69,7 @@ disruptionBudget:
 
 networkPolicy:
   enabled: true
-  # The peers that may use the clients' ports, as in a policy's "from"; empty for all.
+  # Peers allowed to reach the client ports, as in a NetworkPolicy's "from". Empty allows all.
   clients: []
 
 service:
@@ -86,54 +86,54 @@ ingress:
   trustedProxies: []
 
 links:
-  # A Secret with the files that links name, mounted at /etc/millrace/links.
+  # A Secret with the client properties files of links, mounted at /etc/millrace/links.
   secret: ""
 
-# Settings of every node, such as log.retention.hours: 72.
+# Broker settings for all nodes, such as log.retention.hours: 72.
 settings: {}
-# Values that keep or protect records, and that an upgrade may take away, such as logins.secret or log.retention.hours.
+# Confirms that an upgrade may remove these retention or security values, such as logins.secret or log.retention.hours.
 remove: []
 
 tls:
-  # A Secret with tls.crt, tls.key and ca.crt, which turns on TLS for all clients.
+  # A Secret with tls.crt, tls.key and ca.crt. Enables TLS for all clients.
   secret: ""
-  # A Secret with ca.crt, and 0.crt, 0.key and so on for each pod, for TLS between the nodes. Only for a new cluster.
+  # A Secret with ca.crt, and 0.crt, 0.key and so on for each pod. Enables mTLS between nodes. Only for a new cluster.
   nodesSecret: ""
-  # A Secret with tls.crt and tls.key, for the clients that ask for one of its names.
+  # A Secret with tls.crt and tls.key, served to clients that request one of its names (SNI).
   externalSecret: ""
 
 logins:
-  # A Secret of passwords, which makes clients log in. Its key "admin" is the administrator's.
+  # A Secret of passwords. Enables authentication. The key "admin" holds the administrator's password.
   secret: ""
 
 objectStore:
-  # Such as s3://bucket/prefix.
+  # The location for tiered storage and backups, such as s3://bucket/prefix.
   url: ""
   region: us-east-1
-  # For stores other than AWS.
+  # The URL of an S3-compatible store other than AWS.
   endpoint: ""
-  # A Secret whose key "credentials" has AWS's format; empty for the role of the pod.
+  # A Secret whose key "credentials" is an AWS credentials file. Empty uses the pod's IAM role.
   secret: ""
 
 external:
   # Gives each pod a load balancer, which clients reach as POD.DOMAIN.
   domain: ""
   annotations: {}
-  # Uses node ports in place of load balancers: this one for pod 0, and so on. A multiple of 10.
+  # Uses NodePorts instead of load balancers, starting with this port for pod 0. Must be a multiple of 10.
   firstNodePort: 0
-  # Allows that, an Ingress or another type of Service without TLS and log-ins.
+  # Allows external access, an Ingress or another Service type without TLS and authentication.
   insecure: false
 
-# Spreads the pods over zones, and makes each zone a rack.
+# Rack awareness: spreads the pods over zones, and makes each zone a rack.
 racksFromZones: false
 
 serviceMonitor:
   enabled: false
   labels: {}
-  # With log-ins: a Secret with username and password.
+  # A Secret with username and password, if authentication is enabled.
   secret: ""
 
-# The text of a file for "millrace apply": --set-file apply=cluster.yaml
+# The contents of a file for "millrace apply": --set-file apply=cluster.yaml
 apply: ""
-# Such as --prune or --allow-deletion.
+# Options for "millrace apply", such as --prune or --allow-deletion.
 applyOptions: []

@@ -17,7 +17,7 @@ tests:
           - exp_labels: {severity: warning, group: late, topic: t}
             exp_annotations:
               summary: Group late is 20m 0s behind in t
-              description: "'millrace why' names the cause. Delete groups that nobody uses, and exempt those that read only from time to time."
+              description: "'millrace why' shows the cause of the consumer lag. Delete unused groups, and exempt those that run only occasionally."
 
   - name: a transaction does not end, while others follow each other
     interval: 1m

@@ -5,7 +5,7 @@
 {{- fail "ingress.host would expose all records: set logins.secret, or accept the risk with external.insecure=true" }}
 {{- end }}
 {{- if and $.Values.logins.secret (not (or $.Values.tls.secret .trustedProxies (hasKey (default dict $.Values.settings) "http.trusted.proxies"))) }}
-{{- fail "nobody could log in through the Ingress: list the addresses of its controller in ingress.trustedProxies, or set tls.secret" }}
+{{- fail "no client could authenticate through the Ingress: list the addresses of its controller in ingress.trustedProxies, or set tls.secret" }}
 {{- end -}}
 apiVersion: networking.k8s.io/v1
 kind: Ingress

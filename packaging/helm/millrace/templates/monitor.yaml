@@ -1,7 +1,7 @@
 {{- if .Values.serviceMonitor.enabled }}
 {{- $name := include "millrace.name" . }}
 {{- if and .Values.logins.secret (not (and .Values.tls.secret .Values.serviceMonitor.secret)) }}
-{{- fail "with logins.secret, Prometheus must log in over TLS: set serviceMonitor.secret and tls.secret" }}
+{{- fail "with logins.secret, Prometheus must authenticate over TLS: set serviceMonitor.secret and tls.secret" }}
 {{- end -}}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
