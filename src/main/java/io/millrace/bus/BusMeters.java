@@ -48,9 +48,9 @@ public final class BusMeters {
   private static Metrics.Timer roundTrip(Metrics metrics, String service) {
     return metrics.timer(
         "millrace.bus.peer.round.trip",
-        "Time from a request to another node to its first reply. For appends with acks=all this"
-            + " includes replication; for replica fetches it excludes the leader's wait for new"
-            + " records.",
+        "Latency of requests to other nodes, until the first reply. For appends with acks=all"
+            + " this includes replication; for replica fetches it excludes the leader's wait for"
+            + " new records.",
         "service",
         service);
   }
@@ -58,8 +58,8 @@ public final class BusMeters {
   private static Metrics.Counter refused(Metrics metrics, String reason) {
     return metrics.counter(
         "millrace.bus.peer.refused",
-        "Messages to other nodes that were refused, counting each attempt: too many bytes in flight"
-            + " to the node, or its address is unknown.",
+        "Messages to other nodes that were rejected, counting each attempt: too many bytes in"
+            + " flight to the node, or its address is unknown.",
         "reason",
         reason);
   }

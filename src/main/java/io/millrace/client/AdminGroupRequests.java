@@ -119,7 +119,7 @@ final class AdminGroupRequests {
       if (error != ErrorCode.NONE) {
         String reason =
             each.getErrorMessage().isEmpty() ? error.sentence() : each.getErrorMessage();
-        throw new StreamException(error, "the position in " + partition + ": " + reason);
+        throw new StreamException(error, "the committed offset in " + partition + ": " + reason);
       }
       taken.put(
           partition,

@@ -43,8 +43,8 @@ final class BlockingCalls {
   static void requireMayBlock(boolean onOwnLoop) {
     if (onOwnLoop) {
       throw new IllegalStateException(
-          "a blocking call on the client's own event loop would wait for itself for ever; use the"
-              + " reactive client there");
+          "a blocking call on the client's own event loop would deadlock; use the reactive"
+              + " client there");
     }
   }
 

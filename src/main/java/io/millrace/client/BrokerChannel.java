@@ -236,7 +236,7 @@ final class BrokerChannel {
       refused(
           new StreamException(
               ErrorCode.AUTHENTICATION_FAILED,
-              "the broker did not let the client log in: upgrade it, or remove the sasl settings"));
+              "the broker did not offer authentication: upgrade it, or remove the sasl settings"));
     } else {
       failures = 0;
       wasAccepted = true;
@@ -272,7 +272,7 @@ final class BrokerChannel {
         && !settings.get(ClientSettings.SASL_TOKEN).isEmpty()) {
       connection.onLockedOut(refusal);
     } else if (wasAccepted) {
-      LOG.warn("Cannot log in any more, and keeps trying: {}", refusal.getMessage());
+      LOG.warn("Authentication is failing, retrying: {}", refusal.getMessage());
     }
     wasAccepted = false;
   }

@@ -29,7 +29,8 @@ interface ClientLogin {
             .toList();
     if (given.size() > 1) {
       throw ClientSettings.contradiction(
-          "%s and %s are both set; a client logs in one way".formatted(given.get(0), given.get(1)));
+          "%s and %s are both set; choose one authentication method"
+              .formatted(given.get(0), given.get(1)));
     } else if (given.isEmpty()) {
       return null;
     }

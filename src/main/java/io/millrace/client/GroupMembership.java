@@ -227,7 +227,7 @@ final class GroupMembership {
         ? Future.failedFuture(
             new StreamException(
                 ErrorCode.INVALID_REQUEST,
-                "the consumer commits positions by itself: set enable.auto.commit to false"))
+                "the consumer commits offsets automatically: set enable.auto.commit to false"))
         : Future.succeededFuture(positions());
   }
 

@@ -107,7 +107,7 @@ final class OffsetCommitter {
         .onFailure(
             cause -> {
               committed.keySet().removeAll(changes.keySet());
-              LOG.info("Positions were not committed: {}", ClientExceptions.reason(cause));
+              LOG.info("Offsets were not committed: {}", ClientExceptions.reason(cause));
             })
         .mapEmpty();
   }
@@ -135,8 +135,8 @@ final class OffsetCommitter {
       return Future.failedFuture(
           new StreamException(
               ErrorCode.CONNECTION_LOST,
-              "the consumer is no member of its group at the moment, so nothing is committed; its"
-                  + " partitions are delivered again from the positions before"));
+              "the consumer is not currently a member of its group, so nothing is committed; its"
+                  + " partitions are redelivered from the last committed offsets"));
     }
     if (positions.isEmpty()) {
       return Future.succeededFuture(Map.of());

@@ -83,7 +83,7 @@ final class PreparedTransaction {
     } else if (listEntries() > DecodeLimits.DEFAULT.maxItems()) {
       return new StreamException(
           ErrorCode.LIMIT_EXCEEDED,
-          "the %s has %d records, headers and positions, a broker accepts %d in one%s"
+          "the %s has %d records, headers and offsets, a broker accepts %d in one%s"
               .formatted(what, listEntries(), DecodeLimits.DEFAULT.maxItems(), advice));
     }
     return null;

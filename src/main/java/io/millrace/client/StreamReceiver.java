@@ -107,7 +107,7 @@ final class StreamReceiver {
       chunk = joiner.add(message);
     } catch (StreamException e) {
       delivery.onFailure(e);
-      connection.reset("what was received is damaged: " + e.getMessage());
+      connection.reset("the received data is corrupt: " + e.getMessage());
       return;
     }
     if (chunk != null && seeks.moves(chunk.topicPartition())) {

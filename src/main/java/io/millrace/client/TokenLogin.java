@@ -78,7 +78,7 @@ final class TokenLogin implements ClientLogin {
       expires = false; // Until the broker has answered.
       return message(token);
     } catch (StreamException e) {
-      LOG.warn("Cannot renew the log-in yet: {}", e.getMessage());
+      LOG.warn("Cannot re-authenticate yet: {}", e.getMessage());
       return null;
     }
   }

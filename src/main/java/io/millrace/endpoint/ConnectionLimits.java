@@ -92,7 +92,7 @@ public final class ConnectionLimits {
     }
     if (unknown >= maxUnknown) {
       throw refused(
-          "this server has " + unknown + " connections open that have not logged in",
+          "this server has " + unknown + " connections open that have not authenticated",
           maxUnknown,
           "half of " + totalLimit);
     }

@@ -58,7 +58,10 @@ public abstract class FrameListener extends ListenerVerticle {
         services
             .metrics()
             .counter(
-                "connections.refused", "Connections beyond a limit.", "listener", listener.title());
+                "connections.refused",
+                "Connections rejected because of a limit.",
+                "listener",
+                listener.title());
   }
 
   /** Creates what the connections share; called on the event loop before the first of them. */

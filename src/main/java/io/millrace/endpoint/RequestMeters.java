@@ -37,7 +37,7 @@ public final class RequestMeters {
       this.durations =
           metrics.histogram(
               "millrace.request.duration.seconds",
-              "Time from the start of a request to its answer, with the waits that it asks for.",
+              "Request latency, including any wait that the request asks for.",
               "listener",
               listener,
               "api",
@@ -57,7 +57,7 @@ public final class RequestMeters {
     private Metrics.Counter counter(String error) {
       return metrics.counter(
           "millrace.request.errors",
-          "Requests that were answered with an error, by the first error of each.",
+          "Failed requests, by their first error.",
           "listener",
           listener,
           "api",

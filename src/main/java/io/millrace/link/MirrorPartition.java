@@ -309,7 +309,8 @@ public final class MirrorPartition {
 
   private StreamException notAtSource(CheckingDivergence doubt) {
     return MirrorWriter.stop(
-        "offsets %s to %s here are not in the source's log, which has lost them or has another history; only this cluster may have them"
+        ("offsets %s to %s here are not in the source's log, which has lost them or has diverged;"
+                + " only this cluster may have them")
             .formatted(doubt.fromOffset(), log.endOffset() - 1));
   }
 
@@ -452,7 +453,8 @@ public final class MirrorPartition {
       }
       if (base < log.endOffset() && !MirrorBatches.isHole(batch)) {
         throw MirrorWriter.stop(
-            "the source's batch at offset %s reaches past the end here, %s: it has another history"
+            ("the source's batch at offset %s reaches past the end here, %s: the logs have"
+                    + " diverged")
                 .formatted(base, log.endOffset()));
       }
       if (!writer.fillTo(base, BatchHeader.maxTimestampMs(batch, 0))) {

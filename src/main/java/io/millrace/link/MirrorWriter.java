@@ -72,7 +72,7 @@ final class MirrorWriter {
   boolean fillTo(long offset, long timestampMs) {
     if (offset - log.endOffset() > MAX_HOLE) {
       throw stop(
-          "the source goes on at offset %s, more than 2^42 after %s"
+          "the source continues at offset %s, more than 2^42 after %s"
               .formatted(offset, log.endOffset()));
     }
     for (int i = 0; i < HOLES_AT_ONCE && log.endOffset() < offset; i++) {

@@ -58,9 +58,11 @@ final class MissedDeletions {
   }
 
   static String reason(long behindMs) {
-    return ("it was behind for %s ms, longer than delete.retention.ms here, so the source may have compacted deletions away that it has not seen;"
-            + " save any records that only this cluster has, as after a failover, and delete the topic here to copy it anew;"
-            + " to go on all the same, override that setting with a larger one, and resume the topic if it has stopped")
+    return ("it was behind for %s ms, longer than delete.retention.ms here, so the source may have"
+            + " compacted deletions away that it has not seen; save any records that only this"
+            + " cluster has, as after a failover, and delete the topic here to copy it again; to"
+            + " continue anyway, override that setting with a larger one, and resume the topic if"
+            + " it has stopped")
         .formatted(behindMs);
   }
 }

@@ -33,7 +33,7 @@ public final class AtomicFile {
       long size = file.size();
       if (size > maxBytes) {
         throw new IOException(
-            "%s has %s bytes, expected at most %s; the file is damaged"
+            "%s has %s bytes, expected at most %s; the file is corrupt"
                 .formatted(path, size, maxBytes));
       }
       ByteBuffer bytes = ByteBuffer.allocate((int) size);

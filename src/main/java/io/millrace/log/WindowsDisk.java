@@ -242,7 +242,7 @@ final class WindowsDisk implements Disk {
       ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(count, TRANSFER_BYTES));
       if (read(bytes, position) == 0 && count > 0) {
         // A sender takes 0 for a full socket, and would try without end.
-        throw new EOFException("the file was cut at or before byte " + position);
+        throw new EOFException("the file was truncated at or before byte " + position);
       }
       return target.write(bytes.flip());
     }

@@ -206,7 +206,7 @@ public final class BrokerSupervisor {
   private static StreamException openBroker(BrokerImage broker) {
     return new StreamException(
         ErrorCode.POLICY_VIOLATION,
-        "the cluster requires clients to log in: start node "
+        "the cluster requires clients to authenticate: start node "
             + broker.id()
             + " with security.mode=enforce, or run 'millrace cluster require-login --cancel'");
   }

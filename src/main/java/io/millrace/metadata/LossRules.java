@@ -170,7 +170,7 @@ final class LossRules {
 
   private String consequence() {
     if (copyingMirror().isPresent()) {
-      return " The mirror stops: delete the topic to copy it anew, or fail it over.";
+      return " The mirror stops: delete the topic to copy it again, or fail it over.";
     }
     if (image.tiers().hasPointers(topic)) {
       return " Unless the topic is compacted, uploaded records are still read from the object store.";

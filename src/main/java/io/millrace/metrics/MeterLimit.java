@@ -42,7 +42,7 @@ final class MeterLimit implements MeterFilter {
   CounterSnapshot refusals() {
     return CounterSnapshot.builder()
         .name("millrace_metrics_refused")
-        .help("Attempts to make a meter that metrics.max.meters has refused.")
+        .help("Meters that were not created because of metrics.max.meters.")
         .dataPoint(CounterDataPointSnapshot.builder().value(refused.doubleValue()).build())
         .build();
   }

@@ -275,7 +275,7 @@ public final class StateMemory {
         this::usedBytes);
     metrics.gauge(
         "millrace.state.memory.limit.bytes",
-        "The smallest state.memory.bytes of all nodes; beyond it new state is refused.",
+        "The smallest state.memory.bytes of all nodes; beyond it new state is rejected.",
         this::limitBytes);
   }
 }

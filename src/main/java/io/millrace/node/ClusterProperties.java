@@ -53,7 +53,7 @@ record ClusterProperties(
           Boolean.parseBoolean(values.getProperty("metadata.log")),
           values.containsKey("manifest"));
     } catch (IllegalArgumentException e) {
-      throw new IOException(FILE + " is damaged: " + e.getMessage(), e);
+      throw new IOException(FILE + " is corrupt: " + e.getMessage(), e);
     }
   }
 

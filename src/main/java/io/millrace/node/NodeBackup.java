@@ -84,7 +84,7 @@ public final class NodeBackup {
     if (node.manifest().isPresent()) {
       copy.shortOf(node.manifest().get().metadata()).ifPresent(findings::add);
     } else {
-      findings.add(NodeManifest.FILE + " is missing or damaged");
+      findings.add(NodeManifest.FILE + " is missing or corrupt");
     }
     surveyLogs(copy, findings);
     return findings;

@@ -91,7 +91,8 @@ public record NodeDisk(Disk disk, Path path, Opener opener, Inodes inodes) {
     return intact >= synced.bytes()
         ? Optional.empty()
         : Optional.of(
-            "%s is cut, damaged or an older copy: %s bytes were synced, and the first %s are intact"
+            ("%s is truncated, corrupt or stale: %s bytes were synced, and the first %s are"
+                    + " intact")
                 .formatted(name, synced.bytes(), intact));
   }
 

@@ -176,10 +176,10 @@ public final class RepairGuard {
     if (voters.size() == 1 && voters.contains(node.identity().nodeId())) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
-          "the other nodes may need this one, which is the only voter by its own metadata; nothing was"
-              + " changed. If 'millrace cluster status' shows a controller without this node, as after"
-              + " a disk was put back, add --force. Otherwise run 'millrace cluster recover' on the"
-              + " node that is to go on");
+          "the other nodes may need this one, which is the only voter by its own metadata;"
+              + " nothing was changed. If 'millrace cluster status' shows a controller without"
+              + " this node, as after a disk was restored from a snapshot, add --force. Otherwise"
+              + " run 'millrace cluster recover' on the node that should continue");
     }
     if (working.size() <= voters.size() / 2) {
       throw new StreamException(

@@ -74,7 +74,7 @@ final class StartCheck {
           !properties.followsManifest() && properties.starts() > stored.starts();
       return earlierReleaseRan ? with(stored, properties) : stored;
     } catch (IOException e) {
-      LOG.warn("{}; it is written anew from the manifest", e.getMessage());
+      LOG.warn("{}; it is rewritten from the manifest", e.getMessage());
       return stored;
     }
   }

@@ -21,7 +21,7 @@ final class StartRefusal {
             : "run 'millrace cluster recover --data %s', which tells what would be lost";
     return new StreamException(
         ErrorCode.DATA_DIRECTORY_INVALID,
-        "data directory %s cannot be used: %s; nothing was deleted. Put the file back, or %s"
+        "data directory %s cannot be used: %s; nothing was deleted. Restore the file, or %s"
             .formatted(directory, cause.getMessage(), wayOn.formatted(directory)),
         cause);
   }
@@ -33,7 +33,7 @@ final class StartRefusal {
         "data directory "
             + directory
             + " belongs to a node of a cluster; set cluster.seeds again. If the other nodes are"
-            + " lost for good, 'millrace cluster recover' goes on with this one alone");
+            + " permanently lost, 'millrace cluster recover' continues with this one alone");
   }
 
   /** The cluster follows other metadata than the directory's. */
@@ -41,8 +41,8 @@ final class StartRefusal {
     return new StreamException(
         ErrorCode.DATA_DIRECTORY_INVALID,
         String.format(
-            "the cluster has lost metadata that this node has, or this node's is outdated: a disk"
-                + " was put back from an older copy. While the other nodes run, use 'millrace"
+            "the cluster has lost metadata that this node has, or this node's is outdated: a"
+                + " disk was restored from a snapshot. While the other nodes run, use 'millrace"
                 + " node rejoin --data %s', which keeps this node's files. Until then, %s keeps"
                 + " this node stopped",
             place.path(), ForkMarker.of(place)));
@@ -53,10 +53,10 @@ final class StartRefusal {
     return new StreamException(
         ErrorCode.DATA_DIRECTORY_INVALID,
         String.format(
-            "data directory %s, or its %s, is an older copy: %s. It may lack records and votes that"
-                + " the node has promised. Put the newer files back, or run 'millrace node rejoin"
-                + " --data %s'. If this is the only voter, first run 'millrace cluster recover' on"
-                + " the other node",
+            "data directory %s, or its %s, is stale: %s. It may lack records and votes that the"
+                + " node has promised. Restore the newer files, or run 'millrace node rejoin"
+                + " --data %s'. If this is the only voter, first run 'millrace cluster recover'"
+                + " on the other node",
             directory, NodeManifest.FILE, evidence, directory));
   }
 }

@@ -128,8 +128,8 @@ public final class StoppedNode implements Closeable {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
           place.path()
-              + " belongs to a single node, which has no cluster to rejoin; for damaged metadata"
-              + " use 'millrace cluster recover'");
+              + " belongs to a single node, which has no cluster to rejoin; for corrupt"
+              + " metadata use 'millrace cluster recover'");
     }
   }
 

@@ -456,7 +456,7 @@ public final class Partition {
       goOffline(cause.get());
       awaitsOtherLeader = log.damagedFrom().isPresent();
     } else if (role.leader() != null) {
-      stopRole("the replica that led the partition is damaged");
+      stopRole("the replica that led the partition is corrupt");
     }
   }
 

@@ -94,7 +94,7 @@ final class ReplicaRepair {
       damagedFrom = from;
       claimedEnd = from;
       LOG.error(
-          "replica is damaged, repairing it from the other replicas: topic={} partition={}"
+          "replica is corrupt, repairing it from the other replicas: topic={} partition={}"
               + " fromOffset={} cause={}",
           partition.name().topic(),
           partition.name().partition(),
@@ -152,7 +152,7 @@ final class ReplicaRepair {
     boolean isOut = !image.mayLead(self);
     if (!isOut && answer.highWatermark() > damagedFrom) {
       return new FollowerAction.BackOff(
-          "waiting for the controller to remove this damaged replica from the in-sync replicas");
+          "waiting for the controller to remove this corrupt replica from the in-sync replicas");
     }
     refillTo = Math.max(answer.highWatermark(), partition.highWatermark());
     onImage(image); // The damage may have been found since it arrived.

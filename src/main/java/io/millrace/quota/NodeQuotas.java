@@ -52,7 +52,7 @@ public final class NodeQuotas {
                     key ->
                         metrics.timer(
                             "millrace.quota.throttle.time",
-                            "Pauses of clients that had used up a quota.",
+                            "Throttling of clients that exceeded a quota.",
                             "quota",
                             key.toString())));
   }

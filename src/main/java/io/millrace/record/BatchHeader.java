@@ -298,8 +298,8 @@ public final class BatchHeader {
     if (!crcMatches(buffer, at)) {
       throw corrupt(
           String.format(
-              "the CRC-32C of a record batch is %08x, its bytes give %08x: it was damaged on its"
-                  + " way",
+              "the CRC-32C of a record batch is %08x, its bytes give %08x: it was corrupted in"
+                  + " transit",
               crc(buffer, at), computeCrc(buffer, at, sizeBytes(buffer, at))));
     }
   }

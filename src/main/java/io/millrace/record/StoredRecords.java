@@ -93,7 +93,7 @@ public final class StoredRecords implements AutoCloseable {
    */
   public long skipDamaged() {
     if (damage == null) {
-      throw new IllegalStateException("nothing is damaged");
+      throw new IllegalStateException("nothing is corrupt");
     }
     BatchFault.requireSkippable(damage);
     damage = null;

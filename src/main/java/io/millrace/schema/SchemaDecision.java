@@ -118,7 +118,7 @@ final class SchemaDecision {
     if (versions.size() >= MAX_VERSIONS) {
       throw new SchemaException(
           SchemaError.INVALID_SCHEMA,
-          "Subject '%s' has %s versions, which is the limit; delete old ones for good"
+          "Subject '%s' has %s versions, which is the limit; delete old ones permanently"
               .formatted(request.subject(), versions.size()));
     }
     int next = versions.isEmpty() ? 1 : versions.get(versions.size() - 1).version() + 1;

@@ -78,8 +78,8 @@ final class AccessStep implements StartStep {
         && users().acls().contains(Acl.LOGIN_REQUIRED)) {
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
-          "the cluster requires clients to log in: start this node with security.mode=enforce, or"
-              + " run 'millrace cluster require-login --cancel'");
+          "the cluster requires clients to authenticate: start this node with"
+              + " security.mode=enforce, or run 'millrace cluster require-login --cancel'");
     }
     storeListedUsers();
     boolean lacksAdmin = !isOpen && !users().hasAdmin();
@@ -158,8 +158,8 @@ final class AccessStep implements StartStep {
    */
   private void storeAdministratorLater(boolean reset) {
     LOG.warn(
-        "nobody can log in yet: the user admin is made when all brokers of this cluster run this"
-            + " release");
+        "no client can authenticate yet: the user admin is created when all brokers of this"
+            + " cluster run this release");
     loops
         .call(
             context -> {

@@ -67,7 +67,8 @@ final class AccessWarnings {
             .toList();
     if (!users.isEmpty()) {
       warnings.add(
-          "users with passwords share their rights with groups or tokens of the same name; see 'millrace user list': users="
+          "users with passwords share their permissions with groups or tokens of the same name;"
+              + " see 'millrace user list': users="
               + users.size());
     }
     return warnings;

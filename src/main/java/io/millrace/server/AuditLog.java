@@ -61,8 +61,7 @@ final class AuditLog implements AuditTrail, AutoCloseable {
             settings.get(SecuritySettings.AUDIT_FILE_BYTES),
             settings.get(SecuritySettings.AUDIT_FILES_MAX));
     this.queue = new ArrayBlockingQueue<>(settings.get(SecuritySettings.AUDIT_QUEUE_EVENTS));
-    this.lostEvents =
-        metrics.counter("audit.events.lost", "Events that are missing in the audit log.");
+    this.lostEvents = metrics.counter("audit.events.lost", "Events dropped from the audit log.");
   }
 
   /**

@@ -58,7 +58,8 @@ final class KafkaListenerCheck {
       if (isEnforced() && !authenticates(listener)) {
         warnings.add(
             subject(listener)
-                + ": clients that do not log in have the rights of User:ANONYMOUS and User:*");
+                + ": clients that do not authenticate have the permissions of User:ANONYMOUS"
+                + " and User:*");
       } else if (isOpen(listener)) {
         warnings.add(
             "insecure.allow=true: "

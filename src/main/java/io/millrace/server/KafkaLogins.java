@@ -216,7 +216,8 @@ final class KafkaLogins {
             listing ->
                 own.refuse(
                     listing.source(),
-                    "'%s' is not listed for the listener %s, but could log in there; list that user for every SASL listener, or for none"
+                    ("'%s' is not listed for the listener %s, but could authenticate there; list"
+                            + " that user for every SASL listener, or for none")
                         .formatted(listing.user(), listener)));
   }
 

@@ -74,7 +74,10 @@ final class KafkaQuorum {
     } else if (Set.copyOf(hosts.values()).size() < hosts.size()) {
       refuse(voters, "voters share a host, so each needs ports of its own");
     } else if (listeners.isAnyProtected()) {
-      refuse(voters, "TLS and log-ins of listeners do not hold between nodes: cluster.tls.* does");
+      refuse(
+          voters,
+          "the TLS and authentication of listeners do not apply between nodes: cluster.tls.*"
+              + " does");
     } else {
       kafka.remove("controller.quorum.voters");
       int port = own.values().get(ClusterSettings.CLUSTER_PORT);

@@ -233,7 +233,7 @@ final class RemovalJournal implements RemovalListener {
     try {
       return JournalReport.entry(new JsonObject(line));
     } catch (RuntimeException e) {
-      return JournalEntry.gap(writtenMs, "an earlier line is damaged");
+      return JournalEntry.gap(writtenMs, "an earlier line is corrupt");
     }
   }
 }

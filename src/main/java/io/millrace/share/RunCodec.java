@@ -90,7 +90,8 @@ final class RunCodec {
     if (!holds) {
       throw new StreamException(
           ErrorCode.CORRUPT_MESSAGE,
-          "the stored state of the offsets from %s on is damaged, or of a later release; reset the queue's offsets"
+          ("the stored state of the offsets from %s on is corrupt, or of a later release; reset"
+                  + " the queue's offsets")
               .formatted(number * SharePage.OFFSETS));
     }
   }

@@ -31,7 +31,7 @@ public final class ShareMeters {
           event,
           metrics.counter(
               "millrace.queue.records",
-              "Records of queues, by what has happened to them at this leader.",
+              "Queue records at this leader, by outcome.",
               "event",
               event.name().toLowerCase(Locale.ROOT)));
     }

@@ -54,7 +54,7 @@ final class BlockInput implements AutoCloseable {
       }
       return leftBytes == 0 ? end() : readBatch();
     } catch (EOFException e) {
-      throw damaged("it is cut short");
+      throw damaged("it is truncated");
     }
   }
 

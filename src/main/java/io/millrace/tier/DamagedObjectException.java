@@ -7,7 +7,7 @@ public final class DamagedObjectException extends IOException {
   private static final long serialVersionUID = 1L;
 
   DamagedObjectException(String name, String what) {
-    this("the object " + name + " is damaged: " + what);
+    this("the object " + name + " is corrupt: " + what);
   }
 
   private DamagedObjectException(String sentence) {

@@ -99,7 +99,7 @@ public final class ObjectDraft {
         try {
           BatchHeader.requireValid(batches, at);
         } catch (StreamException e) {
-          throw new IOException("the local log is damaged: " + e.getMessage(), e);
+          throw new IOException("the local log is corrupt: " + e.getMessage(), e);
         }
         if (!BatchHeader.isControl(batches, at)) {
           newestMs = Math.max(newestMs, BatchHeader.maxTimestampMs(batches, at));

@@ -106,7 +106,7 @@ public final class RemoteReads {
       return batches;
     } catch (IOException | IndexOutOfBoundsException e) {
       entry.isLost = true;
-      return new ReadOutcome.Pending("a file of the cache is gone or damaged: " + e.getMessage());
+      return new ReadOutcome.Pending("a cache file is missing or corrupt: " + e.getMessage());
     }
   }
 
@@ -140,7 +140,7 @@ public final class RemoteReads {
     if (backoff == null || backoff.failure() == null) {
       return new ReadOutcome.Pending(
           waiting == null
-              ? "the records wait for room in the cache of history (remote.cache.bytes)"
+              ? "the records wait for room in the remote data cache (remote.cache.bytes)"
               : "the records are being downloaded from the object store");
     }
     return backoff.isLasting() && waiting == null
@@ -205,7 +205,7 @@ public final class RemoteReads {
   private void end(Object wanted, @Nullable IOException failure) {
     runningOnNode.decrementAndGet();
     if (node.status().onDownloaded(wanted.toString(), failure)) {
-      LOG.error("cannot read history: cause={}", Objects.requireNonNull(failure).getMessage());
+      LOG.error("cannot read remote data: cause={}", Objects.requireNonNull(failure).getMessage());
     }
     Objects.requireNonNull(running.remove(wanted)).forEach(Runnable::run);
   }

@@ -43,25 +43,26 @@ public final class TierStatus {
 
   public TierStatus(Metrics metrics) {
     hits =
-        metrics.counter(
-            "millrace.remote.cache.hits", "Reads of history whose block was in the cache.");
+        metrics.counter("millrace.remote.cache.hits", "Reads of remote data that hit the cache.");
     misses =
         metrics.counter(
-            "millrace.remote.cache.misses", "Reads of history that had to wait for the store.");
+            "millrace.remote.cache.misses",
+            "Reads of remote data that missed the cache and waited for the object store.");
     gauge(
         metrics,
         "millrace.remote.upload.lag.bytes",
-        "About how much of the tiered partitions that this node leads is not in the store.",
+        "Approximate upload lag in bytes of the tiered partitions that this node leads.",
         all -> all.mapToLong(Upload::lagBytes).sum());
     gauge(
         metrics,
         "millrace.remote.upload.lag.seconds",
-        "The longest that records of those partitions have waited for their upload.",
+        "Longest time that records of the tiered partitions that this node leads have waited for"
+            + " upload.",
         all -> all.mapToLong(Upload::lagMs).max().orElse(0) / 1_000.0);
     gauge(
         metrics,
         "millrace.remote.stored.bytes",
-        "The size of the objects of those partitions.",
+        "Size of the remote data of the tiered partitions that this node leads.",
         all -> all.mapToLong(Upload::storedBytes).sum());
   }
 

@@ -127,7 +127,8 @@ final class WorkloadEnd {
   }
 
   private Future<Void> lookUpGroup() {
-    return retried("the group's positions are not known", () -> groupOffsets().map(this::noted));
+    return retried(
+        "the group's committed offsets are not known", () -> groupOffsets().map(this::noted));
   }
 
   private boolean noted(List<GroupOffset> offsets) {

@@ -291,7 +291,7 @@ class RestoreIT {
       Files.writeString(
           copyOfBucket().resolve("catalogs/000000001-999999999999999999-000000000000001"),
           "damaged");
-      empty.talk("cluster", "restore").assertFailed(ExitCode.FAILED, "000000000000001 is damaged");
+      empty.talk("cluster", "restore").assertFailed(ExitCode.FAILED, "000000000000001 is corrupt");
       assertThat(bucket.resolve("owners/2")).doesNotExist();
     }
   }

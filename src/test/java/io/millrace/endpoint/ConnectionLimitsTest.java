@@ -64,7 +64,8 @@ class ConnectionLimitsTest {
     ConnectionLimits.Slot first = limits.open("10.0.0.1");
     limits.open("10.0.0.2").close();
     limits.open("10.0.0.2");
-    assertThatThrownBy(() -> limits.open("10.0.0.3")).hasMessageContaining("have not logged in");
+    assertThatThrownBy(() -> limits.open("10.0.0.3"))
+        .hasMessageContaining("have not authenticated");
 
     // when
     first.setKnown();

@@ -177,7 +177,7 @@ class ClusterStartTest {
     assertThat(start.mayOpenLog(List.of())).as("one of the two other voters must answer").isFalse();
     assertThat(start.mayOpenLog(List.of(peer(start, 7)))).isTrue();
     assertThatThrownBy(() -> start.mayOpenLog(List.of(peer(start, 7), peer(start, 8))))
-        .hasMessageContainingAll("older copy", "broker epoch 7", "knows of epoch 8");
+        .hasMessageContainingAll("is stale", "broker epoch 7", "knows of epoch 8");
   }
 
   @Test
@@ -203,7 +203,7 @@ class ClusterStartTest {
     // then
     assertThat(start.mayOpenLog(List.of(peer(start, 8)))).isTrue();
     assertThatThrownBy(() -> start.mayOpenLog(List.of(peer(start, 9))))
-        .hasMessageContaining("older copy");
+        .hasMessageContaining("is stale");
   }
 
   @Test

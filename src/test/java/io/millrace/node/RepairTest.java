@@ -136,8 +136,7 @@ class RepairTest {
 
     // then
     assertThat(recovery.report().lastEntry()).isEqualTo(2);
-    assertThat(recovery.report().damage().orElseThrow())
-        .contains("is cut, damaged or an older copy");
+    assertThat(recovery.report().damage().orElseThrow()).contains("is truncated, corrupt or stale");
     assertThat(node.runAlone(0).nextProducerId()).isGreaterThan(node.acknowledged);
   }
 

@@ -92,7 +92,7 @@ class StartCheckTest {
     }
     node.disk.flipByte(manifest, 20);
     node.disk.flipByte(manifest, 4096 + 20);
-    assertRefused(node, "manifest is damaged");
+    assertRefused(node, "manifest is corrupt");
   }
 
   @Test

@@ -81,7 +81,7 @@ class IgnoredParametersIT {
       value = {
         "GET | topics/t/records?offset=0&OFFSET=1 | | has several values",
         "GET | topics/t/records | {'where':'value.n = 1'} | no effect in the body",
-        "POST | topics/t/records?_=1;ifKeyOffset=-1 | {'key':'seat','value':'bob'} | behind a ;",
+        "POST | topics/t/records?_=1;ifKeyOffset=-1 | {'key':'seat','value':'bob'} | after a ;",
         "POST | groups/g/positions | {'topic':'t','to':'latest','timestampMs':5} | timestampMs",
         "POST | links/old/failover | {'topics':[]} | topics is empty"
       })

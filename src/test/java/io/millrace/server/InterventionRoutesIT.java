@@ -85,7 +85,7 @@ class InterventionRoutesIT {
       assertThat(skipped.body()).isEqualTo("{\"position\":\"2\"}");
       assertRefused(skip("orders", 1, 1), 400, "is 2 now, not 1; nothing was skipped");
       assertRefused(skip("orders", 0, 0), 400, "is 2 now, not 0");
-      assertRefused(skip("orders", 2, 0), 400, "is not between the position 2");
+      assertRefused(skip("orders", 2, 0), 400, "is not between the committed offset 2");
       assertRefused(skip("orders", 2, 3), 400, "the partition's end 3");
       assertRefused(skip("orders", 2, -1), 400, "is not a whole number of 0 or more");
       assertThat(consumer.committed(Set.of(other, stuck)))

@@ -101,8 +101,7 @@ final class Remedies {
   private boolean isForked(OperatedNode node) {
     return world.history().hasForked()
         && node.refusals() > 0
-        && (node.refusal().contains("has lost metadata")
-            || node.refusal().contains("is an older copy"));
+        && (node.refusal().contains("has lost metadata") || node.refusal().contains("is stale"));
   }
 
   /** Whether {@code node rejoin} would be refused, since no majority of the voters works. */

@@ -165,7 +165,7 @@ class RemovalJournalTest {
       journal.write(true);
 
       // then
-      assertThat(told(history())).contains("line is damaged", "Offsets 10 to 19 ");
+      assertThat(told(history())).contains("line is corrupt", "Offsets 10 to 19 ");
     }
   }
 }

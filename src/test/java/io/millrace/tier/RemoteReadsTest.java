@@ -181,7 +181,7 @@ class RemoteReadsTest {
 
     // when // then
     assertThatThrownBy(() -> object.upload(store, "name", 0))
-        .hasMessageStartingWith("the local log is damaged");
+        .hasMessageStartingWith("the local log is corrupt");
     assertThat(store.requests()).isEmpty();
   }
 

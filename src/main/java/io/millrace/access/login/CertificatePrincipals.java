@@ -85,8 +85,7 @@ public final class CertificatePrincipals {
       logged.clear();
     }
     if (logged.add(subject)) {
-      LOG.warn(
-          "the client with the certificate of '{}' is not logged in by it: {}", subject, reason);
+      LOG.warn("the certificate of '{}' does not authenticate its client: {}", subject, reason);
     }
     return Principal.ANONYMOUS;
   }

@@ -48,7 +48,7 @@ public final class PasswordExchange implements LoginExchange {
     if (message.length > MAX_MESSAGE_BYTES) {
       return new LoginReply.Refused(
           ErrorCode.AUTHENTICATION_FAILED,
-          "a log-in message of "
+          "an authentication message of "
               + message.length
               + " bytes; the longest possible has "
               + MAX_MESSAGE_BYTES);

@@ -65,7 +65,8 @@ public final class TokenExchange implements LoginExchange {
     if (message.length > MAX_MESSAGE_BYTES && token.isEmpty()) {
       return new LoginReply.Refused(
           ErrorCode.AUTHENTICATION_FAILED,
-          "the log-in with its token has %s bytes, expected at most %s; let the issuer put fewer claims into tokens"
+          ("the authentication message with its token has %s bytes, expected at most %s; have the"
+                  + " issuer put fewer claims into tokens")
               .formatted(message.length, MAX_MESSAGE_BYTES));
     }
     user = user(message);

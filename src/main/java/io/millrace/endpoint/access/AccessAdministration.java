@@ -176,7 +176,7 @@ public final class AccessAdministration {
     if (!name.chars().allMatch(c -> c > 0 && c < 128)) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
-          "the user '%s' could not log in by SCRAM; use a name of ASCII characters"
+          "the user '%s' could not authenticate with SCRAM; use a name of ASCII characters"
               .formatted(name));
     }
     if (new Principal(name).isGroup() || control.tokenNames().isOnlyForTokens(name)) {

@@ -379,7 +379,7 @@ public final class ClientAccess {
       case TOPIC -> " with this ticket";
       case GROUP, CLUSTER -> " with a ticket, which covers only topics";
       case TRANSACTIONAL_ID ->
-          " with a ticket; send the transaction without an id, or log in as a user";
+          " with a ticket; send the transaction without an id, or authenticate as a user";
     };
   }
 

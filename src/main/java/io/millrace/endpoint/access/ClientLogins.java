@@ -56,8 +56,8 @@ public final class ClientLogins {
 
   /** Why a client that logs in again on its connection may be refused. */
   public static final String ANOTHER_USER =
-      "a connection cannot be given to another user or ticket: log in as the same user, with the"
-          + " same rights, or connect again";
+      "a connection cannot switch to another user or ticket: authenticate as the same user with"
+          + " the same permissions, or reconnect";
 
   /** The longest that a ticket can be valid. */
   public static final int TICKET_MAX_SECONDS = 3_600;
@@ -172,7 +172,7 @@ public final class ClientLogins {
       access.auditChange(audited, false);
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
-          "tickets are issued by users who have logged in, and not by other tickets");
+          "tickets are issued by authenticated users, and not by other tickets");
     }
     access.requireTicketsWith(scope);
     if (holder.isNamed() || scope.needsPersonalTickets()) {

@@ -386,7 +386,7 @@ public final class GroupAdmin {
     if (result.error().isError()) {
       throw new StreamException(
           result.error().code(),
-          "the position in partition %s was not moved: %s"
+          "the committed offset in partition %s was not reset: %s"
               .formatted(result.partition().partition(), result.error().reason()));
     }
   }

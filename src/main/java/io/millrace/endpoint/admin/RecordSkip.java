@@ -83,7 +83,8 @@ public final class RecordSkip {
                   ? Future.succeededFuture()
                   : refuse(
                       ErrorCode.INVALID_REQUEST,
-                      "offset %s is not between the position %s and the partition's end %s"
+                      ("offset %s is not between the committed offset %s and the partition's end"
+                              + " %s")
                           .formatted(offset, position, end.offset()));
             });
   }
@@ -119,7 +120,8 @@ public final class RecordSkip {
                   ? Future.succeededFuture(now)
                   : refuse(
                       ErrorCode.INVALID_REQUEST,
-                      "the group's position in partition %s is %s now, not %s; nothing was skipped"
+                      ("the group's committed offset in partition %s is %s now, not %s; nothing"
+                              + " was skipped")
                           .formatted(
                               partition.partition(),
                               now.offset() < 0 ? "unset" : now.offset(),

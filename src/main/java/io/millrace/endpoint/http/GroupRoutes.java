@@ -21,7 +21,7 @@ import io.vertx.ext.web.RoutingContext;
 
 /** Routes to list, describe and delete consumer groups, and to move their positions. */
 final class GroupRoutes implements HttpRoutes {
-  private static final BodyLimit LIMIT = new BodyLimit(16 * 1024, "of a move of positions");
+  private static final BodyLimit LIMIT = new BodyLimit(16 * 1024, "of an offset reset");
 
   private final AdminServices admin;
   private final RequestBodies bodies;

@@ -36,7 +36,7 @@ final class HttpAuthentication implements Handler<RoutingContext> {
   private static final Pattern STREAM = Pattern.compile("/v1/stream|/v1/topics/[^/]+");
 
   private static final String NO_LOGIN =
-      "log in with a user name and password (Authorization: Basic) or a token (Bearer)";
+      "authenticate with a user name and password (Authorization: Basic) or a token (Bearer)";
   private static final String UNREADABLE =
       "the Authorization header is neither Bearer nor Basic with base64 of name:password";
 

@@ -73,7 +73,8 @@ final class HttpConnections implements AutoCloseable {
         TimeUnit.MILLISECONDS.toNanos(settings.get(ServerSettings.REQUEST_TIMEOUT_MS));
     this.loginRequired = settings.get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE;
     this.refused =
-        metrics.counter("connections.refused", "Connections beyond a limit.", "listener", "http");
+        metrics.counter(
+            "connections.refused", "Connections rejected because of a limit.", "listener", "http");
     this.timedOut =
         metrics.counter(
             "connections.timed.out",

@@ -134,7 +134,7 @@ final class IgnoredInputs implements RouteInputs.Check {
             inputs,
             pair[0],
             pair[1],
-            "behind a ; (write & between parameters, and %3B in a value)");
+            "after a ; (write & between parameters, and %3B in a value)");
       }
     }
   }

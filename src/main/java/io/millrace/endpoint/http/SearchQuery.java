@@ -90,7 +90,7 @@ record SearchQuery(
   private static StreamException notANumber(String from, String kind) {
     return new StreamException(
         ErrorCode.INVALID_START_OFFSET,
-        "from is '" + from + "', expected a number of 0 or more behind " + kind);
+        "from is '" + from + "', expected a number of 0 or more after " + kind);
   }
 
   private static List<PartitionId> partitions(HttpServerRequest request, TopicImage topic) {

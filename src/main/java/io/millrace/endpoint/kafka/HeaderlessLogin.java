@@ -30,7 +30,7 @@ final class HeaderlessLogin {
     byte[] message = ByteBufUtil.getBytes(frame);
     frame.release();
     if (isChecking) {
-      connection.close("a message of a log-in came before the reply to the last one");
+      connection.close("an authentication message arrived before the reply to the previous one");
       return;
     }
     isChecking = true;
@@ -39,7 +39,7 @@ final class HeaderlessLogin {
         .logins()
         .evaluate(exchange, message, connection.peer())
         .onSuccess(this::onReply)
-        .onFailure(cause -> connection.close("cannot check a log-in: " + cause));
+        .onFailure(cause -> connection.close("cannot verify credentials: " + cause));
   }
 
   private void onReply(LoginReply reply) {
@@ -50,7 +50,7 @@ final class HeaderlessLogin {
     if (reply instanceof LoginReply.Challenge challenge) {
       send(challenge.data());
     } else if (reply instanceof LoginReply.Refused refused) {
-      connection.close("a log-in failed: " + refused.reason());
+      connection.close("authentication failed: " + refused.reason());
     } else if (reply instanceof LoginReply.LoggedIn done
         && connection.onLoggedIn(done.identity())) {
       send(done.data());

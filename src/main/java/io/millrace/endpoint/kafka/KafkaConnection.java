@@ -223,17 +223,18 @@ public final class KafkaConnection implements FrameHandler {
       loop.logins()
           .journal()
           .refusals()
-          .onLogin("", peer, "it sends requests without a log-in (security.protocol=SASL_SSL)");
+          .onLogin(
+              "", peer, "it sends requests without authentication (security.protocol=SASL_SSL)");
       throw new StreamException(
           ErrorCode.AUTHENTICATION_FAILED,
           head
-              + " was requested before the log-in; Kafka clients log in with"
+              + " was requested before authentication; Kafka clients authenticate with"
               + " security.protocol=SASL_SSL or SASL_PLAINTEXT");
     }
     if (login.isExpired(loop.nowNanos())) {
       throw new StreamException(
           ErrorCode.AUTHENTICATION_FAILED,
-          "the client's log-in has expired, and it did not log in again in time");
+          "the client's session has expired, and it did not re-authenticate in time");
     }
   }
 

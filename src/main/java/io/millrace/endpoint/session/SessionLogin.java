@@ -103,7 +103,7 @@ public final class SessionLogin {
             })
         .onFailure(
             cause -> {
-              LOG.warn("cannot check a log-in: peer={}", session.peer(), cause);
+              LOG.warn("cannot verify credentials: peer={}", session.peer(), cause);
               session.close(CloseCode.INTERNAL_ERROR, CloseCode.INTERNAL_ERROR.advice());
             });
   }
@@ -138,7 +138,7 @@ public final class SessionLogin {
     if (code == ErrorCode.CREDENTIAL_EXPIRED) {
       LOG.debug("a ticket or token has expired: peer={}", session.peer());
     } else {
-      LOG.info("a log-in failed: peer={} cause={}", session.peer(), reason);
+      LOG.info("authentication failed: peer={} cause={}", session.peer(), reason);
     }
     session.sendError(null, null, code, reason);
     session.close(

@@ -91,7 +91,8 @@ final class BoundedSaslChannels extends SaslChannelBuilder {
         && length.capacity() == Integer.BYTES
         && !length.hasRemaining()
         && length.getInt(0) > MAX_REPLY_BYTES) {
-      throw new IOException("a reply to the log-in claims to have " + length.getInt(0) + " bytes");
+      throw new IOException(
+          "an authentication response claims to have " + length.getInt(0) + " bytes");
     }
     return result;
   }

@@ -56,7 +56,8 @@ final class SourceGuard implements HostResolver, MemoryPool {
                 address,
                 refusedHosts.getOrDefault(
                     address.host(),
-                    "it is down, or closes connections that lack its TLS or log-in (--client-config)")));
+                    "it is down, or closes connections that lack its TLS or authentication"
+                        + " (--client-config)")));
   }
 
   /** Called when the connections that ended in one poll are dealt with. */

@@ -112,7 +112,7 @@ final class SourceLogin {
     allowed = allowedBy(given);
     if (!allowed.containsAll(before)) {
       // Requests for the former addresses are waiting.
-      throw refused(file + " names other addresses now; the link connects anew");
+      throw refused(file + " names other addresses now; the link reconnects");
     }
     given.remove(SERVERS);
     try {
@@ -126,7 +126,7 @@ final class SourceLogin {
           ? BoundedSaslChannels.of(config, protocol)
           : ClientUtils.createChannelBuilder(config, Time.SYSTEM, new LogContext());
     } catch (KafkaException | IllegalArgumentException | SecurityException e) {
-      throw refused("cannot log in by %s: %s".formatted(file, withoutSecrets(e, given)));
+      throw refused("cannot authenticate with %s: %s".formatted(file, withoutSecrets(e, given)));
     }
   }
 
@@ -166,7 +166,8 @@ final class SourceLogin {
     String hostCheck = config.getString(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG);
     if (protocol == SecurityProtocol.SASL_PLAINTEXT) {
       throw refused(
-          file + " would log in without TLS; use SASL_SSL, or give the link --insecure-allow");
+          file
+              + " would authenticate without TLS; use SASL_SSL, or give the link --insecure-allow");
     } else if (protocol != SecurityProtocol.PLAINTEXT
         && (hostCheck == null || hostCheck.isEmpty())) {
       throw refused(

@@ -43,7 +43,7 @@ public final class NodeCompaction {
         metrics.counter("millrace.log.cleaner.bytes", "Bytes read and written by compaction.");
     this.removedRecords =
         metrics.counter("millrace.log.cleaner.removed.records", "Records that compaction removed.");
-    this.runs = metrics.timer("millrace.log.cleaner.runs", "Compactions of a log, to their end.");
+    this.runs = metrics.timer("millrace.log.cleaner.runs", "Completed log compactions.");
     metrics.gauge(
         "millrace.log.cleaner.last.run.seconds",
         "How long the last compaction took.",
@@ -54,7 +54,7 @@ public final class NodeCompaction {
         this::longestSeconds);
     metrics.gauge(
         "millrace.log.cleaner.map.utilization",
-        "How full the map of keys was in the last compaction, 0 to 1.",
+        "Utilization of the key map in the last compaction, 0 to 1.",
         this::mapUtilization);
     metrics.gauge(
         "millrace.log.cleaner.uncleanable.partitions",

@@ -115,7 +115,7 @@ public final class DataDirectory implements Closeable {
   private PreviousStop withoutMarker(boolean wasInUse) {
     if (wasInUse) {
       LOGGER.warn(
-          "{} is missing, or {} is an older copy: recovering as after a power loss",
+          "{} is missing, or {} is stale: recovering as after a power loss",
           path.resolve(RunningMarker.FILE),
           path.resolve(CheckpointFile.NAME));
       return PreviousStop.MACHINE_LOST;

@@ -36,7 +36,7 @@ public final class ManifestFile implements Closeable {
     private static final long serialVersionUID = 1L;
 
     DamagedException() {
-      super(NodeManifest.FILE + " is damaged: no copy in it has the right checksum");
+      super(NodeManifest.FILE + " is corrupt: no copy in it has the right checksum");
     }
   }
 

@@ -71,7 +71,7 @@ public final class OfflineReplay {
       return e.code() == ErrorCode.DATA_DIRECTORY_IN_USE
           ? List.of()
           : List.of(
-              "the newest records may be missing, since the journal cannot be replayed: "
+              "the newest records may be missing, since the write-ahead log cannot be replayed: "
                   + e.getMessage());
     }
   }

@@ -51,7 +51,7 @@ final class TopicDelays {
     } catch (TransientDiskException e) {
       throw e;
     } catch (IOException e) {
-      LOG.warn("writing {} anew, without the topics that are deleted: {}", file, e.toString());
+      LOG.warn("rewriting {} without the deleted topics: {}", file, e.toString());
       isChanged = true;
     }
   }

@@ -123,7 +123,7 @@ public final class Trash implements SpareSpace {
     } catch (TransientDiskException e) {
       throw e;
     } catch (IOException e) {
-      LOG.warn("giving up {}, which is incomplete or damaged: {}", holder, e.toString());
+      LOG.warn("discarding {}, which is incomplete or corrupt: {}", holder, e.toString());
     }
     leftovers.add(holder);
   }

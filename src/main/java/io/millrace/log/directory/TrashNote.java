@@ -67,7 +67,7 @@ record TrashNote(Origin origin, long timeMs, long remainingBytes, LogSizes.Peak 
           text.getLong("remaining.bytes"),
           new LogSizes.Peak(text.getLong("peak.bytes"), text.getLong("peak.time.ms")));
     } catch (IllegalArgumentException | StreamException e) {
-      throw new IOException(NAME + " is damaged: " + e.getMessage(), e);
+      throw new IOException(NAME + " is corrupt: " + e.getMessage(), e);
     }
   }
 

@@ -40,7 +40,7 @@ final class TrashPin {
     } catch (TransientDiskException e) {
       throw e;
     } catch (IOException e) {
-      LOG.warn("pinning all entries of the trash, since {} is damaged: {}", file, e.toString());
+      LOG.warn("pinning all entries of the trash, since {} is corrupt: {}", file, e.toString());
       lastNumber = lastPresent;
     }
   }

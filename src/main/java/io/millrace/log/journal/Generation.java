@@ -134,7 +134,8 @@ final class Generation implements Closeable {
   /** Syncs the segments of a sealed generation. A failure is final, since a retry may lie. */
   synchronized void syncSegments() throws IOException {
     if (syncFailure != null) {
-      throw new IOException("only a restart can empty the journal: " + syncFailure, syncFailure);
+      throw new IOException(
+          "only a restart can empty the write-ahead log: " + syncFailure, syncFailure);
     }
     try {
       for (DiskFile segment : segments.values()) {

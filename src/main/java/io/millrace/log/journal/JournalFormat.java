@@ -51,7 +51,7 @@ final class JournalFormat {
     private static final long serialVersionUID = 1;
 
     OtherGenerationException() {
-      super("it or " + JournalState.FILE + " is an older copy");
+      super("it or " + JournalState.FILE + " is stale");
     }
   }
 
@@ -136,7 +136,7 @@ final class JournalFormat {
     for (long at = PAGE_BYTES; at < size; at = Math.max(expected, at + PAGE_BYTES)) {
       if (readBlock(file, at, generation, block)) {
         if (at != expected && damage.isEmpty()) {
-          damage = "the block at byte " + expected + " is damaged";
+          damage = "the block at byte " + expected + " is corrupt";
         }
         expected = at + padded(block.limit());
         while (block.hasRemaining()) {

@@ -161,7 +161,8 @@ public final class JournalReplay {
       }
     } catch (DiskFullException e) {
       throw new DiskFullException(
-          "the disk is too full to replay the journal; free up to %d MiB, but keep write-journal.*, which has acknowledged records"
+          ("the disk is too full to replay the write-ahead log; free up to %d MiB, but keep"
+                  + " write-journal.*, which has acknowledged records")
               .formatted(((2 * AtomicFile.sizeBytes(disk, path)) >> 20) + 1),
           e);
     } catch (IOException e) {
@@ -173,7 +174,7 @@ public final class JournalReplay {
 
   private void onOlderCopy() {
     damage =
-        "%s is an older copy (if %s is the older one, delete that)"
+        "%s is stale (if %s is the older one, delete that)"
             .formatted(directory.resolve(JournalState.FILE), directory.resolve(ReplayLimit.FILE));
     isStateInDoubt = true;
   }
@@ -196,7 +197,7 @@ public final class JournalReplay {
       try (DiskFile file = disk.open(path, true)) {
         long size = file.size();
         if (size < entry.position()) {
-          throw new IOException("it is cut short or an older copy");
+          throw new IOException("it is truncated or stale");
         }
         restoredBytes += Math.max(0, entry.position() - size + entry.batches().remaining());
         file.write(entry.batches(), entry.position());

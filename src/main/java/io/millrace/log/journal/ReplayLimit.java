@@ -41,7 +41,7 @@ record ReplayLimit(long first, Set<PartitionId> partitions) {
     } catch (TransientDiskException e) {
       throw e;
     } catch (IOException e) {
-      LOG.warn("replaying the journal without {}: {}", file, e.toString());
+      LOG.warn("replaying the write-ahead log without {}: {}", file, e.toString());
       return Optional.empty();
     }
   }

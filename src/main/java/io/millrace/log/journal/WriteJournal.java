@@ -239,7 +239,7 @@ public final class WriteJournal implements Journal, Closeable {
       isStopped = true;
     }
     LOG.warn(
-        "the journal cannot be used {}, so each partition is synced alone: {}",
+        "the write-ahead log cannot be used {}, so each partition is synced separately: {}",
         isFinal ? "until a restart" : "for now",
         cause.toString());
   }

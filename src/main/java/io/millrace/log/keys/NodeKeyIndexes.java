@@ -43,14 +43,13 @@ public final class NodeKeyIndexes {
     this.secret0 = secrets.getAsLong();
     this.secret1 = secrets.getAsLong();
     this.lookups =
-        metrics.counter(
-            "millrace.key.index.lookups", "Keys that were looked up, in each partition.");
+        metrics.counter("millrace.key.index.lookups", "Key lookups, counted once per partition.");
     this.conflicts =
         metrics.counter(
             "millrace.append.conflicts", "Conditional appends whose condition did not hold.");
     metrics.gauge(
         "millrace.key.index.memory.limit.bytes",
-        "The memory that all key indexes of this node may take.",
+        "Memory limit for all key indexes on this node.",
         () -> limitBytes);
     metrics.gauge(
         "millrace.key.index.keys",

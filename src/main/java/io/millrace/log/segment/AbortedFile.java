@@ -115,7 +115,7 @@ final class AbortedFile {
       bytes = AbortedTable.entries(file, row());
     }
     if (bytes == null) {
-      throw new IOException(path + " is damaged, expected " + row());
+      throw new IOException(path + " is corrupt, expected " + row());
     }
     ByteBuffer passed = ByteBuffer.allocate(bytes.remaining());
     while (bytes.hasRemaining()) {

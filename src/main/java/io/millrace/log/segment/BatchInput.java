@@ -118,7 +118,7 @@ public final class BatchInput implements Closeable {
   private DamageException damaged(String what) {
     return new DamageException(
         view.baseOffset(),
-        "%s is damaged: batch at position %s, offset %s: %s"
+        "%s is corrupt: batch at position %s, offset %s: %s"
             .formatted(view.log().path().getFileName(), position, expectedOffset, what));
   }
 

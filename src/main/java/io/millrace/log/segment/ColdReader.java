@@ -145,7 +145,7 @@ final class ColdReader implements LogTask<ReadOutcome> {
   }
 
   private ReadOutcome damaged(SegmentView view, String what) {
-    String reason = view.log().path().getFileName() + " is damaged: " + what;
+    String reason = view.log().path().getFileName() + " is corrupt: " + what;
     // The exact position does not matter: the log is repaired from the segment's beginning on.
     onDamage.accept(new LogDamage(reason, view.baseOffset()));
     return new ReadOutcome.Damaged(reason);

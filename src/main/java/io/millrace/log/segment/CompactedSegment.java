@@ -52,7 +52,7 @@ public record CompactedSegment(long baseOffset, long nextOffset, int sizeBytes, 
             new LogSurvey.Gap(
                 left.baseOffset,
                 left.nextOffset,
-                "%s is an older copy, which may have deleted keys (%s records where compaction left %s)"
+                "%s is stale, and may contain deleted keys (%s records where compaction left %s)"
                     .formatted(path, found, left.records)));
       }
     }

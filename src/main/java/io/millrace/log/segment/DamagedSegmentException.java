@@ -9,7 +9,7 @@ final class DamagedSegmentException extends IOException {
   private final long baseOffset;
 
   DamagedSegmentException(SegmentView segment, String what) {
-    super(segment.log().path().getFileName() + " is damaged: " + what);
+    super(segment.log().path().getFileName() + " is corrupt: " + what);
     this.baseOffset = segment.baseOffset();
   }
 

@@ -26,7 +26,7 @@ final class IndexRebuild {
         segment.recovered(scanner.header(), scanner.sizeBytes(), indexIntervalBytes);
       }
       if (step == Step.DAMAGE) {
-        SegmentLogger.LOG.error("{} is damaged: {}", segment.log().path(), scanner.damage());
+        SegmentLogger.LOG.error("{} is corrupt: {}", segment.log().path(), scanner.damage());
       }
     } finally {
       segment.log().release();

@@ -127,7 +127,7 @@ public final class LogAssembly {
         return Optional.empty();
       }
     }
-    SegmentLogger.LOG.warn("cannot restore {} from offset {} on: it is damaged", path, end);
+    SegmentLogger.LOG.warn("cannot restore {} from offset {} on: it is corrupt", path, end);
     Long next = directoryByBase.higherKey(end);
     return Optional.of(new OffsetSpan(end, next == null ? part.span().end() : next));
   }
@@ -235,7 +235,7 @@ public final class LogAssembly {
                 part.span().start()));
     log.close().run();
     if (log.damage().isPresent()) {
-      throw new IOException("the copy in " + target + " is damaged: " + log.damage().get());
+      throw new IOException("the copy in " + target + " is corrupt: " + log.damage().get());
     }
   }
 }

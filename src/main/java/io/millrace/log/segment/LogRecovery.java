@@ -162,7 +162,7 @@ final class LogRecovery {
         truncateAfter(index, what, fileSize);
         return false;
       }
-      String found = segment.log().path().getFileName() + " is damaged: " + what;
+      String found = segment.log().path().getFileName() + " is corrupt: " + what;
       SegmentLogger.LOG.error("{}: {}", directory, found);
       damage = damage == null ? new LogDamage(found, base) : damage;
       if (!isLast) {

@@ -76,7 +76,7 @@ final class LogReset {
               producers.duplicate(), offset, state.limits(), state.time().monotonicNanos());
     } catch (IOException e) {
       SegmentLogger.LOG.warn(
-          "{}: starting without producers, whose snapshot is damaged: {}",
+          "{}: starting without producers, whose snapshot is corrupt: {}",
           state.request().partition(),
           e.getMessage());
       return known;

@@ -132,10 +132,7 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
     private void checkStart(long first) throws IOException {
       long former = firstInEpochs(disk, directory).orElse(startOffset);
       if (former < first) {
-        addGap(
-            startOffset,
-            first,
-            log(former) + " is missing, or the file checkpoints is an older copy");
+        addGap(startOffset, first, log(former) + " is missing, or the file checkpoints is stale");
       }
     }
 
@@ -197,11 +194,11 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
           damage = readHeaders(file, beginning, segment.sizeBytes()); // An index is only a hint.
         }
         if (!damage.isEmpty()) {
-          cause = path + " is damaged (" + damage + ")";
+          cause = path + " is corrupt (" + damage + ")";
         } else if (segment.sizeBytes() == 0) {
           cause = path + " is empty";
         } else {
-          cause = log(end) + " is missing, or " + path + " is cut short or an older copy";
+          cause = log(end) + " is missing, or " + path + " is truncated or stale";
         }
       }
     }
@@ -212,7 +209,7 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
       try (DiskFile file = disk.open(path, false)) {
         String damage =
             readAll(BatchScanner.checking(file, 0, segment.sizeBytes(), segment.baseOffset()));
-        cause = damage.isEmpty() ? cause : path + " is damaged (" + damage + ")";
+        cause = damage.isEmpty() ? cause : path + " is corrupt (" + damage + ")";
       }
     }
 

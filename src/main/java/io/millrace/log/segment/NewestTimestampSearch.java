@@ -94,7 +94,7 @@ final class NewestTimestampSearch implements LogTask<Optional<TimestampOffset>> 
     try {
       BatchFinder.Found found = BatchFinder.find(segment, file, from);
       if (found.place().isEmpty()) {
-        throw new IOException(segment.log().path() + " is damaged: " + found.damage());
+        throw new IOException(segment.log().path() + " is corrupt: " + found.damage());
       }
       BatchPosition place = found.place().get();
       BatchScanner scanner =
@@ -106,7 +106,7 @@ final class NewestTimestampSearch implements LogTask<Optional<TimestampOffset>> 
         newest = Math.max(newest, newestOf(file, scanner));
       }
       if (step == Step.DAMAGE) {
-        throw new IOException(segment.log().path() + " is damaged: " + scanner.damage());
+        throw new IOException(segment.log().path() + " is corrupt: " + scanner.damage());
       }
       return newest;
     } finally {

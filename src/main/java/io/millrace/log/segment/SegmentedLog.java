@@ -342,7 +342,7 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public LogTask<?> cutDamage() {
     return truncation.cutDamage(
-        damagedFrom().orElseThrow(() -> new IllegalStateException("nothing is damaged")));
+        damagedFrom().orElseThrow(() -> new IllegalStateException("nothing is corrupt")));
   }
 
   @Override

@@ -131,7 +131,7 @@ public final class StateFiles {
       }
       ByteBuffer bytes = AbortedTable.entries(open, row);
       if (bytes == null) {
-        throw new IOException(index.getFileName() + " is damaged, expected " + row);
+        throw new IOException(index.getFileName() + " is corrupt, expected " + row);
       }
       addAll(bytes, entries);
       return true;

@@ -109,7 +109,7 @@ final class TimestampSearch implements LogTask<Optional<TimestampOffset>> {
       }
       BatchFinder.Found found = BatchFinder.find(segment, file, from);
       if (found.place().isEmpty()) {
-        throw new IOException(segment.log().path() + " is damaged: " + found.damage());
+        throw new IOException(segment.log().path() + " is corrupt: " + found.damage());
       }
       return searchFrom(segment, file, found.place().get());
     } finally {
@@ -132,7 +132,7 @@ final class TimestampSearch implements LogTask<Optional<TimestampOffset>> {
       }
     }
     if (step == Step.DAMAGE) {
-      throw new IOException(segment.log().path() + " is damaged: " + scanner.damage());
+      throw new IOException(segment.log().path() + " is corrupt: " + scanner.damage());
     }
     return Optional.empty();
   }

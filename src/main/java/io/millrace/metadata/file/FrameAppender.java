@@ -45,7 +45,7 @@ public final class FrameAppender implements AutoCloseable {
     AppendFile file = directory.append(name);
     if (isTorn) {
       LOGGER.warn(
-          "cut off an unfinished write at the end of {}: size={} bytes, last entry={}",
+          "truncated an unfinished write at the end of {}: size={} bytes, last entry={}",
           name,
           validBytes,
           nextIndex - 1);

@@ -134,7 +134,7 @@ public final class FrameFile<T> {
 
   private static DamagedLogException damaged(String name, int position, int size, long index) {
     return new DamagedLogException(
-        "%s is damaged at byte %s of %s (entry %s), and valid entries follow"
+        "%s is corrupt at byte %s of %s (entry %s), and valid entries follow"
             .formatted(name, position, size, index));
   }
 

@@ -43,7 +43,7 @@ final class SnapshotFile {
     if (contentBytes < HEADER_BYTES
         || file.getInt(0) != MAGIC
         || file.getInt(contentBytes) != FrameFile.crc(file, 0, contentBytes)) {
-      throw new DamagedLogException(name + " is damaged: checksum mismatch");
+      throw new DamagedLogException(name + " is corrupt: checksum mismatch");
     }
     if (file.getShort(4) != FORMAT) {
       throw new DamagedLogException(

@@ -50,10 +50,11 @@ final class CommitWatch {
     return new StreamException(
         ErrorCode.DATA_DIRECTORY_INVALID,
         String.format(
-            "the cluster has lost metadata that this node has in %s: this or another voter was put back from an"
-                + " older copy of its disk, and %s was elected without these entries. Later"
-                + " topics, settings, users, ACLs and records may be missing there. To go on"
-                + " without them, run 'millrace node rejoin' here, which keeps these files",
+            "the cluster has lost metadata that this node has in %s: this or another voter was"
+                + " restored from a snapshot of its disk, and %s was elected without these"
+                + " entries. Later topics, settings, users, ACLs and records may be missing"
+                + " there. To continue without them, run 'millrace node rejoin' here, which keeps"
+                + " these files",
             config.directory(), leader));
   }
 

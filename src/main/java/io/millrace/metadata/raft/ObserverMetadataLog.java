@@ -31,7 +31,8 @@ public final class ObserverMetadataLog implements MetadataLog {
   private static final Logger LOGGER = LoggerFactory.getLogger(ObserverMetadataLog.class);
   private static final long RETRY_MS = 250;
   private static final String OTHER_HISTORY =
-      "the cluster has lost metadata that this node has read: a voter was put back from an older copy of its disk. Start this node again to go on without it";
+      "the cluster has lost metadata that this node has read: a voter was restored from a"
+          + " snapshot of its disk. Restart this node to continue without it";
 
   /** Runs tasks on the owner's thread. */
   public interface OwnerThread {

@@ -138,9 +138,9 @@ final class VoterWait {
   private void tell(List<RaftEndpoint> absent) {
     if (waitMs == MemberHistory.WAIT_FOR_ALL) {
       LOGGER.warn(
-          "the data directory is a copy, and may lack what this node has acknowledged: waiting for"
-              + " the voters {}. Start them. If they are lost for good, or the copy is up to date,"
-              + " start this node with --set {}=true",
+          "the data directory is a copy, and may lack what this node has acknowledged: waiting"
+              + " for the voters {}. Start them. If they are permanently lost, or the copy is up"
+              + " to date, start this node with --set {}=true",
           absent,
           RaftSettings.TRUST_COPY);
     } else {

@@ -52,7 +52,8 @@ public final class NodeRemoval {
     }
     if (!broker.get().fenced() && 2 * running() <= voters()) {
       return refused(
-          "without broker %s, only %s of %s voters would run, which is no majority; first start, drain or forget the brokers that are away: %s"
+          ("without broker %s, only %s of %s voters would run, which is no majority; first start,"
+                  + " drain or forget the brokers that are down: %s")
               .formatted(node, running(), voters(), away));
     }
     return Optional.empty();
@@ -64,7 +65,8 @@ public final class NodeRemoval {
       return Optional.of(
           new StreamException(
               ErrorCode.UNSUPPORTED_VERSION,
-              "cannot forget a node while some brokers run an older release; upgrade them, and drain those that are gone for good"));
+              "cannot forget a node while some brokers run an older release; upgrade them, and"
+                  + " drain those that are permanently lost"));
     }
     if (image.broker(node).filter(broker -> !broker.fenced()).isPresent()) {
       return refused(
@@ -159,7 +161,8 @@ public final class NodeRemoval {
     }
     if (mayWaitForAway()) {
       warnings.add(
-          "Replicas or the vote of node %s may wait for the nodes that are away: %s. Start, drain or forget them."
+          ("Replicas or the vote of node %s may wait for the nodes that are down: %s. Start,"
+                  + " drain or forget them.")
               .formatted(node, away));
     }
     return warnings;

@@ -372,7 +372,11 @@ public final class StoredPartitions {
     if (loss.isPresent()) {
       copyAnew(id, name, partition, loss.get());
     } else if (cut != null && cut.wasOfDamage() && isOut && partition.leader().isPresent()) {
-      copyAnew(id, name, partition, "its damage could not be cut off: " + cut.cause().getMessage());
+      copyAnew(
+          id,
+          name,
+          partition,
+          "its corrupt part could not be truncated: " + cut.cause().getMessage());
     } else if (isAdded && hasRecords(id)) {
       // Compaction may have removed tombstones for these records while the replica did not count.
       Path former =

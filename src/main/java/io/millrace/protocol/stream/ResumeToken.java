@@ -139,7 +139,7 @@ public record ResumeToken(String clusterId, List<Position> positions) {
     }
     int size = bytes.length - CRC_BYTES;
     if (crc(bytes, size) != ByteBuffer.wrap(bytes).getInt(size)) {
-      throw damaged("its checksum is wrong; it was cut off or changed");
+      throw damaged("its checksum is wrong; it was truncated or changed");
     }
     return readBody(ByteBuffer.wrap(bytes, 1, size - 1));
   }

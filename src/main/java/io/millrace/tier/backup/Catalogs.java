@@ -88,9 +88,9 @@ public final class Catalogs {
         throw download.hasFailed
             ? e
             : new IOException(
-                "the object %s is damaged or of a later release: %s"
+                "the object %s is corrupt or of a later release: %s"
                     .formatted(
-                        id.name(), e instanceof EOFException ? "it is cut short" : e.getMessage()),
+                        id.name(), e instanceof EOFException ? "it is truncated" : e.getMessage()),
                 e);
       }
     }

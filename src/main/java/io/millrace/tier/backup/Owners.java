@@ -79,7 +79,8 @@ public final class Owners {
     try (InputStream in = store.get(nameOf(number))) {
       String line = new String(in.readNBytes(MAX_BYTES), US_ASCII).strip();
       if (!line.matches("[\\w-]+")) {
-        throw new IOException("the object " + nameOf(number) + " is damaged: it is no cluster id");
+        throw new IOException(
+            "the object " + nameOf(number) + " is corrupt: it is not a cluster id");
       }
       return new Owner(number, line);
     }

@@ -90,7 +90,7 @@ public final class Ownership {
       for (TierPointer pointer : image.tiers().pointers().values()) {
         if (!pointer.manifest().isEmpty() && store.list(pointer.manifest(), "").names().isEmpty()) {
           throw new NotOwnerException(
-              "the store lacks the last backup and the object %s, so it is an older copy"
+              "the store lacks the last backup and the object %s, so it is stale"
                   .formatted(pointer.manifest()));
         }
       }

@@ -127,7 +127,7 @@ public final class S3Store implements ObjectStore {
     Long sizeBytes = reply.response().contentLength();
     if (sizeBytes == null) {
       reply.abort();
-      throw failure("read " + name, "its reply has no length, so a cut would go unnoticed");
+      throw failure("read " + name, "its reply has no length, so truncation would go unnoticed");
     }
     return new Download(name, reply, sizeBytes);
   }

@@ -86,16 +86,16 @@ public final class StoreStatuses {
   public void measure(Metrics metrics) {
     metrics.gauges(
         "millrace.remote.failing.seconds",
-        "Time for which this node's requests to the object store have failed.",
+        "How long this node's requests to the object store have been failing.",
         () ->
             sample(store.failure().map(failure -> (time.wallClockMs() - failure.sinceMs()) / 1e3)));
     metrics.gauges(
         "millrace.remote.damaged.objects",
-        "Objects or blocks that were damaged or missing when this node last read them.",
+        "Objects or blocks that were corrupt or missing when this node last read them.",
         () -> sample(Optional.of(tiers.damagedObjects().size()).filter(count -> count > 0)));
     metrics.gauges(
         "millrace.remote.disk.full.seconds",
-        "While this node's uploads are late, the time until its disk is full at the present rate.",
+        "Estimated time until this node's disk is full, while its uploads are lagging.",
         () -> status().diskFullInMs().stream().mapToObj(ms -> Sample.of(ms / 1e3)).toList());
     metrics.gauges(
         "millrace.remote.backup.age.seconds",
@@ -103,11 +103,11 @@ public final class StoreStatuses {
         () -> sample(backup.get().map(status -> status.ageMs(time.wallClockMs()) / 1e3)));
     metrics.gauges(
         "millrace.remote.backup.late.partitions",
-        "Partitions of which the newest backup lacks recent records.",
+        "Partitions whose recent records are missing from the newest backup.",
         () -> sample(backup.get().map(status -> status.late().size())));
     metrics.gauges(
         "millrace.remote.unnamed.folders",
-        "Folders in the object store that nothing named at the last sweep.",
+        "Orphaned folders found in the object store at the last cleanup.",
         () -> sample(backup.get().map(status -> status.unnamed().size())));
   }
 

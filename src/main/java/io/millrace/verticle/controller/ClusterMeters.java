@@ -64,7 +64,8 @@ final class ClusterMeters implements AutoCloseable {
                 now -> brokers(now, false)),
             metrics.gauge(
                 "millrace.replica.under.replicated.partitions",
-                "Partitions that this node leads with a replica that is missing or not in sync.",
+                "Under-replicated partitions that this node leads: a replica is missing or out"
+                    + " of sync.",
                 () -> partitions(image, this::isUnderReplicated)));
   }
 

@@ -66,11 +66,13 @@ public record LinkStatuses(
   public void measure(Metrics metrics) {
     metrics.gauges(
         "millrace.link.lag.records",
-        "Offsets that the source was last known to have and the mirrors that this node leads lack.",
+        "Lag in offsets of the mirrors that this node leads, from the source's last known end"
+            + " offsets.",
         () -> samples(all -> all.mapToLong(status -> Math.max(0, status.end().lag())).sum()));
     metrics.gauges(
         "millrace.link.lag.seconds",
-        "Age of the oldest write at the source that the mirrors which this node leads may lack.",
+        "Age of the oldest source write that may be missing from the mirrors that this node"
+            + " leads.",
         () ->
             samples(
                 all ->
@@ -78,7 +80,7 @@ public record LinkStatuses(
                         / 1_000.0));
     metrics.gauges(
         "millrace.link.partitions",
-        "Partitions of mirrors that this node leads, by the cause for which they do not keep up.",
+        "Mirror partitions that this node leads, by the cause of their lag.",
         this::causes);
     metrics.gauges(
         "millrace.link.failing",

@@ -138,7 +138,7 @@ final class Promotion {
         .onSuccess(
             resumed -> {
               calledOff =
-                  "called off at its time limit" + (waitsFor.isEmpty() ? "" : ": " + waitsFor);
+                  "cancelled at its time limit" + (waitsFor.isEmpty() ? "" : ": " + waitsFor);
               LOG.warn("the promotion of link {} is {}", link, calledOff);
             });
   }

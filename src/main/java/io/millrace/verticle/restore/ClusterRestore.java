@@ -148,7 +148,7 @@ final class ClusterRestore {
       return Catalogs.read(store, id);
     } catch (IOException e) {
       throw new IOException(
-          e.getMessage() + "; if it is damaged, move it away to restore the backup before it", e);
+          e.getMessage() + "; if it is corrupt, move it away to restore the backup before it", e);
     }
   }
 

@@ -226,7 +226,7 @@ final class Restore {
     List<ObjectAudit.Flaw> flaws = ObjectAudit.of(store, pointer, pointer.startOffset());
     if (!flaws.isEmpty()) {
       warn(
-          "partitions whose history has objects that cannot be read",
+          "partitions whose remote data has objects that cannot be read",
           "%s (%s, first: %s)".formatted(partition, flaws.size(), flaws.get(0).problem()));
     }
   }

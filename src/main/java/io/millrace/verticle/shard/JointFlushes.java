@@ -99,8 +99,8 @@ final class JointFlushes {
   private void maintain(LogTask<Boolean> task) {
     workers.run(
         task,
-        isReady -> LOG.debug("the journal has room: {}", isReady),
-        failure -> LOG.warn("cannot make room in the journal", failure));
+        isReady -> LOG.debug("the write-ahead log has room: {}", isReady),
+        failure -> LOG.warn("cannot make room in the write-ahead log", failure));
   }
 
   private void onEnded() {

@@ -123,6 +123,6 @@ final class OffsetsHandler {
         DamagedObjectException.isLasting(failure)
             ? ErrorCode.STORAGE_ERROR
             : ErrorCode.OFFSET_NOT_AVAILABLE,
-        "cannot search the history: " + failure.getMessage());
+        "cannot search remote data: " + failure.getMessage());
   }
 }

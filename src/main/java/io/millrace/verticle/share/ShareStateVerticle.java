@@ -78,9 +78,7 @@ public final class ShareStateVerticle extends VerticleBase {
             settings.get(CoordinatorSettings.OFFSETS_LOAD_BUFFER_SIZE),
             CompressionType.NONE),
         node.metrics()
-            .timer(
-                "millrace.queue.load",
-                "Time to load a coordinator of the state of queues from its log."),
+            .timer("millrace.queue.load", "Time to load a share coordinator from its log."),
         TopicImage::isInternal);
   }
 

@@ -204,7 +204,7 @@ class LinkComparisonIT {
     promote("{'accept':['topic:hidden','group:billing']}");
     west.awaitDescription("old", "waits: schema 1: ");
     promote("{'timeoutMs':1}");
-    west.awaitDescription("old", "the promotion: called off at its time limit");
+    west.awaitDescription("old", "the promotion: cancelled at its time limit");
     assertThat(west.command("link describe old")).contains(": copying");
     assertThat(
             west.command(

@@ -64,7 +64,7 @@ final class OlderSegmentTest {
     compactAndPutBack(".*(log|index)");
 
     // then
-    String finding = SegmentFiles.log(directory, 0) + " is an older copy";
+    String finding = SegmentFiles.log(directory, 0) + " is stale";
     assertThat(LogSurvey.of(disk, directory).gaps()).singleElement().asString().contains(finding);
     assertThat(VerifyResult.of(disk, directory).damage())
         .singleElement()

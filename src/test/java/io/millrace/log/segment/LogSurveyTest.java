@@ -35,7 +35,7 @@ class LogSurveyTest {
         .returns(4L, LogSurvey.Gap::toOffsetExclusive)
         .extracting(LogSurvey.Gap::what)
         .asString()
-        .startsWith(SegmentFiles.log(directory, 0) + " is damaged");
+        .startsWith(SegmentFiles.log(directory, 0) + " is corrupt");
   }
 
   private static byte[] batchAt(long offset) {

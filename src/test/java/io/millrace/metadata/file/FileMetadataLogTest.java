@@ -149,7 +149,7 @@ class FileMetadataLogTest {
       int sizeBefore = damaged.size(FIRST_LOG);
       assertThatThrownBy(() -> open(damaged, Map.of()))
           .isInstanceOf(DamagedLogException.class)
-          .hasMessageContaining(FIRST_LOG + " is damaged at byte ");
+          .hasMessageContaining(FIRST_LOG + " is corrupt at byte ");
       assertThat(damaged.size(FIRST_LOG)).isEqualTo(sizeBefore);
       assertThat(damaged.calls()).isZero();
     }

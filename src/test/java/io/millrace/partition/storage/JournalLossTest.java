@@ -167,7 +167,7 @@ final class JournalLossTest {
     node.restore(older);
 
     // then
-    assertThatThrownBy(() -> node.start(ALONE)).hasMessageContaining(STATE + " is an older copy");
+    assertThatThrownBy(() -> node.start(ALONE)).hasMessageContaining(STATE + " is stale");
     node.stop();
     node.restore(newest);
     assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 39));
@@ -314,7 +314,7 @@ final class JournalLossTest {
     node.write(STATE, state);
 
     // then
-    assertThatThrownBy(() -> node.start(ALONE)).hasMessageContaining("state is an older copy");
+    assertThatThrownBy(() -> node.start(ALONE)).hasMessageContaining("state is stale");
     assertThat(node.valuesBelow(FOLDER)).isEqualTo(values(0, 36));
   }
 
@@ -363,7 +363,7 @@ final class JournalLossTest {
     node.write(STATE, stateWithoutPartitions);
 
     // then
-    assertThatThrownBy(() -> node.start(ALONE)).hasMessageContaining("state is an older copy");
+    assertThatThrownBy(() -> node.start(ALONE)).hasMessageContaining("state is stale");
     node.stop();
     node.write(STATE, state);
     assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));

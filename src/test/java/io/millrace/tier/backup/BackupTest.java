@@ -143,7 +143,7 @@ class BackupTest {
     cluster.image = cluster.image.withClusterId("recovered");
 
     // then
-    assertThatThrownBy(cluster::backUp).hasMessageEndingWith("so it is an older copy");
+    assertThatThrownBy(cluster::backUp).hasMessageEndingWith("so it is stale");
     assertThat(cluster.image.awaitsStoreTakeover()).isTrue();
     assertThat(store.objects()).containsOnlyKeys(older);
   }

@@ -77,7 +77,7 @@ class CatalogsTest {
         // when // then
         assertThatThrownBy(() -> Catalogs.read(store, ID))
             .isInstanceOf(IOException.class)
-            .hasMessageStartingWith("the object " + ID.name() + " is damaged");
+            .hasMessageStartingWith("the object " + ID.name() + " is corrupt");
       }
     }
   }

@@ -45,6 +45,6 @@ class OwnersTest {
 
     // when // then
     assertThatThrownBy(() -> Owners.newest(store))
-        .hasMessage("the object owners/1 is damaged: it is no cluster id");
+        .hasMessage("the object owners/1 is corrupt: it is not a cluster id");
   }
 }

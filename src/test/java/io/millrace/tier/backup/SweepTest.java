@@ -100,7 +100,7 @@ class SweepTest {
     cluster.nowMs += TestCluster.RETENTION_MS;
 
     // when // then
-    assertThatThrownBy(cluster::sweep).hasMessageContaining(catalog.id().name() + " is damaged");
+    assertThatThrownBy(cluster::sweep).hasMessageContaining(catalog.id().name() + " is corrupt");
     assertThat(store.objects()).containsKey(first.manifest());
     cluster.sweep();
     assertThat(store.objects()).doesNotContainKey(first.manifest());

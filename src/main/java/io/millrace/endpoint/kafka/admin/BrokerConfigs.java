@@ -161,7 +161,7 @@ final class BrokerConfigs {
             replicas(
                 InternalTopics.OFFSETS,
                 settings.get(CoordinatorSettings.OFFSETS_TOPIC_REPLICATION_FACTOR)),
-            "Replicas of __consumer_offsets."),
+            "Replication factor of __consumer_offsets."),
         fact("log.cleaner.enable", ConfigType.BOOLEAN, true, "Whether topics can be compacted."),
         fact(
             "remote.log.storage.system.enable",

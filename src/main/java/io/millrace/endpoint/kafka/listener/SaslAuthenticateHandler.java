@@ -42,7 +42,7 @@ final class SaslAuthenticateHandler extends ApiHandler<SaslAuthenticateRequestDa
     loop.logins()
         .evaluate(exchange, request.authBytes(), call.connection().peer())
         .onSuccess(reply -> call.guarded(() -> answer(call, reply)))
-        .onFailure(cause -> call.close("cannot check a log-in: " + cause));
+        .onFailure(cause -> call.close("cannot verify credentials: " + cause));
   }
 
   private void answer(KafkaCall call, LoginReply reply) {
@@ -63,7 +63,8 @@ final class SaslAuthenticateHandler extends ApiHandler<SaslAuthenticateRequestDa
   }
 
   private static void refuse(KafkaCall call, Errors error, String reason) {
-    LOG.info("a log-in failed: listener=kafka peer={} cause={}", call.connection().peer(), reason);
+    LOG.info(
+        "authentication failed: listener=kafka peer={} cause={}", call.connection().peer(), reason);
     call.answer(
         new SaslAuthenticateResponseData().setErrorCode(error.code()).setErrorMessage(reason));
     call.connection().end();

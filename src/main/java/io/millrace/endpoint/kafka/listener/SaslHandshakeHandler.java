@@ -27,7 +27,7 @@ final class SaslHandshakeHandler extends ApiHandler<SaslHandshakeRequestData> {
         .awaitReady(request.mechanism())
         .onSuccess(ready -> call.guarded(() -> begin(request, call)))
         // Clients try again after a closed connection, while they take an error for final.
-        .onFailure(cause -> call.close("cannot check a log-in: " + cause));
+        .onFailure(cause -> call.close("cannot verify credentials: " + cause));
   }
 
   private void begin(SaslHandshakeRequestData request, KafkaCall call) {

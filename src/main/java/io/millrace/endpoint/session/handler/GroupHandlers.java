@@ -68,7 +68,8 @@ final class GroupHandlers {
     if (message.getPartitions().isEmpty()) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
-          "the request has no partitions; to delete all positions of a group, use deleteGroup");
+          "the request has no partitions; to delete all committed offsets of a group, use"
+              + " deleteGroup");
     }
     return new Call<>(
         () -> admin(loop, access).deleteOffsets(message.getGroup(), named(message.getPartitions())),

@@ -141,7 +141,8 @@ final class AcquiredJson implements AutoCloseable {
             first ->
                 new StreamException(
                     ErrorCode.CORRUPT_MESSAGE,
-                    "%s-%s: records from offset %s on are damaged or too large to be read, and were released"
+                    ("%s-%s: records from offset %s on are corrupt or too large to be read, and"
+                            + " were released")
                         .formatted(delivery.topic(), partition.partition(), first.firstOffset())));
   }
 

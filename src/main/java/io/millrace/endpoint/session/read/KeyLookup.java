@@ -144,7 +144,7 @@ public final class KeyLookup {
               if (left.damagedEndOffset() >= 0) {
                 throw new StreamException(
                     ErrorCode.CORRUPT_MESSAGE,
-                    "the key's record is damaged, or too large to be filtered");
+                    "the key's record is corrupt, or too large to be filtered");
               }
               return left.records() == 0
                   ? Optional.empty()
