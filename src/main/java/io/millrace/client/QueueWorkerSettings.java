@@ -13,8 +13,9 @@ public final class QueueWorkerSettings {
   public static final Setting<Integer> MAX_LOCKED_RECORDS =
       Setting.integer("max.locked.records", 10, 1, Integer.MAX_VALUE)
           .doc(
-              "Most records that the worker holds, including those that wait for a poll. Raise it"
-                  + " for short jobs. A JobWorker holds as many as its concurrency instead.");
+              "Maximum number of records that the worker holds, including those that wait for a"
+                  + " poll. Raise it for short jobs. A JobWorker holds as many as its concurrency"
+                  + " instead.");
   public static final Setting<Integer> JOB_TIMEOUT_MS =
       Setting.integer("job.timeout.ms", 3_600_000, 1, Integer.MAX_VALUE)
           .doc("How long a JobWorker renews the lock of a job. Then it interrupts the handler.");
@@ -29,8 +30,8 @@ public final class QueueWorkerSettings {
   public static final Setting<OffsetReset> AUTO_OFFSET_RESET =
       Setting.choice("auto.offset.reset", OffsetReset.LATEST)
           .doc(
-              "With earliest, a new queue begins with the first record; otherwise where the"
-                  + " group's share.auto.offset.reset says.");
+              "With earliest, a new queue starts at the first record; otherwise the group's"
+                  + " share.auto.offset.reset applies.");
   public static final Setting<Integer> FETCH_MAX_BYTES = ConsumerSettings.FETCH_MAX_BYTES;
   public static final Setting<Integer> MAX_POLL_RECORDS = ConsumerSettings.MAX_POLL_RECORDS;
   public static final Setting<Integer> DECOMPRESSION_MAX_BYTES =

@@ -57,7 +57,7 @@ public enum ErrorCode {
   FRAME_TOO_LARGE(32, false, "The frame is larger than the limit of this listener."),
   UNKNOWN_MESSAGE(33, false, "The server does not know this message type."),
   UNKNOWN_STREAM(34, false, "No open stream has this id on this connection."),
-  INVALID_RESUME_TOKEN(35, false, "The resume token is damaged or belongs to another cluster."),
+  INVALID_RESUME_TOKEN(35, false, "The resume token is corrupt or belongs to another cluster."),
   INVALID_START_OFFSET(36, false, "The start position is invalid."),
   LIMIT_EXCEEDED(37, false, "The connection exceeded a limit of this server."),
   IDLE_TIMEOUT(38, true, "The connection was idle for too long."),
@@ -145,8 +145,8 @@ public enum ErrorCode {
       93, true, "The committed offset depends on a transaction that is still open."),
   TRANSACTIONAL_ID_NOT_FOUND(94, false, "The transactional id does not exist."),
   AUTHENTICATION_FAILED(
-      95, false, "The client must log in, or its user name or password is wrong."),
-  CREDENTIAL_EXPIRED(96, false, "The log-in has expired; log in again."),
+      95, false, "Authentication is required, or the user name or password is wrong."),
+  CREDENTIAL_EXPIRED(96, false, "The session has expired; authenticate again."),
   TOPIC_AUTHORIZATION_FAILED(97, false, "No ACL allows the user to do this with the topic."),
   GROUP_AUTHORIZATION_FAILED(98, false, "No ACL allows the user to do this with the group."),
   CLUSTER_AUTHORIZATION_FAILED(99, false, "No ACL allows the user to do this with the cluster."),
@@ -164,9 +164,7 @@ public enum ErrorCode {
   KEY_INDEX_FULL(105, false, "The partition's key index did not fit into key.index.memory.bytes."),
   KEY_IN_SEVERAL_PARTITIONS(106, false, "Several partitions have the key; name one of them."),
   CODEC_UNAVAILABLE(
-      107,
-      false,
-      "The library of the batch's compression does not load; the batch is not damaged."),
+      107, false, "The batch's compression library failed to load; the batch is not corrupt."),
   KEY_INDEX_INCOMPLETE(
       108, false, "The key's latest record may be in a batch that the key index could not read.");
 

@@ -21,7 +21,7 @@ public enum CloseCode {
   SUBSCRIPTION_FAILED(4011, "The subscription in the URL failed: see the error before it."),
   SUBSCRIPTION_ENDED(4012, "The topic that the URL names was deleted."),
   AUTHENTICATION_FAILED(
-      4013, "The client did not log in, or was refused: do not try the same again."),
+      4013, "Authentication is missing or has failed: do not retry with the same credentials."),
   CREDENTIAL_EXPIRED(4014, "The client's token has expired: connect again with a new one.");
 
   private final int code;
