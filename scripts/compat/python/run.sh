@@ -4,15 +4,15 @@ set -euo pipefail
 CLIENT=python
 # shellcheck source=scripts/compat/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+# shellcheck source=scripts/lib/python.sh
+source "$root/scripts/lib/python.sh"
 
 environment=$root/target/compat/python
-if [[ ! -x $environment/bin/python ]]; then
-  if ! command -v micromamba >/dev/null; then
-    echo 'not run: the checks of aiokafka and kafka-python (needs micromamba)'
-    exit 0
-  fi
-  micromamba create --yes --quiet --prefix "$environment" --override-channels --channel conda-forge aiokafka=0.10.0 kafka-python=2.3.0
+if [[ ! -x $environment/bin/python ]] && ! command -v micromamba >/dev/null; then
+  echo 'not run: the checks of aiokafka and kafka-python (needs micromamba)'
+  exit 0
 fi
+install_python_clients "$environment"
 
 compat_start --set log.cleaner.backoff.ms=200 --set log.checkpoint.interval.ms=200 --set producer.id.expiration.ms=1000 \
   --set producer.id.expiration.check.interval.ms=200

@@ -1,0 +1,256 @@
+#!/usr/bin/env bash
+# The production rehearsal, in about five minutes. Three nodes with TLS and authentication are a round trip of 10 ms apart. They serve:
+#
+#   tabs (Chromium) <-> nginx <-> the example chat's backend, and its topics
+#   shop (Python) -> orders -> shipping (Java, a group) -> mails -> mailer (JavaScript, a queue)
+#
+# The cluster goes through a rolling restart, a kill, a replaced disk, a fourth node, and a quiet period that outlasts its expirations.
+# No application may exit or see a call fail, each record is stored once and reaches its consumer, and "why" ends with no problem.
+#
+# Each application prints a journal, with lines of "EVENT ID [DETAIL]". Producers write only while the file "busy" exists.
+# It needs root on Linux, the jar and the tests' classes (mvn package -DskipTests). All runs in namespaces that end with the script.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+root=$PWD
+programs=$root/scripts/full.d/programs/rehearsal
+chat=$root/target/chat
+python=$root/target/compat/python
+
+if [[ ${1:-} != --inside ]]; then
+  source scripts/lib/prerequisites.sh
+  source scripts/lib/python.sh
+  not_run() { echo "not run: the production rehearsal (needs $1)" && exit 0; }
+  unshare --net true 2>/dev/null || not_run 'root on Linux'
+  [[ -c /dev/net/tun ]] || not_run /dev/net/tun
+  [[ -x $python/bin/python ]] || command -v micromamba >/dev/null || not_run micromamba
+  # Debian's package would start a web server, so it is not installed unasked.
+  command -v nginx >/dev/null || not_run nginx
+  can_run 'the production rehearsal' chromium openssl npm curl jq ip:iproute2 sysctl:procps || exit 0
+  [[ -f target/millrace.jar && -d target/test-classes ]] || fail "build the jar and the tests' classes first: mvn package -DskipTests"
+  install_python_clients "$python"
+  scripts/full.d/48-chat.sh build
+  scripts/class-archive.sh --if-needed
+  exec unshare --net --pid --mount-proc --kill-child scripts/full.d/99-rehearsal.sh --inside
+fi
+
+BASE_PORT=8000
+source scripts/lib/local-run.sh
+source scripts/lib/netlab.sh
+trap end_run EXIT
+trap 'exit 130' INT TERM HUP
+cd "$NODES_DIR"
+
+readonly QUIET_SECONDS=70
+readonly EXPIRATIONS=(producer.id.expiration.ms=45s connections.max.idle.ms=30s offsets.retention.minutes=1 offsets.retention.check.interval.ms=1s)
+PASSWORD=$(openssl rand -hex 16)
+export PASSWORD TICKET_SECONDS=30 NODE_EXTRA_CA_CERTS=$PWD/ca.pem
+# The machine's few cores are better spent on four nodes and a browser than on the second compiler.
+export MILLRACE_JAVA_OPTS="-XX:TieredStopAtLevel=1 ${MILLRACE_JAVA_OPTS:-}"
+declare -A pids
+
+node_host() { lab_host "$1"; }
+node_command() { lab_enter "$1"; }
+client_command() { lab_enter "$LAB_CLIENT"; }
+node_settings() {
+  printf '%s\n' security.mode=enforce security.admin.password.file=password {tcp,http,kafka}.tls.enable=true \
+    "tls.certificate.file=node$1.pem" "tls.key.file=node$1.key" "cluster.tls.certificate=$1.pem" "cluster.tls.key=$1.key" cluster.tls.ca=nodes-ca.pem \
+    cluster.private.network=true "http.trusted.proxies=$(lab_host "$LAB_CLIENT")" http.allowed.hosts=chat.example.org "${EXPIRATIONS[@]}"
+}
+
+url() { echo "https://$(addresses http "$1")"; }
+ask() { client_run curl -fs -m 10 --noproxy '*' --cacert ca.pem -u "admin:$PASSWORD" "$(url "$1")$2"; }
+answers() { [[ $(ask "$1" "$2" | jq "$3") == true ]]; }
+cluster_says() { answers "$1" /v1/cluster "$2"; }
+login() { echo "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username=\"$1\" password=\"$PASSWORD\";"; }
+millrace() {
+  client_run "$root/scripts/millrace" "$@" -b "$(bootstrap 1 2 3)" --login admin.properties --property tls.enabled=true --property tls.trust.pem=ca.pem
+}
+
+# Each node is a round trip of 5 ms from the switch, at which the applications are.
+make_network() {
+  local i
+  mkdir -p /run/netns
+  mount -t tmpfs tmpfs /run/netns
+  lab_up 4
+  lab_on sw sysctl -qew net.ipv6.conf.default.disable_ipv6=1 # A tap would send before the other is up.
+  for i in 1 2 3 4; do
+    lab_on sw nice -n -10 "$python/bin/python" "$root/scripts/bench/programs/network.py" delay 5 &
+    await_that 20 'the taps exist' lab_on sw ip link show far &>/dev/null || fail "the delay of node $i does not start"
+    printf 'link %s\n' "add br$i up type bridge" "set near name near$i" "set far name far$i" "set near$i up" "set far$i up" \
+      "set near$i master br0" "set far$i master br$i" "set p$i master br$i" | lab_on sw ip -batch -
+  done
+}
+
+# certify NAME [AUTHORITY OPTION...]: makes NAME.key and NAME.pem.
+certify() {
+  local signed=(-addext keyUsage=keyCertSign)
+  [[ $# -eq 1 ]] || signed=(-CA "$2.pem" -CAkey "$2.key" -addext basicConstraints=CA:FALSE "${@:3}")
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj "/CN=$1" -keyout "$1.key" -out "$1.pem" "${signed[@]}" \
+    2>openssl.log || fail "$(<openssl.log)"
+}
+
+start_cluster() {
+  local i round_trip_ms
+  certify ca
+  certify nodes-ca
+  for i in 1 2 3 4; do
+    certify "$i" nodes-ca
+    certify "node$i" ca -addext "subjectAltName=DNS:millrace,IP:$(node_host "$i")"
+  done
+  echo "$PASSWORD" >password
+  printf '%s\n' sasl.mechanism=SCRAM-SHA-256 "$(login admin)" >admin.properties
+  start_nodes 3 1 2 3
+  await_that 60 'three nodes vote' cluster_says 1 '.voters | length == 3'
+  round_trip_ms=$(lab_on 1 curl -fsS --noproxy '*' --cacert ca.pem -o /dev/null -w '%{time_connect}' "$(url 2)/health/live" | jq '. * 1000 | floor')
+  say "node 1 connects to node 2 in $round_trip_ms ms"
+  ((round_trip_ms >= 10)) || fail 'the network has no delay'
+  millrace apply "$programs/cluster.yaml" >apply.log
+}
+
+# start_application NAME COMMAND...
+start_application() {
+  client_run "${@:2}" >"$1.journal" 2>"$1.log" &
+  pids[$1]=$!
+}
+
+# The manual's configuration, with TLS to the nodes.
+nginx_configuration() {
+  echo 'daemon off; master_process off; pid nginx-pid; events {} http { access_log off;'
+  echo 'proxy_ssl_verify on; proxy_ssl_trusted_certificate ca.pem;' {client_body,proxy,fastcgi,uwsgi,scgi}'_temp_path tmp;'
+  sed -e "s/10.0.2.1:8080/$(addresses http 1)/; s/10.0.2.2:8080/$(addresses http 2)/; s/10.0.2.3:8080/$(addresses http 3)/" \
+    -e "s|http://millrace|https://millrace|; s|/etc/ssl|$chat|" "$root/docs/examples/nginx.conf"
+  echo '}'
+}
+
+start_applications() {
+  local urls
+  urls=$(url 1),$(url 2),$(url 3)
+  cp "$programs"/*.mjs "$chat" # Beside the packages that they import.
+  nginx_configuration >nginx.conf
+  start_application nginx nginx -p "$PWD" -c nginx.conf -e stderr
+  start_application backend env BROKERS="$urls" BROKER_USER=chat BROKER_PASSWORD="$PASSWORD" EVENTS_URL=/events/ \
+    node --experimental-websocket "$chat/start.js"
+  start_application shop "$python/bin/python" "$programs/shop.py" "$(addresses kafka 1 2 3)"
+  start_application shipping "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+    -cp "$root/target/millrace.jar:$root/target/test-classes" io.millrace.process.ShippingService \
+    "bootstrap.servers=$(bootstrap 1 2 3)" tls.enabled=true tls.trust.pem=ca.pem "$(login shipping)"
+  start_application mailer node --experimental-websocket "$chat/mailer.mjs" "$urls"
+  expect 60 'the chat is served' grep -q 'The chat is at' backend.journal
+  start_application tabs node "$chat/tabs.mjs" "$(command -v chromium)"
+  expect 60 'two users have joined a room' has_noted 2 tabs joined
+}
+
+# noted APPLICATION EVENT: the ids of these lines of its journal, sorted.
+noted() { awk -v event="$2" '$1 == event { print $2 }' "$1.journal" | sort; }
+count() { noted "$@" | wc -l; }
+has_noted() { (($(count "$2" "$3") >= $1)); }
+has_noted_all() { [[ -z $(noted "$@" | comm -13 - expected) ]]; }
+
+# while_healthy COMMAND...: runs it, unless an application has exited or has seen a call fail.
+while_healthy() {
+  local name
+  for name in "${!pids[@]}"; do
+    kill -0 "${pids[$name]}" 2>/dev/null || fail "$name has exited: $(tail -n 20 "$name.log")"
+  done
+  if grep -m 3 '^failed ' ./*.journal >&2; then fail 'an application has seen a failure'; fi
+  "$@"
+}
+
+# expect SECONDS WHAT COMMAND...: waits until the command succeeds, or fails with the cluster's own diagnosis.
+expect() {
+  await_that "$1" "$2" while_healthy "${@:3}" || { millrace why >&2; fail "not seen: $2"; }
+}
+
+# follow PRODUCER APPLICATION:EVENT...: waits until all that the producer has sent so far is noted in these ways.
+# A job that was on its way to the worker at a kill stays locked for 33 s, counted from the latest change of its leader.
+follow() {
+  local each
+  noted "$1" sent >expected
+  for each in "${@:2}"; do expect 90 "$each for all records of $1" has_noted_all "${each%:*}" "${each#*:}" >/dev/null; done
+}
+
+follow_all() {
+  follow shop shop:acknowledged shipping:handled
+  follow shipping shipping:acknowledged mailer:handled
+  follow tabs tabs:ann-saw tabs:bob-saw
+}
+
+# expect_service WHEN: new records, and all earlier ones, reach their consumers.
+expect_service() {
+  local orders messages
+  orders=$(count shop sent) messages=$(count tabs sent)
+  expect 60 'new orders' has_noted $((orders + 40)) shop sent >/dev/null
+  expect 60 'new messages' has_noted $((messages + 4)) tabs sent >/dev/null
+  follow_all
+  say "all applications work $1; the slowest order so far took $(slowest mailer) ms, and the slowest message $(slowest tabs) ms"
+}
+
+slowest() { awk '$3 > most { most = $3 } END { print most }' "$1.journal"; }
+
+bring_back() {
+  start_nodes 3 "$1"
+  expect 90 "node $1 is back and in sync" is_whole "$1"
+}
+
+has_its_share() {
+  cluster_says 4 '[.brokers[].replicas] | length == 4 and max - min <= 2' && answers 4 /v1/cluster/moves '.count == 0' &&
+    cluster_says 4 'all(.brokers[]; .leads > 0)'
+}
+
+# expect_stored_once TOPIC PRODUCER
+expect_stored_once() {
+  millrace consume "$1" --format raw | sed 's/^{"text":"\(.*\)"}$/\1/' >"$1.stored"
+  diff <(noted "$2" sent) <(sort "$1.stored") >"$1.diff" ||
+    fail "$1 lacks $(grep -c '^<' "$1.diff") records, and has $(grep -c '^>' "$1.diff") too many; see $1.diff"
+  say "each of $(count "$2" sent) $1 is stored once"
+}
+
+make_network
+start_cluster
+start_applications
+touch busy
+expect_service 'at the start'
+
+for node in 1 2 3; do
+  expect 60 "node $node can stop" answers "$node" "/v1/cluster/brokers/$node/can-stop" .canStop
+  signal_node "$node" TERM
+  await_end "$node" 30 || fail "node $node does not stop"
+  bring_back "$node"
+done
+expect_service 'after the rolling restart'
+
+node=$(ask 1 /v1/cluster | jq .controller)
+kill_node "$node"
+expect_service "after a kill of the controller, node $node"
+bring_back "$node"
+
+node=$(ask 1 /v1/cluster | jq "[.brokers[] | select(.nodeId != $node)] | max_by(.leads).nodeId")
+kill_node "$node"
+rm -r "$(node_data "$node")"
+bring_back "$node"
+expect_service "after node $node has got an empty disk"
+
+start_nodes 3 4
+expect 120 'node 4 has its share of the replicas' has_its_share
+expect_service 'on four nodes'
+
+rm busy
+follow_all
+say "nothing is sent for $QUIET_SECONDS s"
+sleep "$QUIET_SECONDS"
+touch busy
+expect_service 'after the quiet period'
+
+mv busy scroll
+expect 30 'both users have stopped typing' test -f ann.shown -a -f bob.shown
+follow_all
+expect_stored_once orders shop
+expect_stored_once mails shipping
+expect_stored_once messages tabs
+for user in ann bob; do expect 60 "$user's tab shows the stored messages, in order" cmp -s messages.stored "$user.shown"; done
+# Groups and queues deliver at least once.
+say "handled more than once: $(noted shipping handled | uniq -d | wc -l) orders, $(noted mailer handled | uniq -d | wc -l) mails"
+millrace why --output json >why.json
+[[ $(jq '.problems + .missing | length' why.json) == 0 ]] || fail "why reports: $(jq . why.json)"
+while_healthy say "why: $(jq -r .sentence why.json)"
+run_held=yes
