@@ -7,13 +7,18 @@
 # Format, linters, size and architecture come first, and a failure there ends the check.
 #
 #   scripts/check.sh             about 20 minutes on two cores
-#   scripts/check.sh --release   the same with the tests marked @LongRun, and a list of the dependencies that have a newer release
-#   scripts/check.sh --full      as --release, then every long run in scripts/full.d, in the order of their names
+#   scripts/check.sh --release   then upgrades, more clients, kills, packages, the manual and the production rehearsal: about an hour in all
+#   scripts/check.sh --full      then every long run in scripts/full.d, with searches for new seeds and soak tests: half a day
+#
+# These two end with a table of their steps, and keep results and logs in .check. Add --resume to run only the steps that have not passed,
+# or name the steps to run.
 #
 # Settings, as environment variables:
+#   CHECK_SEED     the seed of the tests that otherwise choose a random one; --release sets it
 #   FUZZ_SECONDS   how long each fuzzer also searches (default 0)
 #   MAVEN_FLAGS    more arguments for Maven, for instance "--offline"
 #   REQUIRE_TOOLS  with "yes", a missing tool is a failure, as in CI
+#   RELEASED_JAR   the absolute path of the last release's jar, which is otherwise built from its commit
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -42,14 +47,6 @@ maven() {
 # step TITLE: says what comes now, and after how long.
 step() {
   printf '\n== %s (after %d:%02d)\n' "$1" $((SECONDS / 60)) $((SECONDS % 60))
-}
-
-# newer_releases: a line for each direct dependency that has a newer release than pom.xml names. Not a failure, nor is it one if the
-# registry does not answer.
-newer_releases() {
-  maven org.codehaus.mojo:versions-maven-plugin:2.21.0:display-dependency-updates -DprocessDependencyManagement=false \
-    -Dmaven.version.ignore='(?i).*[-.](alpha|beta|rc|cr|m)[-.]?[0-9]*.*' | sed -n 's/^\[INFO\] *\(.* -> .*\)/\1/p' ||
-    echo 'not known: Maven could not look them up'
 }
 
 # The pids of the commands that run beside the steps, each at its own value as index.
@@ -156,7 +153,7 @@ require_maven
 for tool in shellcheck flake8 npm kcat curl openssl python3 ps:procps; do has_tool "${tool%:*}" "${tool#*:}" || :; done
 # Several Mavens fill one local repository: each download gets a temporary file of its own.
 export MAVEN_FLAGS="-Daether.connector.resumeDownloads=false ${MAVEN_FLAGS:-}"
-[[ $scope == usual ]] || MAVEN_FLAGS="-DexcludedGroups= $MAVEN_FLAGS"
+[[ -z ${CHECK_SEED:-} ]] || MAVEN_FLAGS+=" -Dmillrace.seed=$CHECK_SEED"
 
 # No test may ask the machine for AWS credentials.
 export AWS_EC2_METADATA_DISABLED=true
@@ -170,6 +167,12 @@ if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then brief
 collector=-XX:+UseSerialGC
 [[ ${MAVEN_OPTS:-}${JAVA_TOOL_OPTIONS:-} != *+Use*GC* ]] || collector=
 export MAVEN_OPTS="$brief $collector -XX:ReservedCodeCacheSize=240m ${MAVEN_OPTS:-}"
+
+if [[ $scope != usual ]]; then
+  steps=$(scripts/check/steps.sh "$scope")
+  exec scripts/check/run-steps.sh ".check/$scope" "${@:2}" <<<"$steps"
+fi
+
 maven --quiet clean
 mkdir target
 offer_browser >target/steps.log
@@ -184,7 +187,7 @@ start analysis 19 analyse
 
 step 'Unit tests, and the jar'
 maven -Dunit.jvm.arguments="$brief" -Dunit.excludes="**/*FuzzTest.java,$ARCHITECTURE" surefire:test@default-test || result=1
-maven jar:jar shade:shade@default dependency:copy@s3proxy || result=1
+maven jar:jar shade:shade@default dependency:copy@s3proxy && touch target/built || result=1
 
 if [[ -f target/millrace.jar ]]; then
   start computing 19 compute
@@ -230,18 +233,5 @@ fi
 
 step 'Static analysis'
 show analysis
-
-if [[ $scope != usual ]]; then
-  step 'Dependencies with a newer release'
-  newer_releases
-fi
-
-if [[ $scope == full && $result -eq 0 ]]; then
-  for long_run in scripts/full.d/*.sh; do
-    [[ -e $long_run ]] || continue
-    step "Long run: $(basename "$long_run" .sh)"
-    noted bash "$long_run" || result=$?
-  done
-fi
 
 finish

@@ -4,6 +4,7 @@
 #   scripts/compat/run.sh light     the first three of these, which need little CPU
 #   scripts/compat/run.sh group     the last of them
 #   scripts/compat/run.sh all       and aiokafka, kafka-python, clients of the schema registry; Apache Kafka's own: its Java client of six releases, log-ins, its command-line tools, also on three nodes; transactions; the group for longer
+#   scripts/compat/run.sh only FOLDER [ARGUMENT...]   one of them
 # Says what ran and what did not; exit code 1 if a check failed.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -12,10 +13,11 @@ source scripts/lib/prerequisites.sh
 case "${1:-}" in
   quick) clients=(kcat kafkajs kafka-clients mixed-group) ;;
   light) clients=(kcat kafkajs kafka-clients) ;;
+  only) clients=("${2:?name a folder of scripts/compat}") ;;
   group) clients=(mixed-group) ;;
   all) clients=(kcat kafkajs python schemas mixed-group kafka-clients log-in kafka-tools kafka-cluster transactions) ;;
   *)
-    sed -n '2,7p' "${BASH_SOURCE[0]}" | cut -c3-
+    sed -n '2,8p' "${BASH_SOURCE[0]}" | cut -c3-
     exit 2
     ;;
 esac
@@ -62,6 +64,7 @@ for client in "${runnable[@]}"; do
   fi
   form=()
   case $client-$1 in
+    *-only) form=("${@:3}") ;;
     mixed-group-all) form=(long) ;;
     kafka-clients-quick | kafka-clients-light) form=(quick) ;;
   esac

@@ -11,7 +11,7 @@ root=$PWD
 
 for tool in nginx chromium openssl npm; do
   if ! command -v "$tool" >/dev/null; then
-    echo "not run: the chat, which needs $tool"
+    echo "not run: the chat (needs $tool)"
     exit 0
   fi
 done

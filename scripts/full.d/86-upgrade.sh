@@ -22,18 +22,20 @@ readonly TOPIC=upgrade
 readonly TAKEN=__share_group_state
 current=$PWD/target/millrace.jar
 
-# build_release: the jar of the release, from its commit.
+# build_release: the jar of the release, from its commit. It is kept for later runs, and for 89-controllers.sh.
 build_release() {
-  local sources=$NODES_DIR/release
+  local sources=$PWD/target/released-$RELEASE
+  RELEASED_JAR=$sources/target/millrace.jar
+  [[ ! -f $sources/target/original-millrace.jar ]] || return 0 # It appears when the libraries have been added.
   git cat-file -e "$RELEASE^{commit}" 2>/dev/null || {
-    echo "not run: this clone has no commit $RELEASE to build the release from; set RELEASE and RELEASED_JAR" >&2
-    exit 1
+    echo "not run: the upgrade from $RELEASE (needs that commit, or RELEASED_JAR)"
+    run_held=yes
+    exit 0
   }
   mkdir -p "$sources"
   git archive "$RELEASE" | tar x -C "$sources"
   # shellcheck disable=SC2086
-  mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} --quiet -f "$sources/pom.xml" package -DskipTests -Dspotless.check.skip=true
-  RELEASED_JAR=$sources/target/millrace.jar
+  mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} --quiet -f "$sources/pom.xml" package -Pquick -DskipTests -Dspotless.check.skip=true
 }
 
 # run_as JAR I: starts node I, after a clean stop if it runs, and waits until everything is whole.

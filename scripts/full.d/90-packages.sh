@@ -1,15 +1,14 @@
 #!/usr/bin/env bash
 # Builds the Debian package and the archive; installs the package in a new Debian root, runs the broker as its service does, on data that the
-# last release wrote, installs it once more as an upgrade, and removes it. From the package and from the archive, runs the README's tour.
+# first release wrote, installs it once more as an upgrade, and removes it. From the package and from the archive, runs the README's tour.
 # Needs root, and a Debian mirror for the new root.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/prerequisites.sh
 source scripts/lib/prerequisites.sh
 
-[[ $(id -u) -eq 0 ]] || { echo 'not run: packages, which need root for a new Debian root'; exit 0; }
-command -v debootstrap >/dev/null || install_or_fail debootstrap debootstrap
-command -v unzip >/dev/null || install_or_fail unzip unzip
+[[ $(id -u) -eq 0 ]] || { echo 'not run: the packages (needs root)'; exit 0; }
+can_run 'the packages' debootstrap unzip python3 ip:iproute2 man:man-db || exit 0
 
 work=$(mktemp -d)
 root=$work/root
@@ -89,11 +88,11 @@ cp -r "$work/one-node/." "$root/var/lib/millrace/"
 inside chown -R millrace:millrace /var/lib/millrace
 start_broker
 inside millrace topic list -b "$address" | tee "$work/topics"
-grep -q '^codec-zstd ' "$work/topics" || fail 'the topics of the last release are missing'
+grep -q '^codec-zstd ' "$work/topics" || fail 'the topics of the first release are missing'
 inside millrace topic create installed -b "$address" >/dev/null
 echo 'ATL:delayed' | inside millrace produce installed --key-separator : -b "$address" 2>/dev/null
 stop_broker
-say 'installed, and run on data of the last release'
+say 'installed, and run on data of the first release'
 
 diff -r target/packages/manual/debian "$root/usr/share/doc/millrace" --exclude=copyright || fail 'the package lacks files of its manual'
 tour "$root" /usr/share/doc/millrace millrace
@@ -120,5 +119,5 @@ say 'removed, and the data kept'
 
 tar -xzf target/millrace-*.tar.gz -C "$root/opt"
 tour "$root" "$(cd "$root" && echo opt/millrace-*)" bin/millrace
-man -l "$root"/opt/millrace-*/man/millrace.1 | head -3
+man -l "$root"/opt/millrace-*/man/millrace.1 | sed -n 1,3p
 say "the README's tour runs from the archive"

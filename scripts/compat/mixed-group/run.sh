@@ -10,7 +10,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 form=${1:-quick}
 steps=${2:-40}
-seed=${3:-$RANDOM$RANDOM}
+seed=${3:-${CHECK_SEED:-$RANDOM$RANDOM}}
 [ -f "$root/target/millrace.jar" ] || compat_fail "target/millrace.jar is missing; build it with: mvn -q -Pquick package"
 kafkajs_modules
 cp "$here/kafkajs-member.cjs" "$modules/"

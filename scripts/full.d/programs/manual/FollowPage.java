@@ -89,7 +89,7 @@ public final class FollowPage implements AutoCloseable {
 
   private void step(String command, String shown, List<String> marks) throws Exception {
     if (command.matches(skipped)) {
-      System.out.println("not run: " + command);
+      System.out.println("skipped: " + command);
       return;
     }
     System.out.println("$ " + command);

@@ -71,7 +71,7 @@ class QuotaImageTest {
   @Test
   void shouldAgreeWithAModelOnAnyQuotas() {
     // given
-    long seed = System.nanoTime();
+    long seed = Long.getLong("millrace.seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
     List<String> names = List.of(DEFAULT, "a", "b");
     Map<QuotaEntity, Double> model = new HashMap<>();

@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# Prints the steps of "check.sh --release" or "check.sh --full", for run-steps.sh.
+#
+#   scripts/check/steps.sh release|full
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+readonly LAST_RELEASE=6782901
+
+# step NAME LIMIT-IN-MINUTES COMMAND...
+step() { echo "$1 $(($2 * 60)) scripts/check/maven.sh build && ${*:3}"; }
+
+# long_run SCRIPT LIMIT-IN-MINUTES VARIABLE=VALUE...
+long_run() { step "$1" "$2" "${@:3}" "scripts/full.d/$1.sh"; }
+
+# client FOLDER ARGUMENT...
+client() { step "$1" 10 scripts/compat/run.sh only "$@"; }
+
+# usual VARIABLE=VALUE...: check.sh comes first, since it builds from scratch.
+usual() {
+  echo check $((45 * 60)) "$@" scripts/check.sh
+  step long-tests 10 scripts/check/maven.sh long-tests
+}
+
+release() {
+  usual CHECK_SEED=1
+  long_run 99-rehearsal 15
+  long_run 86-upgrade 15 RELEASE=$LAST_RELEASE
+  long_run 70-cluster-kills 10 FULL_CLUSTER_KILLS=8 FULL_CLUSTER_SECONDS=0
+  long_run 30-kills 10 FULL_KILLS=10 FULL_KILLS_SEED=2
+  client python
+  client schemas
+  client kafka-clients 2.8.2 4.4.0
+  client kafka-tools
+  long_run 47-manual 20
+  long_run 89-chart 10
+  long_run 89-controllers 15
+  long_run 89-pods 15
+  long_run 90-packages 15
+}
+
+full() {
+  local script name folder
+  usual
+  step long-simulations 480 scripts/check/maven.sh long-simulations
+  for script in scripts/full.d/*.sh; do
+    name=$(basename "$script" .sh)
+    case $name in
+      86-upgrade)
+        long_run "$name" 15 RELEASE=$LAST_RELEASE
+        for folder in src/test/resources/released/*; do
+          [[ $folder == */$LAST_RELEASE ]] || step "$name-${folder##*/}" 15 "RELEASE=${folder##*/}" RELEASED_JAR= "$script"
+        done
+        ;;
+      [126]?-* | 87-mixed-use | 98-aging) long_run "$name" 480 ;; # Searches and soak tests.
+      *) long_run "$name" 90 ;;
+    esac
+  done
+}
+
+case $1 in release) release ;; full) full ;; *) exit 2 ;; esac
+step dependencies 10 scripts/check/maven.sh newer-dependencies
