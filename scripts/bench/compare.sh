@@ -9,6 +9,8 @@
 #               12-partitions-tls    the first with TLS
 #               1000-partitions      5,000 records/s
 #               3-replicas           5,000 records/s to 12 partitions on three nodes
+#               lz4                  30,000 records/s of 200 B of varied JSON to 12 partitions, compressed by the producer
+#               no-linger            1,000 such records/s without compression, each sent at once (linger.ms=0)
 #               8-loops              5,000 records/s to 200 partitions; FIRST has one event loop, and SECOND eight. Name one jar twice
 #               fsync                5,000 records/s to 200 partitions; SECOND syncs before each acknowledgement. Name one jar twice
 #               5000-quiet           5,000 records/s to 10 partitions; of SECOND, the consumer also reads 5,000 partitions without
@@ -43,7 +45,7 @@ rounds=${ROUNDS:-$([[ $together = yes ]] && echo 1 || echo 3)}
 
 # choose_case CASE: sets what the brokers and the load read.
 choose_case() {
-  nodes=1 partitions=12 quiet=0 rate=5000 size=1024 keys=100000 warm_up=40 seconds=20 tls=
+  nodes=1 partitions=12 quiet=0 rate=5000 size=1024 keys=100000 warm_up=40 seconds=20 tls='' values=
   loops_of=("${MILLRACE_EVENT_LOOPS:-0}" "${MILLRACE_EVENT_LOOPS:-0}") flush_of=(async async)
   export CLIENT_CONFIG=
   case $1 in
@@ -52,6 +54,8 @@ choose_case() {
     12-partitions-tls) rate=20000 tls=$work CLIENT_CONFIG=$work/client.properties ;;
     1000-partitions) partitions=1000 ;;
     3-replicas) nodes=3 warm_up=70 ;;
+    lz4) rate=30000 size=200 values=$work/values.json CLIENT_CONFIG=$work/lz4.properties ;;
+    no-linger) rate=1000 size=200 values=$work/values.json CLIENT_CONFIG=$work/no-linger.properties ;;
     8-loops) partitions=200 loops_of=(1 8) warm_up=80 ;;
     fsync) partitions=200 flush_of=(async ack) warm_up=80 ;;
     5000-quiet) partitions=10 quiet=5000 ;;
@@ -88,6 +92,9 @@ printf '%s\n' security.protocol=SSL ssl.truststore.type=PEM "ssl.truststore.loca
 
 printf '%s\n' batch.size=131072 receive.buffer.bytes=-1 send.buffer.bytes=-1 >"$work/tuned.properties"
 printf '%s\n' batch.size=262144 linger.ms=10 max.poll.records=10000 receive.buffer.bytes=-1 send.buffer.bytes=-1 >"$work/million.properties"
+echo compression.type=lz4 >"$work/lz4.properties"
+echo linger.ms=0 >"$work/no-linger.properties"
+gunzip -c "$root/data/flights.ndjson.gz" >"$work/values.json"
 
 # start_side SIDE: its brokers and topics; sets pids and bootstrap.
 start_side() {
@@ -165,7 +172,7 @@ run_together() {
     measured consume_again "${clusters[@]}"
   else
     # shellcheck disable=SC2086  # a list of words
-    measured $client_java -Xmx3g "-Dsize=$size" "-Dkeys=$keys" "-Dwarm.up.max=$longest" "-Drounds=$at_once" \
+    measured $client_java -Xmx3g "-Dsize=$size" "-Dkeys=$keys" "-Dvalues=$values" "-Dwarm.up.max=$longest" "-Drounds=$at_once" \
       "-Dturns=$([[ $together = yes ]] && echo false || echo true)" Load paced "$topics" "$rate" "$warm_up" "$seconds" "${clusters[@]}"
   fi
   cool

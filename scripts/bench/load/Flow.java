@@ -1,6 +1,11 @@
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
@@ -198,10 +203,20 @@ final class Flow {
     }
   }
 
+  /** The bytes that values are cut from: those of the file {@code -Dvalues}, or zeros. */
+  private byte[] content() {
+    String file = System.getProperty("values", "");
+    try {
+      return file.isEmpty() ? new byte[load.size()] : Files.readAllBytes(Path.of(file));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Sends all records; the first is due at this {@link System#nanoTime}. */
   void write(long begun) {
     firstDueNanos = begun;
-    byte[] padding = new byte[load.size()];
+    byte[] content = content();
     try (KafkaProducer<byte[], byte[]> producer = Load.producer(bootstrap, 5)) {
       for (int i = 0; i < load.total(); i++) {
         if (paused) {
@@ -214,7 +229,8 @@ final class Flow {
         }
         long due = firstDueNanos + (long) (i * (1e9 / load.rate()));
         awaitDue(due);
-        byte[] value = padding.clone();
+        int from = i % (content.length / load.size()) * load.size();
+        byte[] value = Arrays.copyOfRange(content, from, from + load.size());
         ByteBuffer.wrap(value).putLong(due).putInt(i);
         byte[] key =
             load.keys() == 0 ? null : ByteBuffer.allocate(4).putInt(i % load.keys()).array();
