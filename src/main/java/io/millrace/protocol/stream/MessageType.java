@@ -166,207 +166,217 @@ import io.millrace.protocol.stream.message.UndoChecked;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.protocol.stream.message.Welcome;
+import java.lang.reflect.Constructor;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.avro.Schema;
-import org.apache.avro.SchemaNormalization;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.avro.specific.SpecificRecordBase;
 
 /**
  * The messages of protocol version 1. A message is identified by its Avro fingerprint in binary and
  * by its lowerCamelCase name in JSON.
+ *
+ * <p>The fingerprints are written out, so that a process parses only the schemas that it uses. A
+ * test compares them with the schemas.
  */
-@SuppressWarnings("ImmutableEnumChecker") // Schemas are never changed after their class is loaded.
 public enum MessageType {
-  HELLO(Hello::new),
-  WELCOME(Welcome::new),
-  AUTHENTICATION(Authentication::new),
-  AUTHENTICATE(Authenticate::new),
-  INIT_PRODUCER(InitProducer::new),
-  PRODUCER_INITIALIZED(ProducerInitialized::new),
-  PRODUCE(Produce::new),
-  PRODUCE_RECORDS(ProduceRecords::new),
-  PRODUCED(Produced::new),
-  PRODUCE_IF(ProduceIf::new),
-  CONDITION_FAILED(ConditionFailed::new),
-  GET_LATEST(GetLatest::new),
-  LATEST_REPLY(LatestReply::new),
-  LOCATE_KEYS(LocateKeys::new),
-  KEYS_LOCATED(KeysLocated::new),
-  GET_LATEST_DECODED(GetLatestDecoded::new),
-  ENCODE_RECORDS(EncodeRecords::new),
-  DECODE_STREAM(DecodeStream::new),
-  LATEST_DECODED(LatestDecoded::new),
-  GET_HISTORY(GetHistory::new),
-  HISTORY_REPLY(HistoryReply::new),
-  DESCRIBE_KEY_HISTORY(DescribeKeyHistory::new),
-  KEY_HISTORY_DESCRIBED(KeyHistoryDescribed::new),
-  RECORDS_ENCODED(RecordsEncoded::new),
-  PLACE_RECORDS(PlaceRecords::new),
-  RECORDS_PLACED(RecordsPlaced::new),
-  PRODUCE_ONCE(ProduceOnce::new),
-  PRODUCE_TRANSACTION(ProduceTransaction::new),
-  TRANSACTION_PRODUCED(TransactionProduced::new),
-  SUBSCRIBE(Subscribe::new),
-  SUBSCRIBE_FILTERED(SubscribeFiltered::new),
-  SUBSCRIBED(Subscribed::new),
-  CREDIT(Credit::new),
-  RECORDS(Records::new),
-  CAUGHT_UP(CaughtUp::new),
-  PROGRESS(Progress::new),
-  GAP(Gap::new),
-  PAUSE(Pause::new),
-  RESUME(Resume::new),
-  SEEK(Seek::new),
-  SOUGHT(Sought::new),
-  GET_POSITION(GetPosition::new),
-  POSITION_REPLY(PositionReply::new),
-  UNSUBSCRIBE(Unsubscribe::new),
-  UNSUBSCRIBED(Unsubscribed::new),
-  GET_METADATA(GetMetadata::new),
-  METADATA_REPLY(MetadataReply::new),
-  LIST_OFFSETS(ListOffsets::new),
-  OFFSETS_LISTED(OffsetsListed::new),
-  LIST_BLOCKING_TRANSACTIONS(ListBlockingTransactions::new),
-  BLOCKING_TRANSACTIONS_LISTED(BlockingTransactionsListed::new),
-  CREATE_TOPIC(CreateTopic::new),
-  CREATE_REPLICATED_TOPIC(CreateReplicatedTopic::new),
-  DESCRIBE_TOPIC_LOADS(DescribeTopicLoads::new),
-  TOPIC_LOADS_DESCRIBED(TopicLoadsDescribed::new),
-  DELETE_TOPIC(DeleteTopic::new),
-  ALTER_TOPIC(AlterTopic::new),
-  ALTER_REPLICATION_FACTOR(AlterReplicationFactor::new),
-  CREATE_PARTITIONS(CreatePartitions::new),
-  TOPIC_CHANGED(TopicChanged::new),
-  DELETE_RECORDS(DeleteRecords::new),
-  RECORDS_DELETED(RecordsDeleted::new),
-  COMMIT(Commit::new),
-  COMMITTED(Committed::new),
-  ASSIGNED(Assigned::new),
-  REVOKED(Revoked::new),
-  RELEASED(Released::new),
-  SUBSCRIBE_QUEUE(SubscribeQueue::new),
-  QUEUE_RECORDS(QueueRecords::new),
-  ACKNOWLEDGE(Acknowledge::new),
-  ACKNOWLEDGE_FAILURE(AcknowledgeFailure::new),
-  LEAVE_QUEUE(LeaveQueue::new),
-  ACKNOWLEDGED(Acknowledged::new),
-  LIST_GROUPS(ListGroups::new),
-  GROUPS_LISTED(GroupsListed::new),
-  DESCRIBE_GROUP(DescribeGroup::new),
-  GROUP_DESCRIBED(GroupDescribed::new),
-  FETCH_OFFSETS(FetchOffsets::new),
-  OFFSETS_FETCHED(OffsetsFetched::new),
-  RESET_OFFSETS(ResetOffsets::new),
-  OFFSETS_RESET(OffsetsReset::new),
-  DELETE_OFFSETS(DeleteOffsets::new),
-  OFFSETS_DELETED(OffsetsDeleted::new),
-  DELETE_GROUP(DeleteGroup::new),
-  GROUP_DELETED(GroupDeleted::new),
-  DESCRIBE_CLUSTER(DescribeCluster::new),
-  CLUSTER_DESCRIBED(ClusterDescribed::new),
-  DRAIN_NODE(DrainNode::new),
-  NODE_CHANGED(NodeChanged::new),
-  REMOVE_NODE(RemoveNode::new),
-  NODE_REMOVAL_DESCRIBED(NodeRemovalDescribed::new),
-  ACCEPT_LOSS(AcceptLoss::new),
-  LOSS_ACCEPTED(LossAccepted::new),
-  RESTORE_CLUSTER(RestoreCluster::new),
-  RESTORE_TOPIC(RestoreTopic::new),
-  RESTORED(Restored::new),
-  FORCE_RESTORE(ForceRestore::new),
-  CLAIM_STORE(ClaimStore::new),
-  STORE_CLAIMED(StoreClaimed::new),
-  RESTORE_RECORDS(RestoreRecords::new),
-  RECORDS_RESTORED(RecordsRestored::new),
-  DESCRIBE_MOVES(DescribeMoves::new),
-  MOVES_DESCRIBED(MovesDescribed::new),
-  CHECK_NODE_STOP(CheckNodeStop::new),
-  NODE_STOP_CHECKED(NodeStopChecked::new),
-  REQUEST_BACKUP(RequestBackup::new),
-  BACKUP_REQUESTED(BackupRequested::new),
-  DESCRIBE_BACKUP(DescribeBackup::new),
-  BACKUP_DESCRIBED(BackupDescribed::new),
-  DESCRIBE_OUTLINE(DescribeOutline::new),
-  OUTLINE_DESCRIBED(OutlineDescribed::new),
-  CHECK_UNDO(CheckUndo::new),
-  UNDO_CHECKED(UndoChecked::new),
-  PREVIEW_DELETION(PreviewDeletion::new),
-  PREVIEW_SETTINGS(PreviewSettings::new),
-  PREVIEWED(Previewed::new),
-  REBALANCE_CLUSTER(RebalanceCluster::new),
-  CLUSTER_REBALANCED(ClusterRebalanced::new),
-  DESCRIBE_SETTINGS(DescribeSettings::new),
-  SETTINGS_DESCRIBED(SettingsDescribed::new),
-  ALTER_SETTINGS(AlterSettings::new),
-  SETTINGS_ALTERED(SettingsAltered::new),
-  DESCRIBE_LINKS(DescribeLinks::new),
-  LINKS_DESCRIBED(LinksDescribed::new),
-  STORE_LINK(StoreLink::new),
-  SWITCH_LINK(SwitchLink::new),
-  DELETE_LINK(DeleteLink::new),
-  LINK_CHANGED(LinkChanged::new),
-  COMPARE_LINK(CompareLink::new),
-  LINK_COMPARED(LinkCompared::new),
-  PROMOTE_LINK(PromoteLink::new),
-  COPY_LINK_ACLS(CopyLinkAcls::new),
-  LINK_ACLS_COPIED(LinkAclsCopied::new),
-  DESCRIBE_MIRROR(DescribeMirror::new),
-  MIRROR_DESCRIBED(MirrorDescribed::new),
-  LIST_TRASH(ListTrash::new),
-  PURGE_TRASH(PurgeTrash::new),
-  TRASH_LISTED(TrashListed::new),
-  DESCRIBE_QUEUE(DescribeQueue::new),
-  QUEUE_DESCRIBED(QueueDescribed::new),
-  PEEK_QUEUE(PeekQueue::new),
-  PURGE_QUEUE(PurgeQueue::new),
-  HANDLE_DEAD_LETTERS(HandleDeadLetters::new),
-  QUEUE_INSPECTED(QueueInspected::new),
-  ALTER_QUEUE(AlterQueue::new),
-  QUEUE_ALTERED(QueueAltered::new),
-  DESCRIBE_ACCESS(DescribeAccess::new),
-  ACCESS_DESCRIBED(AccessDescribed::new),
-  STORE_USER(StoreUser::new),
-  DELETE_USER(DeleteUser::new),
-  CHANGE_ACLS(ChangeAcls::new),
-  ACCESS_CHANGED(AccessChanged::new),
-  DESCRIBE_QUOTAS(DescribeQuotas::new),
-  QUOTAS_DESCRIBED(QuotasDescribed::new),
-  CHANGE_QUOTAS(ChangeQuotas::new),
-  RENEW_TICKET_KEY(RenewTicketKey::new),
-  EXPLAIN_ACCESS(ExplainAccess::new),
-  ACCESS_EXPLAINED(AccessExplained::new),
-  DESCRIBE_LOGIN(DescribeLogin::new),
-  LOGIN_DESCRIBED(LoginDescribed::new),
-  DESCRIBE_PROBLEMS(DescribeProblems::new),
-  PROBLEMS_DESCRIBED(ProblemsDescribed::new),
-  PING(Ping::new),
-  PONG(Pong::new),
-  THROTTLE(Throttle::new),
-  GOAWAY(Goaway::new),
-  ERROR(io.millrace.protocol.stream.message.Error::new);
+  HELLO(Hello.class, 0x5f057c803a27257bL),
+  WELCOME(Welcome.class, 0x16a22cd654d7fb11L),
+  AUTHENTICATION(Authentication.class, 0x41d00976dade853bL),
+  AUTHENTICATE(Authenticate.class, 0x22370b3d4b87285dL),
+  INIT_PRODUCER(InitProducer.class, 0x8ddde28528ae97f5L),
+  PRODUCER_INITIALIZED(ProducerInitialized.class, 0x14284031e5c8bab6L),
+  PRODUCE(Produce.class, 0x52ba82d33d806b64L),
+  PRODUCE_RECORDS(ProduceRecords.class, 0xbad9b48c1853ca8cL),
+  PRODUCED(Produced.class, 0x13653febcfb8adf5L),
+  PRODUCE_IF(ProduceIf.class, 0xab9d2003448e7910L),
+  CONDITION_FAILED(ConditionFailed.class, 0x442afc3644699df2L),
+  GET_LATEST(GetLatest.class, 0xd740d08dbbe1a615L),
+  LATEST_REPLY(LatestReply.class, 0x71c205c68f0bfc5eL),
+  LOCATE_KEYS(LocateKeys.class, 0xb4643692d7512efbL),
+  KEYS_LOCATED(KeysLocated.class, 0x69bf783aba872eecL),
+  GET_LATEST_DECODED(GetLatestDecoded.class, 0xee25d36b3ff7206bL),
+  ENCODE_RECORDS(EncodeRecords.class, 0x97952b57db14b32eL),
+  DECODE_STREAM(DecodeStream.class, 0x14f5d500c5df1b1aL),
+  LATEST_DECODED(LatestDecoded.class, 0x312d4c7c90203103L),
+  GET_HISTORY(GetHistory.class, 0x5e0aacfe8befb9a9L),
+  HISTORY_REPLY(HistoryReply.class, 0x0795b12a511e5d89L),
+  DESCRIBE_KEY_HISTORY(DescribeKeyHistory.class, 0xcfb3df2342aa1ce2L),
+  KEY_HISTORY_DESCRIBED(KeyHistoryDescribed.class, 0x81ca1145c016071fL),
+  RECORDS_ENCODED(RecordsEncoded.class, 0xe101e18a5596c3edL),
+  PLACE_RECORDS(PlaceRecords.class, 0x08a5c5cb59c9531dL),
+  RECORDS_PLACED(RecordsPlaced.class, 0x88faf5890589f96bL),
+  PRODUCE_ONCE(ProduceOnce.class, 0x816b9d6a86f24c39L),
+  PRODUCE_TRANSACTION(ProduceTransaction.class, 0x42e572fd759cbcf6L),
+  TRANSACTION_PRODUCED(TransactionProduced.class, 0x330c42ae5363a49bL),
+  SUBSCRIBE(Subscribe.class, 0x0d405459a5f3ff1bL),
+  SUBSCRIBE_FILTERED(SubscribeFiltered.class, 0x1468167cbeecc955L),
+  SUBSCRIBED(Subscribed.class, 0x18ba9f3f7e153159L),
+  CREDIT(Credit.class, 0x7513967331164ddcL),
+  RECORDS(Records.class, 0x580376d5e3e511f9L),
+  CAUGHT_UP(CaughtUp.class, 0x05a964f8796fc1c8L),
+  PROGRESS(Progress.class, 0xd7199a8eaad0739dL),
+  GAP(Gap.class, 0xc144ba3eff978815L),
+  PAUSE(Pause.class, 0x32dceb834b692269L),
+  RESUME(Resume.class, 0x8ed97ea0a13c1132L),
+  SEEK(Seek.class, 0xf9cf5b96ecc03333L),
+  SOUGHT(Sought.class, 0xd5104e57cde84c35L),
+  GET_POSITION(GetPosition.class, 0x4fab1ed0cb4f5d2bL),
+  POSITION_REPLY(PositionReply.class, 0xeb8d2208ec79c95eL),
+  UNSUBSCRIBE(Unsubscribe.class, 0x5951c7d39132f453L),
+  UNSUBSCRIBED(Unsubscribed.class, 0x18016d98b49c2dfeL),
+  GET_METADATA(GetMetadata.class, 0xc1c75480f1da3885L),
+  METADATA_REPLY(MetadataReply.class, 0xe87212e5ca04b44eL),
+  LIST_OFFSETS(ListOffsets.class, 0x54ecf5896e47d61bL),
+  OFFSETS_LISTED(OffsetsListed.class, 0x9e6bc9e63faf00faL),
+  LIST_BLOCKING_TRANSACTIONS(ListBlockingTransactions.class, 0x0f3bcdba31956a07L),
+  BLOCKING_TRANSACTIONS_LISTED(BlockingTransactionsListed.class, 0xe1f92a923c82e57eL),
+  CREATE_TOPIC(CreateTopic.class, 0xc0a9507281fe96f9L),
+  CREATE_REPLICATED_TOPIC(CreateReplicatedTopic.class, 0x007827bd9d6825efL),
+  DESCRIBE_TOPIC_LOADS(DescribeTopicLoads.class, 0xd41e6ea52f2ea081L),
+  TOPIC_LOADS_DESCRIBED(TopicLoadsDescribed.class, 0xb9ac6b5062220216L),
+  DELETE_TOPIC(DeleteTopic.class, 0x2f1e67b294d33ea9L),
+  ALTER_TOPIC(AlterTopic.class, 0xe3d32f8e0d776460L),
+  ALTER_REPLICATION_FACTOR(AlterReplicationFactor.class, 0x66ba43df99124fd1L),
+  CREATE_PARTITIONS(CreatePartitions.class, 0x7cdc5d252d13f364L),
+  TOPIC_CHANGED(TopicChanged.class, 0x018aa2ad5e562044L),
+  DELETE_RECORDS(DeleteRecords.class, 0x2b38e7ff367a5b3fL),
+  RECORDS_DELETED(RecordsDeleted.class, 0x8892787f5272f535L),
+  COMMIT(Commit.class, 0xedbc208b11f3c1bbL),
+  COMMITTED(Committed.class, 0xb2bfb9c719581aa5L),
+  ASSIGNED(Assigned.class, 0x783c3fe756431c59L),
+  REVOKED(Revoked.class, 0xed07de9d1ffce4c1L),
+  RELEASED(Released.class, 0x55e50ed93d01d500L),
+  SUBSCRIBE_QUEUE(SubscribeQueue.class, 0x54b0fb281699d33dL),
+  QUEUE_RECORDS(QueueRecords.class, 0x158ff5b048dfb6bdL),
+  ACKNOWLEDGE(Acknowledge.class, 0x1a8f9b6a331189b1L),
+  ACKNOWLEDGE_FAILURE(AcknowledgeFailure.class, 0xba8326ea0d4aa063L),
+  LEAVE_QUEUE(LeaveQueue.class, 0x2bfa968ed038bed9L),
+  ACKNOWLEDGED(Acknowledged.class, 0x23b21083d1d764e5L),
+  LIST_GROUPS(ListGroups.class, 0xf1203fa387d9b7bfL),
+  GROUPS_LISTED(GroupsListed.class, 0x43c4df6d10cd17f4L),
+  DESCRIBE_GROUP(DescribeGroup.class, 0x1c61875fd830bf66L),
+  GROUP_DESCRIBED(GroupDescribed.class, 0x12c0789122a5d990L),
+  FETCH_OFFSETS(FetchOffsets.class, 0x78005be3611ca5a9L),
+  OFFSETS_FETCHED(OffsetsFetched.class, 0xbcdee534f77bb7d4L),
+  RESET_OFFSETS(ResetOffsets.class, 0x8499a042ea8d83bcL),
+  OFFSETS_RESET(OffsetsReset.class, 0x7ebc6f99f8913d59L),
+  DELETE_OFFSETS(DeleteOffsets.class, 0xe4e9e553c71f1b5cL),
+  OFFSETS_DELETED(OffsetsDeleted.class, 0xa993b9a5ed6696caL),
+  DELETE_GROUP(DeleteGroup.class, 0x02088ce66984589fL),
+  GROUP_DELETED(GroupDeleted.class, 0xc140bd10ed49b78aL),
+  DESCRIBE_CLUSTER(DescribeCluster.class, 0xd979b6ccfbb7beb2L),
+  CLUSTER_DESCRIBED(ClusterDescribed.class, 0x4ab832a697e7b9caL),
+  DRAIN_NODE(DrainNode.class, 0x6c05370d410cd534L),
+  NODE_CHANGED(NodeChanged.class, 0x94ae54b91b0f701bL),
+  REMOVE_NODE(RemoveNode.class, 0x33a007bdb3cb2a6dL),
+  NODE_REMOVAL_DESCRIBED(NodeRemovalDescribed.class, 0xc0768123be02d151L),
+  ACCEPT_LOSS(AcceptLoss.class, 0x901c845201964da9L),
+  LOSS_ACCEPTED(LossAccepted.class, 0x650e7cf6adfb1051L),
+  RESTORE_CLUSTER(RestoreCluster.class, 0x9a8eff8b48253404L),
+  RESTORE_TOPIC(RestoreTopic.class, 0x09edd694f08a086dL),
+  RESTORED(Restored.class, 0xc69dc6fa3fdc6f15L),
+  FORCE_RESTORE(ForceRestore.class, 0xe52168d1fc1d9301L),
+  CLAIM_STORE(ClaimStore.class, 0x58c6479b12ba5009L),
+  STORE_CLAIMED(StoreClaimed.class, 0x24e1975a0351b4c4L),
+  RESTORE_RECORDS(RestoreRecords.class, 0xc82dd2c098482064L),
+  RECORDS_RESTORED(RecordsRestored.class, 0xc4b24df62c3ba3d4L),
+  DESCRIBE_MOVES(DescribeMoves.class, 0x6c2a15a266e0c3f4L),
+  MOVES_DESCRIBED(MovesDescribed.class, 0x037d3584cf2f12a2L),
+  CHECK_NODE_STOP(CheckNodeStop.class, 0x0394a774ccae6833L),
+  NODE_STOP_CHECKED(NodeStopChecked.class, 0x2494c771893b8db9L),
+  REQUEST_BACKUP(RequestBackup.class, 0x5e5bbae7e26220d5L),
+  BACKUP_REQUESTED(BackupRequested.class, 0x8b6846a345a63325L),
+  DESCRIBE_BACKUP(DescribeBackup.class, 0x51096002fbd3a053L),
+  BACKUP_DESCRIBED(BackupDescribed.class, 0x822fb2a744c40b44L),
+  DESCRIBE_OUTLINE(DescribeOutline.class, 0x6b8e526b16abf37dL),
+  OUTLINE_DESCRIBED(OutlineDescribed.class, 0x2fbebed7a5b7b5f7L),
+  CHECK_UNDO(CheckUndo.class, 0xbd4ac4ba16e672aeL),
+  UNDO_CHECKED(UndoChecked.class, 0xe5687e2c93810998L),
+  PREVIEW_DELETION(PreviewDeletion.class, 0x35f66c0d7143be0aL),
+  PREVIEW_SETTINGS(PreviewSettings.class, 0xe76eb6a5616e9a36L),
+  PREVIEWED(Previewed.class, 0x86955dd17e13bf64L),
+  REBALANCE_CLUSTER(RebalanceCluster.class, 0x6c3d1a72f4efca95L),
+  CLUSTER_REBALANCED(ClusterRebalanced.class, 0x5c6ce6622d1a9eadL),
+  DESCRIBE_SETTINGS(DescribeSettings.class, 0x2325486e54cec20fL),
+  SETTINGS_DESCRIBED(SettingsDescribed.class, 0x1250e46ec5ce8e0bL),
+  ALTER_SETTINGS(AlterSettings.class, 0x4508d64a88a22954L),
+  SETTINGS_ALTERED(SettingsAltered.class, 0x68e85a4c6bb0d4f6L),
+  DESCRIBE_LINKS(DescribeLinks.class, 0xb26e3ede55d1a956L),
+  LINKS_DESCRIBED(LinksDescribed.class, 0x467cb351d2c86ff6L),
+  STORE_LINK(StoreLink.class, 0x2d381af0fac48453L),
+  SWITCH_LINK(SwitchLink.class, 0x5a621ccb5a9e0833L),
+  DELETE_LINK(DeleteLink.class, 0x5850f9f69fd6e44cL),
+  LINK_CHANGED(LinkChanged.class, 0x25794f4284067ccaL),
+  COMPARE_LINK(CompareLink.class, 0xc55564fe2ccd946bL),
+  LINK_COMPARED(LinkCompared.class, 0x08ad20f251522e41L),
+  PROMOTE_LINK(PromoteLink.class, 0x9eb022a4f7785f65L),
+  COPY_LINK_ACLS(CopyLinkAcls.class, 0xb2d5fab2d970a05aL),
+  LINK_ACLS_COPIED(LinkAclsCopied.class, 0xbf3f36905876a713L),
+  DESCRIBE_MIRROR(DescribeMirror.class, 0x24ef945109337c3fL),
+  MIRROR_DESCRIBED(MirrorDescribed.class, 0xb216152b56d04b42L),
+  LIST_TRASH(ListTrash.class, 0x3c3ffb9d572b0145L),
+  PURGE_TRASH(PurgeTrash.class, 0xca2f6b703a8c9dedL),
+  TRASH_LISTED(TrashListed.class, 0x46451391b3a23210L),
+  DESCRIBE_QUEUE(DescribeQueue.class, 0xf7bf37dc41351f62L),
+  QUEUE_DESCRIBED(QueueDescribed.class, 0xaae16917e35611bbL),
+  PEEK_QUEUE(PeekQueue.class, 0x7a3d3ddf57a7f0f4L),
+  PURGE_QUEUE(PurgeQueue.class, 0xfbc94d2dc1bd646bL),
+  HANDLE_DEAD_LETTERS(HandleDeadLetters.class, 0x77196af17d44d290L),
+  QUEUE_INSPECTED(QueueInspected.class, 0x7193918eded37531L),
+  ALTER_QUEUE(AlterQueue.class, 0xb7bf8192c670df38L),
+  QUEUE_ALTERED(QueueAltered.class, 0x3cc504d51263d060L),
+  DESCRIBE_ACCESS(DescribeAccess.class, 0x8b78d1153267ed74L),
+  ACCESS_DESCRIBED(AccessDescribed.class, 0xc42fa0ac25693ba3L),
+  STORE_USER(StoreUser.class, 0x50f7196dd76c2735L),
+  DELETE_USER(DeleteUser.class, 0x92ae2628fbe2e6f7L),
+  CHANGE_ACLS(ChangeAcls.class, 0x1d539f4eebf86c4fL),
+  ACCESS_CHANGED(AccessChanged.class, 0x4036696227d94e28L),
+  DESCRIBE_QUOTAS(DescribeQuotas.class, 0xa07cfd2d43c7d4c9L),
+  QUOTAS_DESCRIBED(QuotasDescribed.class, 0xb2f628d56416139fL),
+  CHANGE_QUOTAS(ChangeQuotas.class, 0x84479ca890ae5b03L),
+  RENEW_TICKET_KEY(RenewTicketKey.class, 0x901bffa0c081d1c6L),
+  EXPLAIN_ACCESS(ExplainAccess.class, 0x3a8c1ced1730ab17L),
+  ACCESS_EXPLAINED(AccessExplained.class, 0xc908e74a69e4e9d7L),
+  DESCRIBE_LOGIN(DescribeLogin.class, 0x14fc2e3afe4ce20aL),
+  LOGIN_DESCRIBED(LoginDescribed.class, 0xc5223ca538f56e75L),
+  DESCRIBE_PROBLEMS(DescribeProblems.class, 0xc622891761b5a15dL),
+  PROBLEMS_DESCRIBED(ProblemsDescribed.class, 0xc2a382a7551cd43dL),
+  PING(Ping.class, 0x7d80d9a34e62fbc0L),
+  PONG(Pong.class, 0xc27caec75b659e27L),
+  THROTTLE(Throttle.class, 0xf21c0b46cc544529L),
+  GOAWAY(Goaway.class, 0xfe2c054bddf06220L),
+  ERROR(io.millrace.protocol.stream.message.Error.class, 0xe4cd7934d8ad2035L);
 
   private static final Map<Long, MessageType> BY_FINGERPRINT = index(MessageType::fingerprint);
   private static final Map<String, MessageType> BY_NAME = index(MessageType::jsonName);
-  private static final Map<Class<?>, MessageType> BY_CLASS =
-      index(type -> type.newMessage().getClass());
+  private static final Map<Class<?>, MessageType> BY_CLASS = index(type -> type.messageClass);
 
-  private final Supplier<SpecificRecordBase> constructor;
-  private final Schema schema;
+  private static final ClassValue<Constructor<?>> CONSTRUCTORS =
+      new ClassValue<>() {
+        @Override
+        protected Constructor<?> computeValue(Class<?> type) {
+          try {
+            return type.getConstructor();
+          } catch (NoSuchMethodException e) {
+            throw new IllegalStateException(type + " is not a generated class", e);
+          }
+        }
+      };
+
+  private final Class<? extends SpecificRecordBase> messageClass;
   private final long fingerprint;
   private final String jsonName;
 
-  MessageType(Supplier<SpecificRecordBase> constructor) {
-    this.constructor = constructor;
-    this.schema = constructor.get().getSchema();
-    this.fingerprint = SchemaNormalization.parsingFingerprint64(schema);
-    String name = schema.getName();
+  MessageType(Class<? extends SpecificRecordBase> messageClass, long fingerprint) {
+    this.messageClass = messageClass;
+    this.fingerprint = fingerprint;
+    String name = messageClass.getSimpleName();
     this.jsonName = Character.toLowerCase(name.charAt(0)) + name.substring(1);
   }
 
@@ -382,7 +392,7 @@ public enum MessageType {
 
   /** The schema that version 1 writes. */
   public Schema schema() {
-    return schema;
+    return newMessage().getSchema();
   }
 
   /** CRC-64-AVRO of the schema's parsing canonical form. */
@@ -397,7 +407,11 @@ public enum MessageType {
 
   /** An empty message of this type. */
   SpecificRecordBase newMessage() {
-    return constructor.get();
+    try {
+      return (SpecificRecordBase) CONSTRUCTORS.get(messageClass).newInstance();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot create a " + jsonName + " message", e);
+    }
   }
 
   /** The type of a message object. */

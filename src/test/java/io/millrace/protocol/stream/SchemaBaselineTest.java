@@ -41,6 +41,16 @@ final class SchemaBaselineTest {
 
   @ParameterizedTest
   @EnumSource
+  void shouldListTheFingerprintOfItsSchema(MessageType type) {
+    // when
+    long computed = SchemaNormalization.parsingFingerprint64(type.schema());
+
+    // then
+    assertThat(type.fingerprint()).as("write 0x%016xL", computed).isEqualTo(computed);
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void shouldReadWhatTheBaselineWrote(MessageType type) throws IOException {
     // when
     SchemaCompatibilityType compatibility =
