@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes two archives of the classes that a node loads as it starts, already parsed and checked, beside the jar: millrace.jsa of a node by
+# Makes two archives of the classes that a node and a command load as they start, already parsed and checked, beside the jar: millrace.jsa of a node by
 # itself, millrace-cluster.jsa of a node with seeds, which loads half as many again. The command millrace uses the one that fits, as long as
 # it is newer than the jar, and a node then starts with less than half of the CPU. They belong to this jar, at this path, and this JDK:
 # the JVM takes no other, and starts without.
@@ -65,13 +65,16 @@ list_classes() {
     [[ $SECONDS -lt $deadline ]] || fail 'the node is not ready after 120 s'
     sleep 0.1
   done
-  "$scripts/millrace" topic create archive --bootstrap-server "$tcp" >/dev/null
+  MILLRACE_JAVA_OPTS="$MILLRACE_JAVA_OPTS -XX:DumpLoadedClassList=$work/command-classes" \
+    "$scripts/millrace" topic create archive --bootstrap-server "$tcp" >/dev/null
   printf '{"a":1}\n{"a":2}\n' | "$scripts/millrace" produce archive --acks all --bootstrap-server "$tcp" >/dev/null 2>&1 || fail 'it takes no records'
   "$scripts/millrace" consume archive --from earliest --max 2 --bootstrap-server "$tcp" >/dev/null 2>&1 || fail 'it gives no records'
   kill "$node"
   wait "$node" || fail 'the node did not stop cleanly'
   node=
   rm -rf "$work/data"
+  # Newer JDKs number the classes of each list, and refuse a number that comes twice.
+  sed '/ source: /d; s/ id: [0-9]*$//' "$work/command-classes" >>"$work/classes"
 }
 
 # write_archive FILE: of the classes that were listed. It serves the serial collector and G1 alike.

@@ -48,6 +48,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class MillraceCommand {
   private static final String HELP = "help";
 
+  private static final Set<String> WITHOUT_CLIENT =
+      Set.of("serve", "log", "kafka-topics", "version", "completion", HELP, "--help", "-h");
+
   /** The subcommands that may be suggested for an unknown word, because they destroy nothing. */
   private static final Set<String> HARMLESS =
       Set.of(
@@ -80,7 +83,13 @@ public final class MillraceCommand {
 
   /** Runs one command line and returns the exit code for the process. */
   public static int run(ServerStarter starter, String... arguments) {
-    return commandLine(starter, arguments).execute(arguments);
+    if (arguments.length == 0 || WITHOUT_CLIENT.contains(arguments[0])) {
+      return commandLine(starter, arguments).execute(arguments);
+    }
+    ClientPreloading preloading = new ClientPreloading();
+    CommandLine line = commandLine(starter, arguments);
+    preloading.finish();
+    return line.execute(arguments);
   }
 
   /**
