@@ -79,7 +79,9 @@ stream_flights() {
   local count started took consumer
   gunzip -c data/flights.ndjson.gz >"$work/sent.ndjson"
   count=$(($(wc -l <"$work/sent.ndjson")))
-  scripts/millrace topic delete "$TOPIC" -b "$tcp" >/dev/null 2>&1 || :
+  # The clients end before the second compiler has paid for itself.
+  local -x MILLRACE_JAVA_OPTS="-XX:TieredStopAtLevel=1 ${MILLRACE_JAVA_OPTS:-}"
+  [ "$has_data" = no ] || scripts/millrace topic delete "$TOPIC" -b "$tcp" >/dev/null 2>&1 || :
   scripts/millrace topic create "$TOPIC" --partitions 6 -b "$tcp" >/dev/null
   say "2. Topic '$TOPIC' with 6 partitions is there."
 
@@ -134,6 +136,8 @@ version=$(java_version)
 [[ ${version:-0} -ge $REQUIRED_JAVA ]] ||
   fail "a JDK $REQUIRED_JAVA or newer is needed, this is ${version:-none}. Install one (Debian: apt-get install openjdk-17-jdk-headless) or set JAVA_HOME."
 build_if_needed
+has_data=no
+[ ! -d "$DATA" ] || has_data=yes
 start_broker
 say "1. A broker runs: TCP on $tcp, HTTP and WebSocket on $http, Kafka on $kafka, data in $DATA"
 stream_flights
