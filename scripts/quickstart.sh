@@ -20,7 +20,7 @@ build_if_needed() {
     return
   fi
   command -v mvn >/dev/null || fail "no mvn found. Install Maven 3.8 or newer (Debian: apt-get install maven)."
-  say "Building target/millrace.jar (about a minute, and longer the first time, while Maven fetches what it needs) ..."
+  say "Building target/millrace.jar (this can take a few minutes, and longer if Maven has to download dependencies) ..."
   # A build is over before the second compiler has paid for itself.
   # shellcheck disable=SC2086  # MAVEN_FLAGS is a list of words
   MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -B -q ${MAVEN_FLAGS:-} -Pquick package ||
@@ -40,7 +40,7 @@ stop_broker() {
   [ -n "$pid" ] || { say "No broker is running on $DATA."; return; }
   kill "$pid"
   while kill -0 "$pid" 2>/dev/null; do sleep 0.1; done
-  say "Stopped. Its data are in $DATA: 'scripts/millrace serve' goes on with them, 'rm -r $DATA' removes them."
+  say "Stopped. Its data is in $DATA: 'scripts/millrace serve' starts it again, and 'rm -r $DATA' deletes the data."
 }
 
 # port_or_any PORT: PORT if nobody listens there, else 0, which is any free one.

@@ -75,7 +75,7 @@ public final class Departures {
     List<Flight> flights = read(Path.of("data/flights.ndjson.gz"));
     String page = Files.readString(Path.of("docs/examples/departures.html"));
     String topic = "{\"settings\":{\"cleanup.policy\":\"compact\",\"key.index.enable\":\"true\"}}";
-    // A topic that exists has the rows of an earlier run, so every flight is written anew.
+    // A topic that exists has the rows of an earlier run, so every flight is written again.
     String assumed = post(broker + TOPIC, topic, 409) == 409 ? "unknown" : TOMBSTONE;
     Map<Flight, String> written = new HashMap<>();
     for (int second = 0; ; second++) {

@@ -1,5 +1,5 @@
 // Watches a topic: prints its records as they arrive, at the pace at which they can be printed. When the broker is
-// killed and comes back, it goes on where it was, with nothing lost and nothing twice.
+// killed and comes back, it resumes where it was, with nothing lost and nothing twice.
 //
 //   node watch.mjs TOPIC [ws://127.0.0.1:8080/v1/stream]
 //
@@ -58,7 +58,7 @@ async function answer(message) {
     case 'error':
       console.error(`${message.name}: ${message.message}`);
       return message.retriable && message.name !== 'UNKNOWN_TOPIC_OR_PARTITION' ? null : process.exit(1);
-    default: // welcome, throttle, goaway: nothing to do but to go on, or to connect again when it closes
+    default: // welcome, throttle, goaway: nothing to do but to continue, or to reconnect when it closes
       return null;
   }
 }

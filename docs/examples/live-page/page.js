@@ -13,7 +13,7 @@ function say(message) {
 /** @param {string} path */
 async function askShop(path) {
   const answer = await fetch(path);
-  if (answer.status === 401) location.reload(); // The session has ended: back to the log-in.
+  if (answer.status === 401) location.reload(); // The session has ended: back to the login page.
   if (!answer.ok) throw new Error(await answer.text());
   return answer.text();
 }

@@ -120,7 +120,7 @@ final class KnownDifferences {
             d -> d.is("Fetch .*aborted_transactions", "null", ANY) && d.beside().list("records").isEmpty()
                 && (d.asked("limits_partitions", true) || d.request().fields().number("max_bytes") <= 200),
             d -> d.isAt(RECORDS) && d.request().fields().number("session_epoch") > 0 && d.request().fields().number("max_bytes") <= 200),
-        row("Details of a fetch's answer",
+        row("Details of a fetch response",
             d -> d.isAt("Fetch .*last_stable_offset") && d.asked("isolation_level", 0) && d.beside().has("high_watermark", d.millrace()),
             d -> d.is("Fetch .*aborted_transactions", "null", "\\[]") && d.beside().list("records").isEmpty(),
             d -> d.isError("Fetch", "OFFSET_OUT_OF_RANGE", "NONE") && d.request().fields().number("max_bytes") <= 200,
@@ -184,7 +184,7 @@ final class KnownDifferences {
             && d.after("earlier epoch") && d.request().fields().list("topics").stream().mapToInt(t -> t.list("partitions").size()).sum() > 1),
         row("A heartbeat for a consumer group that does not exist",
             d -> d.isError("ConsumerGroupHeartbeat", "GROUP_ID_NOT_FOUND", "UNKNOWN_MEMBER_ID")),
-        row("A static consumer whose answer may have been lost",
+        row("A static consumer whose response may have been lost",
             d -> d.isError("ConsumerGroupHeartbeat", "UNRELEASED_INSTANCE_ID", "NONE") && d.after("joins again"),
             d -> d.isError("ConsumerGroupHeartbeat", "FENCED_MEMBER_EPOCH", "NONE") && d.after("earlier epoch")
                 && !d.asked("instance_id", null)),
