@@ -2,7 +2,7 @@
 # Compose files in real containers. Each file for one broker is used from the host and from another container, and keeps its records
 # through "down" and "up". Three nodes lose no record through a kill, with clients on both listeners.
 #
-#   scripts/full.d/89-compose.sh [PART...]   apache, confluent, bitnami, logins, kafkas-volume, one-node, three-nodes
+#   scripts/full.d/89-compose.sh [PART...]   apache, confluent, bitnami, logins, init-container, kafkas-volume, one-node, three-nodes
 #
 # Needs podman with a base image (see lib/containers.sh), and the ports of the files.
 set -euo pipefail
@@ -58,6 +58,18 @@ logins() {
   say 'logins: HTTP and TCP demand a log-in too'
 }
 
+init_container() {
+  local code output
+  up kafka
+  code=$(timeout 120 podman wait "${PROJECT}_init_1") || fail 'the init container does not end'
+  output=$(podman logs "${PROJECT}_init_1" 2>&1)
+  [[ $code == 0 && $output == *$'\norders\n'*'PartitionCount: 3'* ]] || fail "the init container ends with $code: $output"
+  [[ $(podman exec "${PROJECT}_kafka_1" id -u) == 1000650000 ]] || fail 'the broker has another user'
+  seq 100 | kcat_inside -b kafka:19092 -P -t orders -p 2 -z zstd -X message.timeout.ms=30000
+  kcat_inside -b kafka:19092 -C -t orders -e -q </dev/null | cmp - <(seq 100)
+  say 'an init container creates, lists and describes a topic, and a random user runs both containers'
+}
+
 kafkas_volume() {
   local volume=$NODES_DIR/kafka
   install -d -m 777 "$volume"
@@ -109,13 +121,14 @@ three_nodes() {
 }
 
 require_image 'the Compose files'
-[[ $# -gt 0 ]] || set -- apache confluent bitnami logins kafkas-volume one-node three-nodes
+[[ $# -gt 0 ]] || set -- apache confluent bitnami logins init-container kafkas-volume one-node three-nodes
 for part in "$@"; do
   file=$PWD/scripts/full.d/programs/containers/$part.yaml
   [[ -f $file ]] || file=$PWD/packaging/compose/$part.yaml
   case $part in
     apache | confluent | bitnami) one_broker kafka localhost:29092 ;;
     logins) logins ;;
+    init-container) init_container ;;
     kafkas-volume) kafkas_volume ;;
     one-node)
       one_broker millrace localhost:9092
