@@ -64,7 +64,15 @@ say "the chart is installed and upgraded on $(kube-apiserver --version)"
 readonly KEPT_VALUES=logins.secret,objectStore.endpoint,objectStore.url,racksFromZones,tls.nodesSecret,tls.secret
 readonly FORGOTTEN="remove={$KEPT_VALUES,group.share.auto.offset.reset,log.retention.ms,tls.protocols,topic.defaults.flush.mode}"
 [[ $(helm upgrade millrace "$CHART" --set-string image.tag=2 --no-hooks 2>&1) == *"$FORGOTTEN"* ]] || fail 'an upgrade drops a protection unasked'
+# The state after "kubectl delete --cascade=orphan", with a mesh's container. No controller runs here that would make the pod.
+kubectl get statefulset millrace --output json |
+  jq '{apiVersion: "v1", kind: "Pod", metadata: {name: "millrace-1"}, spec: (.spec.template.spec + {subdomain: .spec.serviceName})}
+    | .spec.volumes += [{name: "data", emptyDir: {}}] | .spec.containers |= [.[0] | {name: "mesh", image, securityContext}] + .' | kubectl create --filename -
+kubectl delete statefulset millrace
+[[ $(helm upgrade millrace "$CHART" --set storage.size=1Ti --no-hooks 2>&1) == *"$FORGOTTEN"* ]] || fail 'a change of storage drops a protection unasked'
+[[ $(helm upgrade millrace "$CHART" --set nameOverride=other --no-hooks 2>&1) == *'would start an empty cluster'* ]] || fail 'a change of storage renames the nodes'
+helm upgrade millrace "$CHART" --set storage.size=1Ti --reuse-values --no-hooks >/dev/null
 helm upgrade millrace "$CHART" --set-string image.tag=2 --reuse-values --no-hooks >/dev/null
-helm upgrade millrace "$CHART" --set "$FORGOTTEN" --set settings=null --no-hooks >/dev/null
+helm upgrade millrace "$CHART" --set "$FORGOTTEN" --set settings=null --set storage.size=1Ti --no-hooks >/dev/null
 say 'an upgrade takes away what keeps or protects records only if that is confirmed'
 run_held=yes

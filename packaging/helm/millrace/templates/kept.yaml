@@ -1,16 +1,32 @@
 {{- /* A check, without objects. Helm resets each value that an upgrade does not repeat, which would open the cluster or delete records. */}}
 {{- $name := include "millrace.name" . }}
-{{- $present := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- if and .Release.IsUpgrade (not $present) (not (has "name" .Values.remove)) }}
-{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
-{{- if and (eq (dig "annotations" "meta.helm.sh/release-name" "" .metadata) $.Release.Name) (eq (first .spec.template.spec.containers).name "millrace") }}
-{{- fail (printf "the nodes of this release are named %s, and the name %s would start an empty cluster; keep nameOverride and fullnameOverride as they were, or confirm with --set 'remove={name}'" .metadata.name $name) }}
+{{- $pod := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "template" dict }}
+{{- /* A change of storage deletes the StatefulSet, and leaves its pods and Services. */}}
+{{- if and .Release.IsUpgrade (not $pod) }}
+{{- if lookup "v1" "Service" .Release.Namespace (print $name "-nodes") }}
+{{- range (lookup "v1" "Pod" .Release.Namespace "").items }}
+{{- if eq (dig "subdomain" "" .spec) (print $name "-nodes") }}
+{{- $pod = $pod | default . }}
+{{- end }}
+{{- end }}
+{{- else if not (has "name" .Values.remove) }}
+{{- range (lookup "v1" "Service" .Release.Namespace "").items }}
+{{- $former := dig "selector" "app" "" .spec }}
+{{- if and (eq (dig "annotations" "meta.helm.sh/release-name" "" .metadata) $.Release.Name) (eq .metadata.name (print $former "-nodes")) (eq (dig "labels" "service" "" .metadata) "nodes") }}
+{{- fail (printf "the nodes of this release are named %s, and the name %s would start an empty cluster; keep nameOverride and fullnameOverride as they were, or confirm with --set 'remove={name}'" $former $name) }}
 {{- end }}
 {{- end }}
 {{- end }}
-{{- with $present }}
+{{- end }}
+{{- /* A mesh may put its own container first. */}}
+{{- $node := dict }}
+{{- range dig "spec" "containers" list $pod }}
+{{- if eq .name "millrace" }}
+{{- $node = . }}
+{{- end }}
+{{- end }}
+{{- if $node }}
 {{- $dropped := list }}
-{{- $node := first .spec.template.spec.containers }}
 {{- $variables := list }}
 {{- range $node.env }}
 {{- $variables = append $variables .name }}
