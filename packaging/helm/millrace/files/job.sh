@@ -42,7 +42,7 @@ objections() {
     ((READY_BEFORE == 0 || READY_BEFORE >= NODES_BEFORE)) || echo "Only $READY_BEFORE of $NODES_BEFORE pods are ready."
     return
   fi
-  # A pod that is cut off from the others knows no controller, and stays ready.
+  # A pod that is cut off from all others knows no controller, and stays ready.
   for ((pod = 0; pod < NODES; pod++)); do
     [[ $status == *'"controller":-1,'* ]] || break
     if other=$(millrace cluster status --output json -b "$RELEASE-$pod.$RELEASE-nodes.$DOMAIN:7070" "${options[@]:2}"); then status=$other; fi

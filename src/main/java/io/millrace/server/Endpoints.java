@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.bus.report.ConnectionReport;
+import io.millrace.bus.report.ReadinessReport;
 import io.millrace.diagnosis.Readers;
 import io.millrace.endpoint.ConnectionLimits;
 import io.millrace.endpoint.ConnectionMemory;
@@ -11,6 +12,7 @@ import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.endpoint.http.HttpEndpoint;
 import io.millrace.endpoint.http.HttpServices;
+import io.millrace.endpoint.http.ReadinessProbe;
 import io.millrace.endpoint.http.SearchSlots;
 import io.millrace.endpoint.kafka.FetchSessionSlots;
 import io.millrace.endpoint.kafka.KafkaServices;
@@ -223,9 +225,11 @@ final class Endpoints {
     return sessions;
   }
 
-  /** The reports on connections, by their names. */
+  /** The reports on readiness and connections, by their names. */
   Map<String, NodeReportVerticle.Source> reports() {
     return Map.of(
+        ReadinessReport.NAME,
+        any -> Future.succeededFuture(readiness().report().toJson()),
         ConnectionReport.NAME,
         search -> onThisLoop(nodeSessions.list(search)),
         ConnectionReport.DISCONNECTED,
@@ -233,6 +237,11 @@ final class Endpoints {
           access.logins().expireTicketsOf(subject);
           return onThisLoop(nodeSessions.disconnect(subject));
         });
+  }
+
+  private ReadinessProbe readiness() {
+    return new ReadinessProbe(
+        identity.self(), state, metadata.replication().lease(), metadata.latest().get());
   }
 
   private Future<JsonObject> onThisLoop(CompletionStage<ConnectionReport> report) {

@@ -1588,7 +1588,7 @@ paths:
       summary: Tell whether the node has caught up
       security: []
       parameters:
-        - {name: current, in: query, description: 'Also fail while the node is out of sync again, and another node is in sync.', schema: {type: boolean, default: false}}
+        - {name: current, in: query, description: 'Also fail while the node is out of sync again or cut off from the controller, and knows that another node is ready.', schema: {type: boolean, default: false}}
       responses:
         '200':
           description: It has.

@@ -3,7 +3,6 @@ package io.millrace.endpoint.http;
 import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.ResourceType.CLUSTER;
 
-import io.millrace.diagnosis.Readiness;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.Resources;
@@ -11,7 +10,6 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.model.NodeId;
-import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -73,11 +71,20 @@ final class HealthRoutes implements HttpRoutes {
 
   private void caughtUp(RoutingContext context) {
     NodeId self = new NodeId(services.nodeId().getAsInt());
-    ClusterImage image = services.clients().image();
-    boolean hasLease = services.lease().isValid();
-    boolean isCurrent = hasLease && "true".equals(context.queryParams().get("current"));
-    if (state.hasCaughtUp(() -> hasLease && Readiness.hasCaughtUp(image, self))
-        && !(isCurrent && Readiness.hasFallenBehind(image, self))) {
+    ReadinessProbe probe =
+        new ReadinessProbe(self, state, services.lease(), services.clients().image());
+    if ("true".equals(context.queryParams().get("current"))) {
+      probe
+          .isCurrent(services.clients().reports())
+          .onFailure(context::fail)
+          .onSuccess(isCurrent -> sendCaughtUp(context, isCurrent));
+    } else {
+      sendCaughtUp(context, probe.hasCaughtUp());
+    }
+  }
+
+  private void sendCaughtUp(RoutingContext context, boolean hasCaughtUp) {
+    if (hasCaughtUp) {
       JsonReply.send(context, 200, new JsonObject().put("status", "caught-up"));
     } else {
       JsonReply.send(
