@@ -97,9 +97,13 @@ public interface Source {
    * A queue of a source.
    *
    * @param startOffsets the first unfinished offset of each partition
+   * @param lags the number of unfinished records, where the source reports it (KIP-1226)
    * @param settings those that are set for it or its brokers, and known here
    * @param isActive whether it has members
    */
   record Queue(
-      Map<TopicPartition, Long> startOffsets, Map<String, String> settings, boolean isActive) {}
+      Map<TopicPartition, Long> startOffsets,
+      Map<TopicPartition, Long> lags,
+      Map<String, String> settings,
+      boolean isActive) {}
 }

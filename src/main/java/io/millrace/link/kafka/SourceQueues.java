@@ -80,11 +80,13 @@ final class SourceQueues {
       return CompletableFuture.allOf();
     }
     Map<TopicPartition, Long> starts = new HashMap<>();
-    topics.forEach(topic -> addStarts(what, topic, starts));
+    Map<TopicPartition, Long> lags = new HashMap<>();
+    topics.forEach(topic -> addStarts(what, topic, starts, lags));
     walk.count(starts.size());
     // The offsets count also if the link's user may not read the settings.
     Map<String, String> settings = new TreeMap<>();
-    queues.put(queue.groupId(), new Source.Queue(starts, settings, GroupWalk.hasMembers(queue)));
+    queues.put(
+        queue.groupId(), new Source.Queue(starts, lags, settings, GroupWalk.hasMembers(queue)));
     return SourceSettings.find(
             network,
             broker,
@@ -98,7 +100,10 @@ final class SourceQueues {
   }
 
   private void addStarts(
-      String what, DescribeShareGroupOffsetsResponseTopic topic, Map<TopicPartition, Long> starts) {
+      String what,
+      DescribeShareGroupOffsetsResponseTopic topic,
+      Map<TopicPartition, Long> starts,
+      Map<TopicPartition, Long> lags) {
     TopicName name = new TopicName(topic.topicName());
     int count = Objects.requireNonNull(known.topics().get(name.value())).partitions().size();
     int told = 0;
@@ -106,7 +111,11 @@ final class SourceQueues {
       GroupWalk.require(each.errorCode(), what);
       told = Math.max(told, each.partitionIndex() + 1);
       if (each.startOffset() >= 0 && each.partitionIndex() >= 0) {
-        starts.put(new TopicPartition(name, each.partitionIndex()), each.startOffset());
+        TopicPartition partition = new TopicPartition(name, each.partitionIndex());
+        starts.put(partition, each.startOffset());
+        if (each.lag() >= 0) {
+          lags.put(partition, each.lag());
+        }
       }
     }
     // All records of a partition that was added since the last worker left are waiting.

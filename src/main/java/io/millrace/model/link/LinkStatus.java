@@ -9,7 +9,8 @@ import java.util.Map;
  * @param syncedMs when topics, settings and offsets were last copied; -1 if not by this controller
  * @param problem why the last look failed, in whole or in part; empty if it did not
  * @param groups the number of the source's groups with offsets in mirrored topics
- * @param notes by the source's name of a topic, or by {@code group G}: what is not copied, and why
+ * @param notes by the source's name of a topic, or by {@code group G} or {@code queue Q}: what is
+ *     not copied, and why
  * @param waitsFor what keeps a promotion from ending; empty if there is none
  * @param stillWritten the ended mirrors whose source has had writes since, and the source's new
  *     topics with records

@@ -4,6 +4,7 @@ import io.millrace.link.Findings;
 import io.millrace.link.MirrorGroups;
 import io.millrace.link.PartitionPair;
 import io.millrace.link.ReaderPair;
+import io.millrace.link.RepeatedJobs;
 import io.millrace.link.ShownNames;
 import io.millrace.link.Source;
 import io.millrace.link.SourceException;
@@ -17,6 +18,7 @@ import io.millrace.model.group.GroupType;
 import io.millrace.model.group.ShareOffset;
 import io.millrace.model.group.ShareProgress;
 import io.millrace.model.link.LagCause;
+import io.millrace.model.link.LinkComparison;
 import io.millrace.model.link.LinkComparison.Kind;
 import io.millrace.model.link.LinkComparison.Verdict;
 import io.millrace.model.link.LinkImage;
@@ -46,6 +48,7 @@ final class ComparedReaders {
   private final Map<TopicPartition, PartitionPair> pairs;
   private final Map<String, String> notes;
   private final Findings findings;
+  private final List<String> caveats;
   private final Set<String> topics = new HashSet<>();
   private final Map<TopicPartition, TopicPartition> byNameHere = new HashMap<>();
   private final Map<PartitionId, TopicPartition> byIdHere = new HashMap<>();
@@ -58,13 +61,15 @@ final class ComparedReaders {
       LinkImage link,
       Map<TopicPartition, PartitionPair> pairs,
       Map<String, String> notes,
-      Findings findings) {
+      Findings findings,
+      List<String> caveats) {
     this.node = node;
     this.link = link;
     this.choice = new MirrorGroups(link);
     this.pairs = pairs;
     this.notes = notes;
     this.findings = findings;
+    this.caveats = caveats;
     pairs.forEach(
         (name, pair) -> {
           topics.add(name.topic().value());
@@ -149,10 +154,13 @@ final class ComparedReaders {
         .map(
             queues -> {
               requireWhole(queues.problem());
+              noteRepeatedJobs(queues);
               shownBySource.addAll(shown.all());
               for (String name : shown.all()) {
                 Source.Queue theirs =
-                    queues.queues().getOrDefault(name, new Source.Queue(Map.of(), Map.of(), false));
+                    queues
+                        .queues()
+                        .getOrDefault(name, new Source.Queue(Map.of(), Map.of(), Map.of(), false));
                 add(
                     Kind.QUEUE,
                     name,
@@ -165,6 +173,20 @@ final class ComparedReaders {
               }
               return null;
             });
+  }
+
+  private void noteRepeatedJobs(Source.Queues queues) {
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    Map<TopicPartition, Long> ends = new HashMap<>();
+    for (PartitionPair pair : pairs.values()) {
+      starts.put(pair.name(), pair.sourceStart());
+      ends.put(pair.name(), pair.sourceEnd());
+    }
+    new RepeatedJobs(starts, ends)
+        .warnings(queues).entrySet().stream()
+            .limit(LinkComparison.MAX_FINDINGS)
+            .forEach(
+                each -> caveats.add("queue %s lacks %s".formatted(each.getKey(), each.getValue())));
   }
 
   private Future<Void> readHere(

@@ -86,7 +86,8 @@ final class Comparison {
     return node.ask(link.name(), source -> source.topics(shown))
         .compose(catalog -> schemas(shown.all(), topics.copiesSchemas(catalog)).map(catalog))
         .compose(catalog -> pair(topics.compare(shown.all(), catalog)))
-        .compose(paired -> new ComparedReaders(node, link, pairs, notes, findings).compare())
+        .compose(
+            paired -> new ComparedReaders(node, link, pairs, notes, findings, caveats).compare())
         .andThen(compared -> noteDeadLetters())
         .andThen(compared -> noteFirstOffsets())
         .compose(compared -> unusedQueues())

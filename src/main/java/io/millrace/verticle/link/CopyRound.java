@@ -6,6 +6,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.vertx.core.Future;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,14 @@ final class CopyRound {
           group, "offsets not copied until " + end.partition() + " agrees with the source's log");
     }
     return Optional.ofNullable(end).filter(known -> known.offset() >= 0 && known.isOfSource());
+  }
+
+  /** The ends here, by the partitions of the source; 0 where they are unknown. */
+  Map<TopicPartition, Long> endOffsets() {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    ends.forEach(
+        (name, end) -> offsets.put(name, end.isOfSource() ? Math.max(0, end.offset()) : 0));
+    return offsets;
   }
 
   void onAhead(String group, TopicPartition partition, long here, long theirs) {

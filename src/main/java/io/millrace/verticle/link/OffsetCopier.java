@@ -2,6 +2,7 @@ package io.millrace.verticle.link;
 
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.link.MirrorGroups;
+import io.millrace.link.RepeatedJobs;
 import io.millrace.link.Source;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -23,6 +24,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The copying of the groups and queues that read one link's mirrors. One with members here is left
@@ -31,6 +34,8 @@ import java.util.stream.Collectors;
  * <p>Threading: the verticle's context.
  */
 final class OffsetCopier {
+  private static final Logger LOG = LoggerFactory.getLogger(OffsetCopier.class);
+
   /**
    * The quiet times of a promotion that a reader is waited for, since it commits only now and then.
    */
@@ -44,6 +49,7 @@ final class OffsetCopier {
   private final GroupCopier groupCopier;
   private final QueueCopier queueCopier;
   private CopyRound last = new CopyRound(Map.of());
+  private Map<String, String> repeatedJobs = Map.of();
 
   /**
    * The result of a round.
@@ -63,6 +69,11 @@ final class OffsetCopier {
   /** The groups and queues that the last round did not copy whole, each with a sentence. */
   Map<String, String> notCopied() {
     return last.notCopied();
+  }
+
+  /** The queues whose copies would run finished jobs again, as of the last count. */
+  Map<String, String> repeatedJobs() {
+    return repeatedJobs;
   }
 
   /** The reason why a group would not continue here where it was; empty if there is none. */
@@ -86,6 +97,7 @@ final class OffsetCopier {
     List<TopicImage> mirrors = node.mirrorsOf(link.name(), MirrorState::copies);
     if (mirrors.isEmpty()) {
       last = new CopyRound(Map.of());
+      repeatedJobs = Map.of();
       return Future.succeededFuture(new Result(0, ""));
     }
     MirrorGroups choice = new MirrorGroups(link);
@@ -97,9 +109,41 @@ final class OffsetCopier {
         node.ask(link.name(), source -> source.groups(choice::isWanted, topics));
     Future<Source.Queues> queues =
         node.ask(link.name(), source -> source.queues(choice::isWanted, topics));
+    Map<TopicPartition, Long> earlierEnds = last.endOffsets();
     return Future.join(groups, queues)
         .compose(told -> ends(link, mirrors))
-        .compose(ends -> store(new CopyRound(ends), link, groups.result(), queues.result()));
+        .compose(ends -> store(new CopyRound(ends), link, groups.result(), queues.result()))
+        .compose(result -> countRepeatedJobs(link, queues.result(), earlierEnds).map(result));
+  }
+
+  /** Asks for the source's log starts only if they could lower a count. Never fails. */
+  private Future<Void> countRepeatedJobs(
+      LinkImage link, Source.Queues queues, Map<TopicPartition, Long> ends) {
+    Set<String> candidates = new RepeatedJobs(Map.of(), ends).warnings(queues).keySet();
+    Set<String> topics =
+        queues.queues().entrySet().stream()
+            .filter(queue -> candidates.contains(queue.getKey()))
+            .flatMap(queue -> queue.getValue().lags().keySet().stream())
+            .map(partition -> partition.topic().value())
+            .collect(Collectors.toSet());
+    Future<Map<TopicPartition, Long>> starts =
+        topics.isEmpty()
+            ? Future.succeededFuture(Map.of())
+            : node.ask(link.name(), source -> source.startOffsets(topics));
+    // A failing source leaves the last counts in place, because a failover prints them.
+    return starts
+        .onSuccess(
+            known -> {
+              Map<String, String> counted =
+                  new TreeMap<>(queues.problem().isEmpty() ? Map.of() : repeatedJobs);
+              counted.keySet().removeAll(queues.queues().keySet());
+              counted.putAll(new RepeatedJobs(known, ends).warnings(queues));
+              repeatedJobs = counted;
+            })
+        .onFailure(
+            failure -> LOG.debug("cannot count the finished jobs: link={}", link.name(), failure))
+        .<Void>mapEmpty()
+        .otherwiseEmpty();
   }
 
   /** The ends here, by the partitions of the source. */

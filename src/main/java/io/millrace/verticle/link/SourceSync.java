@@ -65,6 +65,9 @@ final class SourceSync {
 
     void noteGroups() {
       offsets.notCopied().forEach((group, why) -> note("group " + group, why));
+      offsets
+          .repeatedJobs()
+          .forEach((queue, what) -> note("queue " + queue, LinkStatus.LEFT_OUT + what));
     }
 
     void note(String topic, String sentence) {

@@ -161,6 +161,38 @@ class LinkGroupsIT {
   }
 
   @Test
+  void shouldSayHowManyFinishedJobsRunAgain() {
+    String warning = "about 2 finished jobs will run again here";
+    try (KafkaBroker target = broker("west");
+        LinkSite west = site(target)) {
+      // given
+      try (KafkaBroker source = broker("east");
+          LinkSite east = site(source)) {
+        east.create("jobs", 1, Map.of());
+        east.write("jobs", "a", "b", "c", "d", "e");
+        startQueueAt(east, 1);
+        east.command("queue purge workers --topic jobs --partition 0 --offset 2");
+        east.command("queue purge workers --topic jobs --partition 0 --offset 3");
+        west.link("old", east, "--topics jobs");
+        west.awaitDescription("old", warning);
+        assertThat(west.command("link promote old --dry-run"))
+            .contains("note: queue workers", warning);
+        assertThat(west.tryCommand("why").out()).doesNotContain("does not copy all");
+      }
+      west.awaitDescription("old", "problem: ");
+
+      // when
+      String report = west.command("link failover old");
+
+      // then
+      assertThat(report).containsOnlyOnce(warning);
+      assertThat(west.command("consume jobs --queue workers"))
+          .as("two waiting, two again")
+          .hasLineCount(4);
+    }
+  }
+
+  @Test
   void shouldSayAtAFailoverThatARestartHasForgottenWhatWasCopied() {
     // given
     try (KafkaBroker source = broker("east");
