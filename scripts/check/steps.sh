@@ -34,7 +34,7 @@ release() {
   long_run 47-manual 20
   long_run 89-chart 10
   long_run 89-controllers 15
-  long_run 89-pods 15
+  step 89-compose 15 scripts/full.d/89-compose.sh one-node three-nodes
   long_run 90-packages 15
 }
 
