@@ -73,8 +73,9 @@ list_classes() {
   wait "$node" || fail 'the node did not stop cleanly'
   node=
   rm -rf "$work/data"
-  # Newer JDKs number the classes of each list, and refuse a number that comes twice.
-  sed '/ source: /d; s/ id: [0-9]*$//' "$work/command-classes" >>"$work/classes"
+  # Newer JDKs number the classes of each list, and refuse a number that comes twice. JDK 17 crashes on a lambda that both lists have.
+  sed '/ source: /d; s/ id: [0-9]*$//' "$work/command-classes" | grep -vxFf "$work/classes" >"$work/more-classes"
+  cat "$work/more-classes" >>"$work/classes"
 }
 
 # write_archive FILE: of the classes that were listed. It serves the serial collector and G1 alike.
