@@ -39,7 +39,8 @@ public record Founding(boolean bootstrap, boolean isOrdered, long listenMs) {
   JoinDecision decide(long listenedMs, boolean isAddressed, List<HostPort> mute) {
     if (!mute.isEmpty()) {
       return new JoinDecision.Wait(
-          "the seeds %s run, but have not answered; to found a cluster without them, take them out of %s"
+          ("the seeds %s are running, but have not answered; to create a cluster without them,"
+                  + " remove them from %s")
               .formatted(mute, ClusterSettings.CLUSTER_SEEDS));
     }
     if (isAddressed && !isOrdered) {
@@ -49,7 +50,8 @@ public record Founding(boolean bootstrap, boolean isOrdered, long listenMs) {
     }
     if (listenedMs < listenMs) {
       return new JoinDecision.Wait(
-          "a running cluster has %s ms more to find this node, which then founds one; --bootstrap founds it at once"
+          ("waiting %s ms more for a running cluster to discover this node before creating a new"
+                  + " one; --bootstrap creates it immediately")
               .formatted(listenMs - listenedMs));
     }
     return new JoinDecision.Found();

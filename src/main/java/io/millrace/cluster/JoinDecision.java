@@ -45,7 +45,7 @@ public sealed interface JoinDecision {
   default JoinDecision toRejoin() {
     return this instanceof Join
         ? this
-        : new Wait("this node rejoins, and no seed answers that is in a working cluster");
+        : new Wait("this node is rejoining, and no seed of a working cluster is responding");
   }
 
   /**
@@ -83,7 +83,7 @@ public sealed interface JoinDecision {
       return new Join(clusters.iterator().next(), member.get());
     }
     if (!clusters.isEmpty()) {
-      return new Wait("the seeds that are of a cluster are still starting");
+      return new Wait("the seeds that belong to a cluster are still starting");
     }
     return bootstrap ? new Found() : foundOrWait(self, seeds, answers);
   }
@@ -99,8 +99,8 @@ public sealed interface JoinDecision {
     if (!silent.isEmpty()) {
       return new Wait(
           String.format(
-              "no answer from %s, which may know of a cluster; start it, or take it out of %s, or"
-                  + " found a new cluster here with --bootstrap",
+              "no answer from %s, which may belong to a cluster; start it, remove it from %s, or"
+                  + " create a new cluster here with --bootstrap",
               texts(silent), ClusterSettings.CLUSTER_SEEDS));
     }
     HostPort lowest =
@@ -111,9 +111,10 @@ public sealed interface JoinDecision {
       return new Found();
     }
     return new Wait(
-        "no seed knows of a cluster, and "
+        "no seed belongs to a cluster yet; "
             + lowest
-            + " is the first of them and founds one; or found one here with --bootstrap");
+            + " is the first seed and will create one, or you can create one here with"
+            + " --bootstrap");
   }
 
   private static String texts(List<HostPort> addresses) {
@@ -127,18 +128,22 @@ public sealed interface JoinDecision {
             .filter(entry -> entry.getValue().clusterId().isPresent())
             .map(
                 entry ->
-                    entry.getKey() + " is of cluster " + entry.getValue().clusterId().orElseThrow())
+                    entry.getKey()
+                        + " belongs to cluster "
+                        + entry.getValue().clusterId().orElseThrow())
             .sorted()
             .collect(Collectors.joining(", "));
     return new StreamException(
         ErrorCode.CLUSTER_ID_MISMATCH,
-        own.map(id -> "this data directory is of cluster " + id + ", but ")
-                .orElse("the seeds are of " + clusters.size() + " clusters: ")
+        own.map(id -> "this data directory belongs to cluster " + id + ", but ")
+                .orElse("the seeds belong to " + clusters.size() + " clusters: ")
             + found
             + "; name the seeds of the right cluster in "
             + ClusterSettings.CLUSTER_SEEDS
             + own.map(
-                    id -> ", or run 'millrace node rejoin' on each node that is to join the other")
+                    id ->
+                        ", or run 'millrace node rejoin' on each node that should join the other"
+                            + " cluster")
                 .orElse(""));
   }
 }

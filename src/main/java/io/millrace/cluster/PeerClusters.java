@@ -183,8 +183,9 @@ public final class PeerClusters {
     if (now - tellAtNanos >= 0) {
       tellAtNanos = now + TELL_EVERY_NANOS;
       LOG.warn(
-          "the node at {} is of cluster {}, and this one of {}; nothing is taken from it. Check"
-              + " cluster.seeds, or run 'millrace node rejoin' on the node that is to join the other",
+          "the node at {} belongs to cluster {}, and this one to {}; its messages are ignored."
+              + " Check cluster.seeds, or run 'millrace node rejoin' on the node that should join"
+              + " the other cluster",
           address,
           other,
           own);

@@ -137,9 +137,9 @@ public final class RepairGuard {
           ErrorCode.INVALID_REQUEST,
           "other nodes still run: "
               + String.join(", ", running)
-              + "; nothing was changed. Stop them, and recover only the node with the highest entry."
-              + " If one was recovered already, run 'millrace node rejoin' here. To found a second"
-              + " cluster beside them, add --ignore-running");
+              + "; nothing was changed. Stop them, and recover only the node with the highest"
+              + " entry. If one was recovered already, run 'millrace node rejoin' here. To"
+              + " create a second cluster beside them, add --ignore-running");
     }
   }
 

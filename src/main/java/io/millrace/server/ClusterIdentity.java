@@ -80,7 +80,7 @@ record ClusterIdentity(Membership membership, MemberId self, MemberId founder) {
                 new StreamException(
                     ErrorCode.INVALID_CONFIG,
                     String.format(
-                        "the node that was asked does not say who founded cluster %s ('%s'); run"
+                        "the node that was asked does not say who created cluster %s ('%s'); run"
                             + " the same release on all nodes",
                         join.clusterId(), join.via().founder())));
   }

@@ -153,7 +153,8 @@ final class Endpoints {
             .metrics()
             .gauge(
                 "millrace.controller.lease.lapsed.seconds",
-                "For how long this node has had no lease from a controller; meanwhile it serves no partition, and its other figures of the cluster are old.",
+                "Time since this node's controller lease expired. Without a lease it serves no"
+                    + " partitions, and its cluster metrics are stale.",
                 () -> lease.lapsedMs() / 1_000.0);
   }
 

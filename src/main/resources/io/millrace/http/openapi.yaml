@@ -3,7 +3,7 @@ openapi: 3.1.0
 info:
   title: Millrace HTTP API
   version: '1'
-  description: Whatever answers GET also answers HEAD, without the body. A request body with an unknown member is refused. Later releases may add members to answers. The schema
+  description: Every GET route also supports HEAD. A request body with an unknown field is rejected. Later releases may add fields to responses. The schema
     registry below /registry has the API of Confluent's registry, and is not described here.
 servers:
   - {url: /}
@@ -30,28 +30,28 @@ paths:
     post:
       operationId: writeRecords
       tags: [records]
-      summary: Write records
+      summary: Produce records
       description: A JSON body is one record or an array of records. A binary body is the value of one record.
       parameters:
         - name: acks
           in: query
-          description: Answer when all in-sync replicas have the records, when the leader has them, or without a result.
+          description: The acknowledgements to wait for, from all in-sync replicas, from the leader, or none.
           schema: {type: string, enum: [all, '-1', '1', '0'], default: all}
         - name: ifKeyOffset
           in: query
-          description: Write only if the key's latest record has this offset, or with -1 if the key is absent or deleted. All records need one key, and the topic key.index.enable.
+          description: Write only if the key's latest record has this offset, or with -1 if the key is absent or deleted. All records must have the same key. Requires key.index.enable.
           schema: {$ref: '#/components/schemas/Long'}
         - name: ifEndOffset
           in: query
-          description: Write only if the partition ends here. Markers of transactions take offsets too. The records name one partition, unless the topic has only one.
+          description: Write only if this is the partition's end offset. Transaction markers use offsets too. The records must specify one partition, unless the topic has only one.
           schema: {$ref: '#/components/schemas/Long'}
         - name: encode
           in: query
-          description: schema checks and writes each value by the latest schema of TOPIC-value, and each key by TOPIC-key if that exists.
+          description: With schema, values are validated and serialized with the latest schema of TOPIC-value, and keys with that of TOPIC-key if it exists.
           schema: {type: string, enum: [none, schema], default: none}
         - name: schemaId
           in: query
-          description: As encode=schema, with this schema for the values.
+          description: Like encode=schema, but with this schema for the values.
           schema: {type: integer, minimum: 0}
         - {name: key, in: query, description: 'The key of a binary body, in UTF-8.', schema: {type: string}}
         - name: partition
@@ -61,7 +61,7 @@ paths:
         - {$ref: '#/components/parameters/timeoutMs'}
         - name: Millrace-Key
           in: header
-          description: As the parameter key, which is better for keys beyond ASCII. A browser's fetch rejects or converts those in headers, and curl sends them in the terminal's
+          description: Like the key parameter, which is better for non-ASCII keys. A browser's fetch rejects or converts those in headers, and curl sends them in the terminal's
             encoding.
           schema: {type: string}
       requestBody:
@@ -77,7 +77,7 @@ paths:
           application/octet-stream: {}
       responses:
         '200':
-          description: Where the records are.
+          description: The partitions and offsets of the written records.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Written'}}
         '202':
@@ -91,7 +91,7 @@ paths:
     get:
       operationId: readRecords
       tags: [records]
-      summary: Read one partition once
+      summary: Fetch records from one partition
       parameters:
         - {name: partition, in: query, schema: {type: integer, minimum: 0, default: 0}}
         - name: offset
@@ -100,11 +100,11 @@ paths:
           schema: {type: string, default: earliest}
         - name: max
           in: query
-          description: The most records.
+          description: The maximum number of records.
           schema: {type: integer, minimum: 0, maximum: 10000, default: 100}
         - name: waitMs
           in: query
-          description: How long to wait if there are none.
+          description: How long to wait if no records are available.
           schema: {type: integer, minimum: 0, maximum: 30000, default: 0}
         - {$ref: '#/components/parameters/isolation'}
         - {$ref: '#/components/parameters/decode'}
@@ -139,10 +139,10 @@ paths:
     delete:
       operationId: deleteRecords
       tags: [records]
-      summary: Delete all records that a topic has now
+      summary: Delete all records of a topic
       responses:
         '200':
-          description: The new start of each partition.
+          description: The new log start offset of each partition.
           content:
             application/json:
               schema:
@@ -169,7 +169,7 @@ paths:
           schema: {type: string, enum: [none, base64], default: none}
         - name: partition
           in: query
-          description: Only this one. By default all are asked, because clients hash keys differently.
+          description: Search only this partition. By default all are searched, because clients hash keys differently.
           schema: {type: integer, minimum: 0}
         - {$ref: '#/components/parameters/decode'}
         - {$ref: '#/components/parameters/select'}
@@ -187,7 +187,7 @@ paths:
           $ref: '#/components/responses/Failure'
           description: KEY_INDEX_INCOMPLETE. The key's latest record may be in a batch that the index could not read.
         '503': {$ref: '#/components/responses/Failure', description: KEY_INDEX_BEHIND. The index is still being built.}
-        '507': {$ref: '#/components/responses/Failure', description: KEY_INDEX_FULL. The index has no memory.}
+        '507': {$ref: '#/components/responses/Failure', description: KEY_INDEX_FULL. The index is out of memory.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/topics/{topic}/history/{key}:
@@ -246,21 +246,21 @@ paths:
           schema: {type: string, default: newest}
         - name: match
           in: query
-          description: Words that a record must all have, in capital or small letters. name:value also finds a header or a member of a JSON object, and key:value a whole key.
-            With decode=schema it looks at the JSON.
+          description: Case-insensitive words that must all occur in a record. name:value also finds a header or a field of a JSON object, and key:value a whole key.
+            With decode=schema it searches the decoded JSON.
           schema: {type: string}
-        - {name: partition, in: query, description: Only this one., schema: {type: integer, minimum: 0}}
+        - {name: partition, in: query, description: Search only this partition., schema: {type: integer, minimum: 0}}
         - {name: limit, in: query, schema: {type: integer, minimum: 0, maximum: 1000, default: 50}}
         - name: next
           in: query
-          description: The next or previous of an earlier answer, with the other parameters as they were.
+          description: The next or previous cursor of an earlier response. Keep the other parameters unchanged.
           schema: {type: string}
         - {$ref: '#/components/parameters/decode'}
         - {$ref: '#/components/parameters/where'}
         - {$ref: '#/components/parameters/select'}
       responses:
         '200':
-          description: The next records by time. Keys, values and headers of more than 1 KiB are cut.
+          description: The next records by time. Keys, values and headers of more than 1 KiB are truncated.
           content:
             application/json:
               schema:
@@ -269,9 +269,9 @@ paths:
                 properties:
                   records: {type: array, items: {$ref: '#/components/schemas/Record'}}
                   scannedRecords: {$ref: '#/components/schemas/Long'}
-                  reachedMs: {$ref: '#/components/schemas/Long', description: How far the search has come.}
-                  next: {type: string, description: Where this answer ended.}
-                  previous: {type: string, description: Where this answer began.}
+                  reachedMs: {$ref: '#/components/schemas/Long', description: The timestamp that the search has reached.}
+                  next: {type: string, description: The cursor at the end of this page.}
+                  previous: {type: string, description: The cursor at the start of this page.}
                   done: {type: boolean}
                   missing:
                     type: array
@@ -287,7 +287,7 @@ paths:
       security: []
       responses:
         '101': {description: 'A WebSocket, whose first message is hello.'}
-        '426': {$ref: '#/components/responses/Failure', description: The request is no upgrade to WebSocket version 13.}
+        '426': {$ref: '#/components/responses/Failure', description: The request is not an upgrade to WebSocket version 13.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/topics:
@@ -297,10 +297,10 @@ paths:
       summary: List or find topics
       description: Without parameters it lists the name, id and number of partitions of every topic. With any parameter it adds sizes, rates, replicas and retention.
       parameters:
-        - {name: search, in: query, description: Words that a name must all have., schema: {type: string}}
+        - {name: search, in: query, description: Words that must all occur in the name., schema: {type: string}}
         - name: sort
           in: query
-          description: name, partitionCount, sizeBytes, recordsInPerSecond or bytesInPerSecond. With a - before it, the largest comes first.
+          description: name, partitionCount, sizeBytes, recordsInPerSecond or bytesInPerSecond. Prefix it with - for descending order.
           schema: {type: string, default: name}
         - {name: limit, in: query, schema: {type: integer, minimum: 0, maximum: 10000, default: 100}}
         - {name: records, in: query, description: Adds recordCount to each topic., schema: {type: boolean, default: false}}
@@ -318,9 +318,9 @@ paths:
                 required: [topics]
                 properties:
                   topics: {type: array, items: {$ref: '#/components/schemas/Topic'}}
-                  count: {type: integer, description: All that were found.}
-                  partitionCount: {type: integer, description: Of all that were found.}
-                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+                  count: {type: integer, description: The total number of matching topics.}
+                  partitionCount: {type: integer, description: The total number of their partitions.}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/topics/{topic}:
@@ -343,14 +343,14 @@ paths:
           schema: {type: string, enum: [earliest, latest, error], default: earliest}
         - name: isolation
           in: query
-          description: committed (the default) leaves out the records of transactions that are open or were aborted.
+          description: committed (the default) excludes the records of transactions that are open or were aborted.
           schema: {type: string, enum: [committed, uncommitted]}
         - {$ref: '#/components/parameters/decode'}
         - {$ref: '#/components/parameters/where'}
         - {$ref: '#/components/parameters/select'}
         - name: Last-Event-ID
           in: header
-          description: Continues after this event, whatever from says.
+          description: Resumes after this event, and overrides from.
           schema: {type: string}
       responses:
         '200':
@@ -376,7 +376,7 @@ paths:
           content:
             application/json: {schema: {$ref: '#/components/schemas/Topic'}}
         '200':
-          description: It was only validated.
+          description: The request is valid. Nothing was created.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Topic'}}
         '409': {$ref: '#/components/responses/Failure', description: The topic exists.}
@@ -402,7 +402,7 @@ paths:
       summary: Delete a topic and its records
       responses:
         '200':
-          description: It is deleted.
+          description: The topic was deleted.
           content:
             application/json:
               schema:
@@ -417,7 +417,7 @@ paths:
     get:
       operationId: previewDeletion
       tags: [topics]
-      summary: Count what deleting a topic or all its records would delete
+      summary: Preview the deletion of a topic or all its records
       responses:
         '200':
           description: The preview.
@@ -431,7 +431,7 @@ paths:
     post:
       operationId: restoreTopic
       tags: [topics]
-      summary: Bring back a deleted topic or deleted records
+      summary: Restore a deleted topic or deleted records
       requestBody:
         required: true
         content:
@@ -466,7 +466,7 @@ paths:
     post:
       operationId: acceptLoss
       tags: [topics]
-      summary: Give up lost records, so that a partition is served again
+      summary: Accept data loss to bring a partition back online
       requestBody:
         required: true
         content:
@@ -493,7 +493,7 @@ paths:
     get:
       operationId: listTopicSettings
       tags: [topics]
-      summary: Explain the settings of topics
+      summary: Describe the topic settings
       responses:
         '200':
           description: The settings.
@@ -511,7 +511,7 @@ paths:
       tags: [topics]
       summary: List the trash of all nodes
       parameters:
-        - {name: topic, in: query, description: Only that of this topic., schema: {type: string}}
+        - {name: topic, in: query, description: List only this topic., schema: {type: string}}
       responses:
         '200':
           description: The entries.
@@ -522,13 +522,13 @@ paths:
       operationId: purgeTrash
       tags: [topics]
       summary: Purge the trash
-      description: It needs either topic or all=true.
+      description: Requires either topic or all=true.
       parameters:
         - {name: topic, in: query, schema: {type: string}}
         - {name: all, in: query, schema: {type: boolean}}
       responses:
         '200':
-          description: The purged entries. Records are left unless setAside and missingNodes are empty.
+          description: The purged entries. Some records remain unless setAside and missingNodes are empty.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Trash'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -537,7 +537,7 @@ paths:
     post:
       operationId: writeTransaction
       tags: [transactions]
-      summary: Write to several topics so that readers see all or nothing
+      summary: Write to several topics atomically
       requestBody:
         required: true
         content:
@@ -545,11 +545,11 @@ paths:
             schema:
               type: object
               properties:
-                topics: {type: array, items: {$ref: '#/components/schemas/TopicRecords'}, description: Each topic once.}
+                topics: {type: array, items: {$ref: '#/components/schemas/TopicRecords'}, description: Each topic may appear once.}
                 transactionalId: {type: string, description: 'The client''s own id, the same in all its transactions.'}
                 commitId:
                   type: string
-                  description: Another text for each transaction of this id, by which a resend is recognized.
+                  description: A unique value for each transaction of this id, which is used to deduplicate retries.
                 previousCommitId: {type: [string, 'null'], description: 'If another one was committed since, the error is PRODUCER_FENCED.'}
                 group: {type: string}
                 memberId: {type: string}
@@ -557,7 +557,7 @@ paths:
                 offsets:
                   type: array
                   items: {$ref: '#/components/schemas/CommitPosition'}
-                  description: Positions of the group that are committed with the records.
+                  description: Offsets of the group to commit atomically with the records.
             example:
               topics:
                 - {topic: orders, records: [{key: '17', value: paid}]}
@@ -565,7 +565,7 @@ paths:
               commitId: order-17
       responses:
         '200':
-          description: Readers can see the records.
+          description: The transaction is committed, and its records are visible to consumers.
           content:
             application/json:
               schema:
@@ -573,7 +573,7 @@ paths:
                 required: [topics, duplicate, lastCommitId]
                 properties:
                   topics: {type: array, items: {$ref: '#/components/schemas/TopicResults'}}
-                  duplicate: {type: boolean, description: Whether an earlier request had written it. There are no results then.}
+                  duplicate: {type: boolean, description: Whether an earlier request already committed this transaction. If so there are no results.}
                   lastCommitId: {type: string}
         default: {$ref: '#/components/responses/Failure'}
 
@@ -582,10 +582,10 @@ paths:
       operationId: listTransactions
       tags: [transactions]
       summary: List open transactions
-      description: It fails unless every coordinator answers.
+      description: Fails unless every coordinator responds.
       responses:
         '200':
-          description: The 100 oldest, and the number of all.
+          description: The 100 oldest transactions, and the total count.
           content:
             application/json:
               schema:
@@ -615,7 +615,7 @@ paths:
           description: The abort is decided.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Aborted'}}
-        '409': {$ref: '#/components/responses/Failure', description: It is no longer open.}
+        '409': {$ref: '#/components/responses/Failure', description: The transaction is no longer open.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/topics/{topic}/abort-transaction:
@@ -624,7 +624,7 @@ paths:
     post:
       operationId: abortHangingTransaction
       tags: [transactions]
-      summary: Abort a transaction that no coordinator knows, in one partition
+      summary: Abort a hanging transaction in one partition
       requestBody:
         required: true
         content:
@@ -638,17 +638,17 @@ paths:
             example: {partition: 0, startOffset: '41'}
       responses:
         '200':
-          description: It is aborted.
+          description: The transaction was aborted.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Aborted'}}
-        '409': {$ref: '#/components/responses/Failure', description: 'None begins there, or a coordinator knows it.'}
+        '409': {$ref: '#/components/responses/Failure', description: 'No transaction starts at that offset, or a coordinator knows it.'}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/groups:
     get:
       operationId: listGroups
       tags: [groups]
-      summary: List groups
+      summary: List consumer groups
       responses:
         '200':
           description: The groups.
@@ -660,7 +660,7 @@ paths:
                 properties:
                   groups: {type: array, items: {$ref: '#/components/schemas/ListedGroup'}}
                   notExamined: {type: integer}
-                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/groups/{group}:
@@ -672,7 +672,7 @@ paths:
       summary: Describe a group
       responses:
         '200':
-          description: Its members and positions.
+          description: The group's members, committed offsets and lag.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Group'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -682,14 +682,14 @@ paths:
       summary: Delete a group and its offsets
       responses:
         '200':
-          description: It is deleted.
+          description: The group was deleted.
           content:
             application/json:
               schema:
                 type: object
                 required: [name, deleted]
                 properties: {name: {type: string}, deleted: {type: boolean}}
-        '409': {$ref: '#/components/responses/Failure', description: It has members.}
+        '409': {$ref: '#/components/responses/Failure', description: The group has active members.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/groups/{group}/positions:
@@ -698,7 +698,7 @@ paths:
     post:
       operationId: movePositions
       tags: [groups]
-      summary: Move a group's offsets in a topic
+      summary: Reset a group's offsets for a topic
       requestBody:
         required: true
         content:
@@ -714,7 +714,7 @@ paths:
             example: {topic: orders, to: earliest}
       responses:
         '200':
-          description: The move in each partition.
+          description: The old and new offset of each partition.
           content:
             application/json:
               schema:
@@ -723,7 +723,7 @@ paths:
                 properties:
                   topic: {type: string}
                   partitions: {type: array, items: {$ref: '#/components/schemas/MovedPosition'}}
-                  allowed: {type: boolean, description: False if members forbid the move.}
+                  allowed: {type: boolean, description: False if active members prevent the reset.}
                   message: {type: string}
         '409': {$ref: '#/components/responses/Failure', description: 'The group has members, and validateOnly is not set.'}
         default: {$ref: '#/components/responses/Failure'}
@@ -745,21 +745,21 @@ paths:
               properties:
                 topic: {type: string}
                 partition: {type: integer}
-                position: {$ref: '#/components/schemas/GivenLong', description: The committed offset that you have seen.}
+                position: {$ref: '#/components/schemas/GivenLong', description: The expected committed offset.}
                 offset:
                   $ref: '#/components/schemas/GivenLong'
                   description: The record's offset. It is higher than the position if markers or deleted records come first.
             example: {topic: orders, partition: 0, position: '0', offset: '0'}
       responses:
         '200':
-          description: The new position.
+          description: The new committed offset.
           content:
             application/json:
               schema:
                 type: object
                 required: [position]
                 properties: {position: {$ref: '#/components/schemas/Long'}}
-        '400': {$ref: '#/components/responses/Failure', description: The group's position is another one.}
+        '400': {$ref: '#/components/responses/Failure', description: The group's committed offset differs from position.}
         '409': {$ref: '#/components/responses/Failure', description: The group has members.}
         default: {$ref: '#/components/responses/Failure'}
 
@@ -779,7 +779,7 @@ paths:
                 properties:
                   queues: {type: array, items: {$ref: '#/components/schemas/ListedGroup'}}
                   notExamined: {type: integer}
-                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/queues/{group}:
@@ -791,7 +791,7 @@ paths:
       summary: Describe a queue
       responses:
         '200':
-          description: Its own settings, and its figures in all and for each partition.
+          description: The queue's settings, and its statistics in total and per partition.
           content:
             application/json:
               schema:
@@ -815,7 +815,7 @@ paths:
     patch:
       operationId: alterQueue
       tags: [queues]
-      summary: Change a queue's settings, also before it exists
+      summary: Change a queue's settings, even before it exists
       requestBody:
         required: true
         content:
@@ -827,7 +827,7 @@ paths:
             example: {settings: {share.order: key}}
       responses:
         '200':
-          description: Its own settings.
+          description: The queue's own settings.
           content:
             application/json:
               schema:
@@ -842,7 +842,7 @@ paths:
     post:
       operationId: takeRecords
       tags: [queues]
-      summary: Lock records of a queue, and create the queue if there is none
+      summary: Acquire records from a queue, creating the queue if necessary
       parameters:
         - {$ref: '#/components/parameters/decode'}
       requestBody:
@@ -858,17 +858,17 @@ paths:
                   type: integer
                   minimum: 1
                   default: 1
-                  description: Up to stream.max.locked.records. There may be fewer although more wait.
+                  description: Up to stream.max.locked.records. Fewer may be returned even if more are waiting.
                 waitMs:
                   type: integer
                   minimum: 0
                   maximum: 30000
                   default: 0
-                  description: How long to wait if there are none.
+                  description: How long to wait if no records are available.
                 fromEarliest:
                   type: boolean
                   default: false
-                  description: Begins a new queue with the first record, whatever share.auto.offset.reset says.
+                  description: Starts a new queue at the earliest record, overriding share.auto.offset.reset.
             example: {topics: [orders], waitMs: 20000, fromEarliest: true}
       responses:
         '200':
@@ -900,12 +900,12 @@ paths:
               required: [items]
               properties:
                 items: {type: array, items: {$ref: '#/components/schemas/Acknowledgement'}}
-                reason: {type: string, description: For the dead letters that the items make. It is cut to 1000 characters.}
-                takeId: {type: string, description: Of the answer that had the records. Items of type return need it.}
+                reason: {type: string, description: The reason to attach to resulting dead letters. Truncated to 1000 characters.}
+                takeId: {type: string, description: From the response that delivered the records. Required for items of type return.}
             example: {items: [{topic: orders, partition: 0, first: '12', deliveryCount: 1, type: accept}]}
       responses:
         '200':
-          description: All that is not refused is done. The status is 200 also if some are refused.
+          description: All items were applied except those listed as refused. The status is 200 even if some were refused.
           content:
             application/json:
               schema:
@@ -953,8 +953,8 @@ paths:
     post:
       operationId: purgeQueue
       tags: [queues]
-      summary: Finish records that no worker has
-      description: It takes all records, or those of a topic, of its partition, or one offset there.
+      summary: Purge records that no worker has locked
+      description: Applies to all records, or to one topic, partition or offset.
       requestBody:
         required: true
         content:
@@ -963,14 +963,14 @@ paths:
               type: object
               properties:
                 all: {type: boolean}
-                dead: {type: boolean, description: Give up dead letters instead.}
+                dead: {type: boolean, description: Discard dead letters instead.}
                 topic: {type: string}
                 partition: {type: integer}
                 offset: {$ref: '#/components/schemas/GivenLong'}
             example: {all: true}
       responses:
         '200':
-          description: The number in all and in each partition, or that partition's error.
+          description: The total count, and each partition's count or error.
           content:
             application/json:
               schema:
@@ -987,8 +987,8 @@ paths:
     post:
       operationId: redeliverDeadLetters
       tags: [queues]
-      summary: Deliver dead letters again, to this queue alone
-      description: It takes all dead letters, or those of a topic, of its partition, or one offset there.
+      summary: Redeliver dead letters to this queue only
+      description: Applies to all dead letters, or to one topic, partition or offset.
       requestBody:
         required: true
         content:
@@ -997,14 +997,14 @@ paths:
               type: object
               properties:
                 all: {type: boolean}
-                force: {type: boolean, description: 'Also if the command line of 0.3.0 may have requeued them, or, in key order, the topic has got more partitions.'}
+                force: {type: boolean, description: 'Redeliver even if the 0.3.0 command line may have requeued them, or if the queue uses key order and partitions were added.'}
                 topic: {type: string}
                 partition: {type: integer}
                 offset: {$ref: '#/components/schemas/GivenLong'}
             example: {all: true}
       responses:
         '200':
-          description: The number in all and in each partition, or that partition's error.
+          description: The total count, and each partition's count or error.
           content:
             application/json:
               schema:
@@ -1031,7 +1031,7 @@ paths:
                 type: object
                 required: [count, connections, missing]
                 properties:
-                  count: {type: integer, description: All that were found.}
+                  count: {type: integer, description: The total number of matching connections.}
                   connections:
                     type: array
                     items:
@@ -1050,7 +1050,7 @@ paths:
                             properties:
                               topic: {type: string}
                               lag: {$ref: '#/components/schemas/Long', description: 'The offsets that are yet to be sent or skipped; -1 if unknown.'}
-                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
         default: {$ref: '#/components/responses/Failure'}
     delete:
       operationId: disconnectSubject
@@ -1068,25 +1068,25 @@ paths:
                 required: [disconnected, missing]
                 properties:
                   disconnected: {type: integer}
-                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/tickets:
     post:
       operationId: issueTicket
       tags: [access]
-      summary: Give a page some rights of the user
+      summary: Issue a ticket that grants a page some of the user's permissions
       requestBody:
         required: true
         content:
           application/json:
             schema:
               type: object
-              description: It needs either permissions, or topics and operations.
+              description: Requires either permissions, or topics and operations.
               properties:
-                subject: {type: string, description: The person for whom the ticket stands.}
-                producerByteRate: {type: integer, minimum: 1, description: The bytes a second that the subject may write to each node.}
-                consumerByteRate: {type: integer, minimum: 1, description: The bytes a second that the subject may read from each node.}
+                subject: {type: string, description: The end user whom the ticket identifies.}
+                producerByteRate: {type: integer, minimum: 1, description: The subject's produce quota in bytes per second per node.}
+                consumerByteRate: {type: integer, minimum: 1, description: The subject's consume quota in bytes per second per node.}
                 permissions:
                   type: object
                   description: The operations and limits of each topic, by its name or by a prefix with a * at the end.
@@ -1102,13 +1102,13 @@ paths:
                 topics:
                   type: array
                   items: {type: string}
-                  description: Names, or beginnings of names with a * at the end.
+                  description: Topic names, or prefixes that end in *.
                 operations: {type: array, items: {type: string, enum: [read, write, describe, describe-configs, all]}}
-                keyPrefixes: {type: array, items: {type: string}, description: The page reads only keys that begin so.}
+                keyPrefixes: {type: array, items: {type: string}, description: The page can read only keys with one of these prefixes.}
                 where: {type: string, description: The page reads only records that meet this condition.}
                 select: {type: string, description: The page reads only these fields.}
-                writeKeyPrefixes: {type: array, items: {type: string}, description: The page writes only keys that begin so.}
-                seconds: {type: integer, minimum: 1, description: How long it is valid. By default as long as a ticket can be.}
+                writeKeyPrefixes: {type: array, items: {type: string}, description: The page can write only keys with one of these prefixes.}
+                seconds: {type: integer, minimum: 1, description: The ticket's lifetime. Defaults to the maximum.}
                 label: {type: string, description: Up to 100 characters for the log.}
             example: {topics: [orders], operations: [read], keyPrefixes: [ann/], seconds: 300}
       responses:
@@ -1122,10 +1122,10 @@ paths:
     get:
       operationId: whoami
       tags: [access]
-      summary: Tell who the client is
+      summary: Get the authenticated identity
       responses:
         '200':
-          description: Its user and groups.
+          description: The client's user and groups.
           content:
             application/json:
               schema:
@@ -1156,14 +1156,14 @@ paths:
                 properties:
                   clusterId: {type: string}
                   name: {type: string, description: The setting cluster.name.}
-                  nodeId: {type: integer, description: The node that answers.}
+                  nodeId: {type: integer, description: The responding node.}
                   state: {type: string}
                   serverVersion: {type: string}
                   metadataVersion: {$ref: '#/components/schemas/Long'}
                   features: {type: array, items: {type: string}, description: Such as transactions.}
                   leaseLapsedMs:
                     $ref: '#/components/schemas/Long'
-                    description: While it is above 0, controller is -1 and the rest is as last known.
+                    description: While this is above 0, controller is -1 and the other fields may be stale.
                   controller: {type: integer}
                   voters: {type: array, items: {type: integer}}
                   learners: {type: array, items: {type: integer}}
@@ -1172,7 +1172,7 @@ paths:
                   partitionCount: {type: integer}
                   offlinePartitionCount: {type: integer}
                   underReplicatedPartitionCount: {type: integer}
-                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/cluster/settings:
@@ -1183,7 +1183,7 @@ paths:
       parameters:
         - name: name
           in: query
-          description: Only these.
+          description: Return only these settings.
           schema: {type: array, items: {type: string}}
       responses:
         '200':
@@ -1203,10 +1203,10 @@ paths:
             example: {settings: {max.connections: '5000'}, validateOnly: true}
       responses:
         '200':
-          description: All are changed.
+          description: All settings were changed.
           content:
             application/json: {schema: {$ref: '#/components/schemas/BrokerChanged'}}
-        '400': {$ref: '#/components/responses/Failure', description: None is changed. The message has the reason.}
+        '400': {$ref: '#/components/responses/Failure', description: No setting was changed. The message has the reason.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/cluster/brokers/{node}/settings:
@@ -1219,7 +1219,7 @@ paths:
       parameters:
         - name: name
           in: query
-          description: Only these.
+          description: Return only these settings.
           schema: {type: array, items: {type: string}}
       responses:
         '200':
@@ -1239,10 +1239,10 @@ paths:
             example: {settings: {max.connections: '5000'}, validateOnly: false}
       responses:
         '200':
-          description: All are changed.
+          description: All settings were changed.
           content:
             application/json: {schema: {$ref: '#/components/schemas/BrokerChanged'}}
-        '400': {$ref: '#/components/responses/Failure', description: None is changed. The message has the reason.}
+        '400': {$ref: '#/components/responses/Failure', description: No setting was changed. The message has the reason.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/cluster/brokers/{node}/can-stop:
@@ -1251,10 +1251,10 @@ paths:
     get:
       operationId: canStop
       tags: [cluster]
-      summary: Tell whether a broker may be stopped now
+      summary: Check whether a broker can be stopped safely
       responses:
         '200':
-          description: The answer, for yes and for no.
+          description: The result, whether or not the broker can be stopped.
           content:
             application/json:
               schema:
@@ -1272,7 +1272,7 @@ paths:
     get:
       operationId: previewDrain
       tags: [cluster]
-      summary: Tell what a drain would do
+      summary: Preview a drain
       responses:
         '200':
           description: The effects.
@@ -1285,7 +1285,7 @@ paths:
     post:
       operationId: drain
       tags: [cluster]
-      summary: Move a broker's replicas to others
+      summary: Drain a broker by moving its replicas to other brokers
       responses:
         '200':
           description: The drain has begun.
@@ -1301,7 +1301,7 @@ paths:
       summary: Cancel a drain
       responses:
         '200':
-          description: It is cancelled.
+          description: The drain was cancelled.
           content:
             application/json:
               schema:
@@ -1317,7 +1317,7 @@ paths:
     get:
       operationId: previewForget
       tags: [cluster]
-      summary: Tell what forgetting a broker would do
+      summary: Preview the removal of a broker
       responses:
         '200':
           description: The effects.
@@ -1333,7 +1333,7 @@ paths:
       summary: Remove a stopped broker from the cluster
       responses:
         '200':
-          description: It is forgotten.
+          description: The broker was removed.
           content:
             application/json: {schema: {$ref: '#/components/schemas/NodeRemoval'}}
         '403':
@@ -1345,7 +1345,7 @@ paths:
     post:
       operationId: rebalance
       tags: [cluster]
-      summary: Spread replicas and leaders evenly
+      summary: Rebalance replicas and leaders
       responses:
         '200':
           description: The number of moves that have begun.
@@ -1360,10 +1360,10 @@ paths:
     get:
       operationId: listMoves
       tags: [cluster]
-      summary: Tell the progress of drains and moves
+      summary: Get the progress of drains and reassignments
       responses:
         '200':
-          description: It lists up to 1,000 moves, in topics that the client may describe, and counts all.
+          description: The total count, and up to 1,000 moves in topics that the client may describe.
           content:
             application/json:
               schema:
@@ -1417,7 +1417,7 @@ paths:
             example: {settings: {bootstrap.servers: 'kafka.example:9092'}}
       responses:
         '200':
-          description: It is created.
+          description: The link was created.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Named'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1431,7 +1431,7 @@ paths:
           application/json: {schema: {$ref: '#/components/schemas/LinkChange'}, example: {overrides: {retention.ms: '60000'}}}
       responses:
         '200':
-          description: It is changed.
+          description: The link was changed.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Named'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1441,7 +1441,7 @@ paths:
       summary: Delete a link that has no read-only mirror
       responses:
         '200':
-          description: It is deleted.
+          description: The link was deleted.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Named'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1452,14 +1452,14 @@ paths:
     post:
       operationId: pauseLink
       tags: [links]
-      summary: Pause copying
+      summary: Pause mirroring
       requestBody:
         required: true
         content:
           application/json: {schema: {$ref: '#/components/schemas/LinkSwitch'}, example: {}}
       responses:
         '200':
-          description: The switch has begun.
+          description: The state change has started.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Named'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1470,14 +1470,14 @@ paths:
     post:
       operationId: resumeLink
       tags: [links]
-      summary: Resume copying, or call a promotion off
+      summary: Resume mirroring, or cancel a promotion
       requestBody:
         required: true
         content:
           application/json: {schema: {$ref: '#/components/schemas/LinkSwitch'}, example: {}}
       responses:
         '200':
-          description: The switch has begun.
+          description: The state change has started.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Named'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1488,14 +1488,14 @@ paths:
     post:
       operationId: compareLink
       tags: [links]
-      summary: Compare all that the source shows with this cluster
+      summary: Compare the source cluster with this cluster
       requestBody:
         required: true
         content:
           application/json: {schema: {$ref: '#/components/schemas/NewLinkComparison'}, example: {records: true}}
       responses:
         '200':
-          description: The result, or after about a second the progress.
+          description: The result, or the progress if it takes more than about a second.
           content:
             application/json: {schema: {$ref: '#/components/schemas/LinkComparison'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1507,10 +1507,10 @@ paths:
     get:
       operationId: getLinkComparison
       tags: [links]
-      summary: Tell the progress or the result of a comparison
+      summary: Get the progress or result of a comparison
       responses:
         '200':
-          description: The result, or after about a second the progress.
+          description: The result, or the progress if it takes more than about a second.
           content:
             application/json: {schema: {$ref: '#/components/schemas/LinkComparison'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1521,14 +1521,14 @@ paths:
     post:
       operationId: promoteLink
       tags: [links]
-      summary: Make mirrors writable once both sides are equal
+      summary: Promote mirrors, making them writable once both clusters match
       requestBody:
         required: true
         content:
           application/json: {schema: {$ref: '#/components/schemas/LinkPromotion'}, example: {accept: ['group:trial'], timeoutMs: 300000}}
       responses:
         '200':
-          description: The switch has begun.
+          description: The state change has started.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Named'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1539,14 +1539,14 @@ paths:
     post:
       operationId: failoverLink
       tags: [links]
-      summary: Make mirrors writable without waiting for the source
+      summary: Fail over, making mirrors writable without waiting for the source
       requestBody:
         required: true
         content:
           application/json: {schema: {$ref: '#/components/schemas/LinkSwitch'}, example: {}}
       responses:
         '200':
-          description: The switch has begun.
+          description: The state change has started.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Named'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1555,11 +1555,11 @@ paths:
     get:
       operationId: live
       tags: [monitoring]
-      summary: Tell that the process responds
+      summary: Check liveness
       security: []
       responses:
         '200':
-          description: It does.
+          description: The process is responding.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Health'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1568,15 +1568,15 @@ paths:
     get:
       operationId: ready
       tags: [monitoring]
-      summary: Tell whether the node serves requests
+      summary: Check readiness
       security: []
       responses:
         '200':
-          description: It is ready.
+          description: The node is serving requests.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Health'}}
         '503':
-          description: It is starting or stopping.
+          description: The node is starting or stopping.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Health'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1585,17 +1585,17 @@ paths:
     get:
       operationId: caughtUp
       tags: [monitoring]
-      summary: Tell whether the node has caught up
+      summary: Check whether the node has caught up
       security: []
       parameters:
         - {name: current, in: query, description: 'Also fail while the node is out of sync again or cut off from the controller, and knows that another node is ready.', schema: {type: boolean, default: false}}
       responses:
         '200':
-          description: It has.
+          description: The node has caught up.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Health'}}
         '503':
-          description: It is starting, catching up or stopping.
+          description: The node is starting, catching up or stopping.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Health'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1615,7 +1615,7 @@ paths:
     get:
       operationId: listProblems
       tags: [monitoring]
-      summary: Tell what is wrong in the cluster, and why
+      summary: List the cluster's problems and their causes
       responses:
         '200':
           description: At most 50 problems, the most severe first.
@@ -1627,14 +1627,14 @@ paths:
                 properties:
                   sentence: {type: string}
                   problems: {type: array, items: {$ref: '#/components/schemas/Problem'}}
-                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/why:
     get:
       operationId: why
       tags: [monitoring]
-      summary: Explain one subject
+      summary: Diagnose one resource
       parameters:
         - name: about
           in: query
@@ -1643,7 +1643,7 @@ paths:
           schema: {type: string}
       responses:
         '200':
-          description: Its problem.
+          description: The diagnosis.
           content:
             application/json: {schema: {$ref: '#/components/schemas/Problem'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1652,12 +1652,12 @@ paths:
     get:
       operationId: listEvents
       tags: [monitoring]
-      summary: List the last changes of nodes, leaders, topics, settings and members of groups
+      summary: List recent changes to nodes, leaders, topics, settings and group membership
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, default: 100}}
       responses:
         '200':
-          description: The newest first.
+          description: The events, newest first.
           content:
             application/json:
               schema:
@@ -1674,12 +1674,12 @@ paths:
       parameters:
         - name: of
           in: query
-          description: records or bytes of the cluster, topic:T for its records, or group:G for the seconds that it is behind.
+          description: records or bytes of the cluster, topic:T for its records, or group:G for its lag in seconds.
           schema: {type: string, default: records}
         - {name: minutes, in: query, schema: {type: integer, minimum: 1, maximum: 60, default: 60}}
       responses:
         '200':
-          description: Each node remembers an hour, until it stops.
+          description: The time series. Each node keeps one hour in memory.
           content:
             application/json:
               schema:
@@ -1692,7 +1692,7 @@ paths:
                     description: In seconds since 1970, in steps of 20 s, or of a minute for topics and groups.
                   series: {type: array, items: {$ref: '#/components/schemas/Series'}}
                   marks: {type: array, items: {$ref: '#/components/schemas/Mark'}}
-                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
         default: {$ref: '#/components/responses/Failure'}
 
   /:
@@ -1769,7 +1769,7 @@ components:
       name: key
       in: path
       required: true
-      description: The rest of the path, including slashes. Percent-encode other signs, and any bytes, as in %FF%00. Clients remove the segments . and .. from a path, so send
+      description: The rest of the path, including slashes. Percent-encode other characters, and any bytes, as in %FF%00. Clients remove the segments . and .. from a path, so send
         such keys in Base64.
       schema: {type: string}
     file:
@@ -1781,12 +1781,12 @@ components:
     isolation:
       name: isolation
       in: query
-      description: committed leaves out the records of transactions that are open or were aborted.
+      description: committed excludes the records of transactions that are open or were aborted.
       schema: {type: string, enum: [committed, uncommitted], default: committed}
     decode:
       name: decode
       in: query
-      description: schema shows keys and values that name their schema as JSON.
+      description: With schema, keys and values that carry a schema id are decoded to JSON.
       schema: {type: string, enum: [none, schema], default: none}
     where:
       name: where
@@ -1820,10 +1820,10 @@ components:
         topic: {type: string}
         topicId:
           type: [string, 'null']
-          description: As delivered. Without it, whichever topic has the name now is meant.
+          description: The topic id as delivered. Defaults to the topic that currently has the name.
         partition: {type: integer}
         first: {$ref: '#/components/schemas/GivenLong'}
-        last: {$ref: '#/components/schemas/GivenLong', description: Inclusive. By default only the first record is meant.}
+        last: {$ref: '#/components/schemas/GivenLong', description: Inclusive. Defaults to first.}
         deliveryCount: {type: integer}
         type: {type: string, enum: [accept, release, reject, renew, return], default: accept}
         delayMs:
@@ -1831,16 +1831,16 @@ components:
           description: For release, the time before the next delivery. By default share.retry.backoff.ms. Also for return, which uses no attempt, and by default has no delay.
     BlockingTransaction:
       type: object
-      description: The transaction that holds readers of committed records back. -1 stands for unknown.
+      description: The transaction that blocks read_committed consumers. -1 means unknown.
       required: [transactionalId, producerId, ageMs, coordinator]
       properties:
         transactionalId: {type: string, description: Empty if no coordinator knows it.}
         producerId: {$ref: '#/components/schemas/Long'}
         ageMs: {$ref: '#/components/schemas/Long'}
-        coordinator: {type: integer, description: A node.}
+        coordinator: {type: integer, description: The coordinator's node id.}
     Broker:
       type: object
-      description: A node. Its start, disk and rates are left out if it did not answer.
+      description: A node. Its start time, disk usage and rates are omitted if it did not respond.
       required: [nodeId, incarnation, fenced, draining, rack, endpoints, leads, replicas, outOfSync]
       properties:
         nodeId: {type: integer}
@@ -1856,7 +1856,7 @@ components:
         diskBytes: {$ref: '#/components/schemas/Long'}
         usedBytes: {$ref: '#/components/schemas/Long'}
         recordsBytes: {$ref: '#/components/schemas/Long'}
-        cpu: {type: number, description: 1 is all processors.}
+        cpu: {type: number, description: 'CPU usage, where 1 means all processors.'}
         recordsInPerSecond: {type: number}
         bytesInPerSecond: {type: number}
         recordsOutPerSecond: {type: number}
@@ -1894,7 +1894,7 @@ components:
       required: [settings, missing]
       properties:
         settings: {type: array, items: {$ref: '#/components/schemas/BrokerSetting'}}
-        missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+        missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
     CommitPosition:
       type: object
       required: [topic, partition, offset]
@@ -1926,7 +1926,7 @@ components:
       properties: {error: {$ref: '#/components/schemas/Error'}}
     Gap:
       type: object
-      description: Records that cannot be read, and were left out.
+      description: Records that cannot be read, and were skipped.
       required: [fromOffset, toOffset, cause]
       properties:
         fromOffset: {$ref: '#/components/schemas/Long'}
@@ -1947,7 +1947,7 @@ components:
       description: A 64-bit number in a request, as a string or as a number.
     Group:
       type: object
-      description: The totals are null while a partition does not answer. A queue has its own figures here.
+      description: The totals are null while a partition is not responding. For a queue, these are the queue's statistics.
       required: [name, type, state, epoch, assignor, rebalanceCause, lag, behindMs, members, partitions]
       properties:
         name: {type: string}
@@ -1960,7 +1960,7 @@ components:
         behindMs: {$ref: '#/components/schemas/LongOrNull'}
         behindTransaction:
           $ref: '#/components/schemas/Long'
-          description: The records behind an open transaction, which are not in the lag.
+          description: The records blocked by an open transaction, which are not in the lag.
         waiting: {$ref: '#/components/schemas/LongOrNull'}
         withheld: {$ref: '#/components/schemas/LongOrNull'}
         locked: {$ref: '#/components/schemas/LongOrNull'}
@@ -1980,12 +1980,12 @@ components:
         position: {$ref: '#/components/schemas/LongOrNull', description: The committed offset.}
         startOffset: {$ref: '#/components/schemas/LongOrNull'}
         endOffset: {$ref: '#/components/schemas/LongOrNull'}
-        lag: {$ref: '#/components/schemas/LongOrNull', description: The unread records.}
-        behindMs: {$ref: '#/components/schemas/LongOrNull', description: The age of the first unread record.}
+        lag: {$ref: '#/components/schemas/LongOrNull', description: The consumer lag in records.}
+        behindMs: {$ref: '#/components/schemas/LongOrNull', description: The age of the oldest unconsumed record.}
         memberId: {type: [string, 'null']}
         behindTransaction:
           $ref: '#/components/schemas/Long'
-          description: The records behind an open transaction, which are not in the lag.
+          description: The records blocked by an open transaction, which are not in the lag.
     Header:
       type: object
       required: [name]
@@ -1994,7 +1994,7 @@ components:
         value: {type: [string, 'null']}
         valueBase64: {type: string}
         valueJson: {}
-        valueBytes: {type: integer, description: 'In a search, the length of a value that was cut.'}
+        valueBytes: {type: integer, description: 'In a search, the length of a value that was truncated.'}
     Health:
       type: object
       required: [status]
@@ -2030,7 +2030,7 @@ components:
       properties:
         topics: {type: array, items: {type: string}, description: Only these mirrors. By default the whole link.}
         accept: {type: array, items: {type: string}, description: 'Accepted differences, such as group:billing.'}
-        timeoutMs: {type: integer, format: int64, description: The time after which the server calls it off. By default there is no limit.}
+        timeoutMs: {type: integer, format: int64, description: The time after which the server cancels the promotion. By default there is no limit.}
     NewLinkComparison:
       type: object
       properties:
@@ -2042,7 +2042,7 @@ components:
       required: [id, done, comparedOffsets, totalOffsets, counts, findings, caveats]
       properties:
         id: {type: string}
-        done: {type: boolean, description: Until then ask again within two minutes.}
+        done: {type: boolean, description: 'While this is false, poll again within two minutes.'}
         comparedOffsets: {type: integer, format: int64}
         totalOffsets: {type: integer, format: int64}
         counts:
@@ -2056,7 +2056,7 @@ components:
               count: {type: integer}
         findings:
           type: array
-          description: The gravest 10000.
+          description: The 10000 most severe findings.
           items:
             type: object
             required: [kind, verdict, name, detail, acceptAs]
@@ -2073,7 +2073,7 @@ components:
         topics: {type: array, items: {type: string}, description: Only these mirrors. By default the whole link.}
     ListedGroup:
       type: object
-      description: A group that was not examined has no figures, and its coordinator's node is in missing.
+      description: A group that was not examined has no statistics, and its coordinator's node is in missing.
       required: [name, type, state]
       properties:
         name: {type: string}
@@ -2085,7 +2085,7 @@ components:
         behindMs: {$ref: '#/components/schemas/LongOrNull'}
         behindTransaction:
           $ref: '#/components/schemas/Long'
-          description: The records behind an open transaction, which are not in the lag.
+          description: The records blocked by an open transaction, which are not in the lag.
     Long:
       type: string
       pattern: ^-?[0-9]+$
@@ -2189,10 +2189,10 @@ components:
         valueBase64: {type: string, description: The value as bytes.}
         valueJson: {description: 'The value as any JSON, which is stored byte for byte.'}
         headers: {type: array, items: {$ref: '#/components/schemas/Header'}}
-        timestampMs: {$ref: '#/components/schemas/GivenLong', description: By default the time at which the broker gets it.}
+        timestampMs: {$ref: '#/components/schemas/GivenLong', description: Defaults to the time at which the broker receives the record.}
         partition:
           type: [integer, 'null']
-          description: By default that of the key. Requests without keys go to the partitions in turn.
+          description: Defaults to the key's partition. Requests without keys are distributed round-robin.
     NodeRemoval:
       type: object
       required: [nodeId, replicas, voters, reducedTopics, warnings]
@@ -2203,7 +2203,7 @@ components:
         replicas: {type: integer}
         voters: {type: integer, description: The number of voters that remain.}
         reducedTopics: {type: array, items: {type: string}, description: 'Up to 1,000 topics that lose a replica.'}
-        warnings: {type: array, items: {type: string}, description: The same in sentences.}
+        warnings: {type: array, items: {type: string}, description: The same effects in human-readable form.}
     OpenTransaction:
       type: object
       required: [transactionalId, startMs, timeoutMs, partitions]
@@ -2224,13 +2224,13 @@ components:
         eligibleLeaderReplicas: {type: array, items: {type: integer}}
         startOffset: {$ref: '#/components/schemas/Long'}
         endOffset: {$ref: '#/components/schemas/Long', description: The high watermark.}
-        lastStableOffset: {$ref: '#/components/schemas/Long', description: Where readers of committed records are at the end.}
+        lastStableOffset: {$ref: '#/components/schemas/Long', description: The end offset for read_committed consumers.}
         sizeBytes: {$ref: '#/components/schemas/Long'}
         blockingTransaction: {$ref: '#/components/schemas/BlockingTransaction'}
         error: {$ref: '#/components/schemas/PartitionError'}
     PartitionError:
       type: object
-      description: Stands in place of the offsets of a partition that does not respond.
+      description: Replaces the offsets if the partition does not respond.
       required: [code, name, message]
       properties: {code: {type: integer}, name: {type: string}, message: {type: string}}
     PartitionStart:
@@ -2264,7 +2264,7 @@ components:
         level:
           type: string
           enum: [warn, note, none]
-          description: A note may be as it should. Only /v1/why answers none, if nothing is known to be wrong.
+          description: A note may be expected behavior. Only /v1/why returns none, when it finds no problem.
         sinceMs: {$ref: '#/components/schemas/Long'}
         subject: {type: string}
         text: {type: string}
@@ -2277,14 +2277,14 @@ components:
         command: {type: string}
         record:
           $ref: '#/components/schemas/RecordOffset'
-          description: If a group stands still at one position, the first record that it has not committed.
+          description: The first uncommitted record, if a group is stuck at one offset.
     QueuePartition:
       type: object
       required: [topic, partition, position, endOffset, lag, waiting, withheld, locked, delayed, moving, dead, behindMs, nextDueMs, obstacles]
       properties:
         topic: {type: string}
         partition: {type: integer}
-        error: {type: string, description: Why it does not answer. Its figures and the totals are null then.}
+        error: {type: string, description: Why the partition is not responding. Its statistics and the totals are then null.}
         position: {$ref: '#/components/schemas/LongOrNull', description: The first unfinished offset.}
         endOffset: {$ref: '#/components/schemas/LongOrNull'}
         lag: {$ref: '#/components/schemas/LongOrNull'}
@@ -2298,7 +2298,7 @@ components:
           $ref: '#/components/schemas/LongOrNull'
           description: The age of the first waiting record, by its batch's timestamp.
         nextDueMs: {$ref: '#/components/schemas/LongOrNull'}
-        obstacles: {type: array, items: {type: string}, description: Sentences about what holds the partition up.}
+        obstacles: {type: array, items: {type: string}, description: Human-readable reasons why the partition is blocked.}
     QueueResult:
       type: object
       required: [topic, partition]
@@ -2315,7 +2315,7 @@ components:
       properties:
         topic: {type: string}
         topicId: {type: string}
-        partition: {type: integer, description: Left out by a read of one partition.}
+        partition: {type: integer, description: Omitted when reading a single partition.}
         offset: {$ref: '#/components/schemas/Long'}
         timestampMs: {$ref: '#/components/schemas/Long'}
         key: {type: [string, 'null'], description: The key as text.}
@@ -2338,7 +2338,7 @@ components:
         keyUnknownFields: {type: object, additionalProperties: {type: string}}
         keySchemaError: {type: string}
         keyBytes: {type: integer}
-        valueBytes: {type: integer, description: 'In a search, the length of a value that was cut at 1 KiB.'}
+        valueBytes: {type: integer, description: 'In a search, the length of a value that was truncated at 1 KiB.'}
         deliveryCount: {type: integer, description: 'Only from a queue, as are topic and topicId.'}
     RecordOffset:
       type: object
@@ -2387,7 +2387,7 @@ components:
         origin: {type: string}
     StoreFigures:
       type: object
-      description: Only with tiered topics. The figures are those of the metrics of the object store.
+      description: Present only with tiered storage. The values match the object store metrics.
       required: [storedBytes, uploadLagBytes, uploadLagMs]
       properties:
         storedBytes: {$ref: '#/components/schemas/Long'}
@@ -2404,8 +2404,8 @@ components:
         partitionCount: {type: integer}
         internal: {type: boolean}
         replicationFactor: {type: integer}
-        sizeBytes: {$ref: '#/components/schemas/Long', description: Of all replicas.}
-        recordsInPerSecond: {type: number, description: Over the last seconds.}
+        sizeBytes: {$ref: '#/components/schemas/Long', description: The total size of all replicas.}
+        recordsInPerSecond: {type: number, description: Averaged over the last few seconds.}
         bytesInPerSecond: {type: number}
         recordCount: {$ref: '#/components/schemas/Long', description: 'The offsets in all partitions, including compacted records and markers.'}
         underReplicated: {type: integer}
@@ -2460,9 +2460,9 @@ components:
         area: {type: string}
         kind: {type: string, enum: [ms, bytes, choice, text]}
         choices: {type: array, items: {type: string}}
-        default: {type: string, description: On this server.}
+        default: {type: string, description: The default on this server.}
         accepts: {type: string}
-        text: {type: string, description: What the setting is for.}
+        text: {type: string, description: The setting's description.}
     Trash:
       type: object
       required: [entries, omitted, setAside, missingNodes]
@@ -2505,7 +2505,7 @@ components:
         partition: {type: integer}
         baseOffset: {$ref: '#/components/schemas/Long'}
         count: {type: integer}
-        logAppendTimeMs: {$ref: '#/components/schemas/Long', description: -1 unless the topic stamps its records.}
+        logAppendTimeMs: {$ref: '#/components/schemas/Long', description: -1 unless the topic uses LogAppendTime.}
         indexes:
           type: array
           items: {type: integer}

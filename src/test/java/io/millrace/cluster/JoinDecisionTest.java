@@ -145,8 +145,8 @@ class JoinDecisionTest {
     assertThatThrownBy(
             () -> JoinDecision.decide(Optional.of("x"), false, A, SEEDS, Map.of(B, of("y"))))
         .isInstanceOf(StreamException.class)
-        .hasMessageContaining("this data directory is of cluster x")
-        .hasMessageContaining("10.0.0.2:7800 is of cluster y")
+        .hasMessageContaining("this data directory belongs to cluster x")
+        .hasMessageContaining("10.0.0.2:7800 belongs to cluster y")
         .hasMessageContaining("cluster.seeds")
         .extracting(e -> ((StreamException) e).code())
         .isEqualTo(ErrorCode.CLUSTER_ID_MISMATCH);
