@@ -177,7 +177,7 @@ class LinkGroupsIT {
         west.awaitDescription("old", warning);
         assertThat(west.command("link promote old --dry-run"))
             .contains("note: queue workers", warning);
-        assertThat(west.tryCommand("why").out()).doesNotContain("does not copy all");
+        assertThat(west.tryCommand("why").out()).doesNotContain("is not copying all");
       }
       west.awaitDescription("old", "problem: ");
 
