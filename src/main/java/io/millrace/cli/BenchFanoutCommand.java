@@ -7,6 +7,7 @@ import io.millrace.model.TopicName;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -74,6 +76,12 @@ final class BenchFanoutCommand extends Subcommand implements Callable<Integer> {
       description = "The broker's HTTP address, for the consumers (default: ${DEFAULT-VALUE}).",
       defaultValue = "127.0.0.1:8080")
   private String http;
+
+  @Option(
+      names = "--http-trust",
+      paramLabel = "FILE",
+      description = "Connect the consumers with TLS, and trust the certificates in this PEM file.")
+  private @Nullable Path httpTrust;
 
   @Option(
       names = "--system",
@@ -180,8 +188,9 @@ final class BenchFanoutCommand extends Subcommand implements Callable<Integer> {
       }
     }
     FanoutLanes lanes = new FanoutLanes(partitions(), keys);
+    String scheme = httpTrust == null ? "http://" : "https://";
     Optional<String> authorization =
-        client.authorization(URI.create("http://" + FanoutTarget.shown(http())));
+        client.authorization(URI.create(scheme + FanoutTarget.shown(http())));
     FanoutTarget target =
         FanoutTarget.topic(http(), topic, "millrace." + format + ".v1", lanes, authorization);
     try (FanoutSink sink = FanoutTopic.open(producerSettings(), new TopicName(topic))) {
@@ -189,7 +198,8 @@ final class BenchFanoutCommand extends Subcommand implements Callable<Integer> {
     }
   }
 
-  private int run(FanoutSink sink, FanoutTarget target) throws IOException, InterruptedException {
+  private int run(FanoutSink sink, FanoutTarget plain) throws IOException, InterruptedException {
+    FanoutTarget target = httpTrust == null ? plain : plain.withTls(FanoutTls.trusting(httpTrust));
     FanoutMarker marker = new FanoutMarker(new SplittableRandom().nextInt());
     FanoutLanes lanes = target.lanes();
     try (FanoutReaders readers = FanoutReaders.open(threads, consumers, target, marker)) {

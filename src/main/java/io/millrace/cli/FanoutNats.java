@@ -110,7 +110,8 @@ final class FanoutNats implements FanoutSink {
           String filter = lanes.isKeyed() ? ",\"filter_subject\":\"" + own + "\"" : "";
           return frame(
               mode == Mode.FROM_STREAM ? consumer(number, filter) : "SUB " + own + " 1\r\n");
-        });
+        },
+        null);
   }
 
   /**

@@ -19,7 +19,7 @@ import java.util.Arrays;
  */
 final class FanoutSocket {
   private static final int HANDSHAKE_TIMEOUT_MS = 10_000;
-  private static final int MAX_RESPONSE_BYTES = 16_384;
+  private static final int MAX_RESPONSE_BYTES = 32_768;
   private static final int TEXT = 1;
   private static final int BINARY = 2;
   private static final int CLOSE = 8;
@@ -29,6 +29,7 @@ final class FanoutSocket {
   private static final long UNKNOWN = -1;
 
   private final SocketChannel channel;
+  private final FanoutWire wire;
   private final FanoutMarker marker;
   private final FanoutCounters counters;
   private final int dataOpcode;
@@ -42,11 +43,13 @@ final class FanoutSocket {
 
   private FanoutSocket(
       SocketChannel channel,
+      FanoutWire wire,
       FanoutTarget target,
       int number,
       FanoutMarker marker,
       FanoutCounters counters) {
     this.channel = channel;
+    this.wire = wire;
     this.marker = marker;
     this.counters = counters;
     this.dataOpcode = target.text() ? TEXT : BINARY;
@@ -69,9 +72,12 @@ final class FanoutSocket {
     SocketChannel channel = SocketChannel.open();
     try {
       connect(channel, target);
-      FanoutSocket socket = new FanoutSocket(channel, target, number, marker, counters);
+      channel.socket().setSoTimeout(HANDSHAKE_TIMEOUT_MS);
+      channel.socket().setTcpNoDelay(true);
+      FanoutSocket socket =
+          new FanoutSocket(channel, target.wireOver(channel), target, number, marker, counters);
       socket.shakeHands(target.request().apply(number));
-      channel.socket().getOutputStream().write(target.greeting().apply(number));
+      socket.wire.write(ByteBuffer.wrap(target.greeting().apply(number)));
       channel.configureBlocking(false);
       return socket;
     } catch (IOException | RuntimeException e) {
@@ -93,14 +99,13 @@ final class FanoutSocket {
   }
 
   private void shakeHands(String request) throws IOException {
-    channel.socket().setSoTimeout(HANDSHAKE_TIMEOUT_MS);
-    channel.socket().getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    wire.write(StandardCharsets.US_ASCII.encode(request));
     byte[] bytes = new byte[MAX_RESPONSE_BYTES];
     int size = 0;
     int end = -1;
     while (end < 0) {
-      int count = channel.socket().getInputStream().read(bytes, size, bytes.length - size);
-      if (count <= 0) {
+      int count = wire.read(ByteBuffer.wrap(bytes, size, bytes.length - size));
+      if (count < 0 || size == bytes.length) {
         throw refused(bytes, size);
       }
       size += count;
@@ -142,7 +147,7 @@ final class FanoutSocket {
    */
   void read(byte[] bytes) throws IOException {
     ByteBuffer buffer = ByteBuffer.wrap(bytes).put(rest);
-    int count = channel.read(buffer);
+    int count = wire.read(buffer);
     if (count < 0) {
       throw new EOFException("the server closed a consumer's connection");
     }
@@ -241,8 +246,6 @@ final class FanoutSocket {
     ByteBuffer pong = ByteBuffer.allocate(6 + end - from);
     pong.put((byte) (0x80 | PONG)).put((byte) (0x80 | end - from)).putInt(0);
     pong.put(bytes, from, end - from).flip();
-    if (channel.write(pong) < pong.limit()) {
-      throw new IOException("the server does not take an answer to its ping");
-    }
+    wire.write(pong);
   }
 }

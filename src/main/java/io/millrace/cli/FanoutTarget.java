@@ -1,6 +1,8 @@
 package io.millrace.cli;
 
+import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -12,14 +14,36 @@ import org.jspecify.annotations.Nullable;
  * @param request the head of the HTTP request that opens a consumer's WebSocket, by its number
  * @param text whether data comes in text frames rather than binary ones
  * @param greeting what a consumer sends once its WebSocket is open, as frames, by its number
+ * @param tls null for plain connections
  */
 record FanoutTarget(
     InetSocketAddress address,
     IntFunction<String> request,
     boolean text,
     FanoutLanes lanes,
-    IntFunction<byte[]> greeting) {
+    IntFunction<byte[]> greeting,
+    @Nullable SslContext tls) {
   private static final byte[] NOTHING = {};
+  private static final String COMPRESSION_OFFER =
+      "Sec-WebSocket-Extensions: permessage-deflate; client_max_window_bits";
+
+  /**
+   * The same target as a browser reaches it: with TLS, and with an offer of compression. A
+   * compressed frame fails the run.
+   */
+  FanoutTarget withTls(SslContext context) {
+    IntFunction<String> offering =
+        number -> request.apply(number).stripTrailing() + "\r\n" + COMPRESSION_OFFER + "\r\n\r\n";
+    return new FanoutTarget(address, offering, text, lanes, greeting, context);
+  }
+
+  /**
+   * The byte stream over a connected, blocking channel, after the TLS handshake if there is one.
+   */
+  FanoutWire wireOver(SocketChannel channel) {
+    FanoutWire plain = new FanoutWire.Plain(channel);
+    return tls == null ? plain : FanoutTls.open(plain, tls, address);
+  }
 
   /**
    * A Millrace topic, read from its end on. The URL says what to subscribe to, so consumers send no
@@ -41,7 +65,8 @@ record FanoutTarget(
         number -> upgrade(address, path(topic, lanes.key(number)), more),
         subProtocol.contains("json"),
         lanes,
-        number -> NOTHING);
+        number -> NOTHING,
+        null);
   }
 
   private static String path(String topic, @Nullable String key) {
