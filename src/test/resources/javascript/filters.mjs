@@ -116,7 +116,7 @@ for (const isInDoubt of [false, true]) {
 
 { // Progress waits behind records, uses no credit, and is where the stream resumes.
   const { client, sent, tell, cut } = await scripted();
-  const reader = client.subscribe({ topics: ['t'], where: 'value > 1', select: ['a', 'b.c'] });
+  const reader = client.subscribe({ topics: ['t'], where: 'value > 1', select: ['a', 'b.c'], creditRecords: 10 });
   const loop = reader[Symbol.asyncIterator]();
   tell('subscribed', at(0));
   tell('records', record(5));
@@ -130,6 +130,22 @@ for (const isInDoubt of [false, true]) {
   const { start, offsets, where, select } = sent('subscribeFiltered')[1];
   assert.deepEqual([start, offsets[0].offset, where, select], ['continue', '100', 'value > 1', 'a,b.c']);
   assert.deepEqual([sent('credit').length, reader.undecodableRecords], [1, 1]);
+  client.close();
+}
+
+// Credit returns in steps, unless it commits or prevents skipping. A new connection begins with full credit.
+for (const [options, grants] of [[{}, ''], [{ creditRecords: 48 }, '33'], [{ creditBytes: 32 }, '2222'], [{ creditRecords: 1 }, '1'.repeat(10)],
+  [{ group: 'g' }, '1'.repeat(10)], [{ onSlow: 'skip' }, '1'.repeat(10)]]) {
+  const { client, sent, tell, cut } = await scripted();
+  const loop = client.subscribe({ topics: ['t'], ...options })[Symbol.asyncIterator]();
+  for (let asked = 0; asked <= 10; asked++) loop.next();
+  for (const first of [0, 5]) {
+    tell('subscribed', at(first));
+    for (let offset = first; offset < first + 5; offset++) tell('records', record(offset));
+    await turn();
+    if (first === 0) await cut();
+  }
+  assert.deepEqual(sent('credit').map(({ records, bytes }) => [records, bytes]), [...grants].map((grant) => [grant, grant]));
   client.close();
 }
 

@@ -22,6 +22,9 @@ const PING_MS = 3_000;
 const MAX_SILENT_PINGS = 3;
 const COMMIT_MS = 5_000;
 
+/** The part of a stream's credit that is collected before it is returned. */
+const CREDIT_STEP = 1 / 16;
+
 /** Close codes after which the same would fail again: wrong messages, no common version, a refused log-in. */
 const FINAL_CODES = [4000, 4001, 4002, 4003, 4013];
 const EXPIRED = 4014;
@@ -403,6 +406,9 @@ class Reader {
   #current = null;
   #inHand = null;
 
+  /** The credit of processed records that the open stream has not got back yet. */
+  #owed = { records: 0, bytes: 0 };
+
   #memberId = null;
   #memberEpoch = 0;
   #releasing = [];
@@ -450,6 +456,7 @@ class Reader {
     if (isFiltered && !this.#stream.has('filters')) return void this.end(unsupported('filters'));
     const message = isFiltered ? { type: 'subscribeFiltered', ...this.#options } : { type: 'subscribe', start, ...rest };
     this.#undecodableOfStream = 0;
+    this.#owed = { records: 0, bytes: 0 };
     this.#isRestarting = false;
     if (this.#memberId) Object.assign(message, { memberId: this.#memberId, memberEpoch: this.#memberEpoch });
     else if (!this.#options.group && this.#wasOpen) {
@@ -687,6 +694,20 @@ class Reader {
     if (!message.isDropped && !this.#isBehind(message, message.nextOffset)) this.#move(message, message.nextOffset);
     this.#current = null;
     this.#release();
-    if (message.type === 'records' && !message.isOfLostConnection && !this.#isEnded) this.#send({ type: 'credit', records: message.creditRecords, bytes: message.creditBytes });
+    if (message.type === 'records' && !message.isOfLostConnection && !this.#isEnded) this.#returnCredit(message);
+  }
+
+  /**
+   * Returns credit in steps, because a grant costs the server as much as a delivery. Two streams get it back at once: a group's, where credit
+   * commits, and one that skips records when it lacks credit.
+   * @param {{creditRecords: string, creditBytes: string}} message
+   */
+  #returnCredit(message) {
+    const { group, onSlow, creditRecords, creditBytes } = this.#options;
+    const records = (this.#owed.records += Number(message.creditRecords));
+    const bytes = (this.#owed.bytes += Number(message.creditBytes));
+    if (!group && onSlow !== 'skip' && records < Number(creditRecords) * CREDIT_STEP && bytes < Number(creditBytes) * CREDIT_STEP) return;
+    this.#owed = { records: 0, bytes: 0 };
+    this.#send({ type: 'credit', records: String(records), bytes: String(bytes) });
   }
 }
