@@ -2,6 +2,7 @@ package io.millrace.endpoint.websocket;
 
 import io.millrace.bus.MemoryBudget;
 import io.millrace.endpoint.IncomingRequest;
+import io.millrace.endpoint.IncomingRequests;
 import io.millrace.endpoint.RequestMemory;
 import io.millrace.model.StreamException;
 import io.netty.buffer.ByteBuf;
@@ -32,6 +33,7 @@ final class BoundedFrameDecoder extends WebSocket13FrameDecoder implements Incom
   private final IntSupplier maxFrameBytes;
   private final Consumer<StreamException> onRefused;
   private final RequestMemory memory;
+  private final IncomingRequests watcher;
   private @Nullable ChannelHandlerContext context;
   private boolean inFrame;
   private boolean control;
@@ -39,17 +41,21 @@ final class BoundedFrameDecoder extends WebSocket13FrameDecoder implements Incom
   private boolean messageOpen;
   private long fragmentBytes;
   private boolean broken;
+  private boolean isWatched;
 
   /**
    * Creates a decoder.
    *
    * @param maxFrameBytes what the client may send at the moment
+   * @param watcher has this decoder only during an unfinished message, so that its ticks do not
+   *     visit thousands of clients that only listen
    * @param onRefused called with the reason when an incomplete message is refused
    */
   BoundedFrameDecoder(
       WebSocketTransport transport,
       IntSupplier maxFrameBytes,
       MemoryBudget memory,
+      IncomingRequests watcher,
       Consumer<StreamException> onRefused) {
     super(
         WebSocketDecoderConfig.newBuilder()
@@ -60,12 +66,35 @@ final class BoundedFrameDecoder extends WebSocket13FrameDecoder implements Incom
     this.transport = transport;
     this.maxFrameBytes = maxFrameBytes;
     this.memory = new RequestMemory(memory, transport.channel().executor(), this::onHeldUp);
+    this.watcher = watcher;
     this.onRefused = onRefused;
   }
 
   @Override
   public void handlerAdded(ChannelHandlerContext added) {
     context = added;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext channel, Object bytes) throws Exception {
+    try {
+      super.channelRead(channel, bytes);
+    } finally {
+      setWatched(hasUnfinishedMessage() && channel.channel().isOpen());
+    }
+  }
+
+  private void setWatched(boolean wanted) {
+    if (wanted && !isWatched) {
+      watcher.add(this);
+    } else if (!wanted && isWatched) {
+      watcher.remove(this);
+    }
+    isWatched = wanted;
+  }
+
+  private boolean hasUnfinishedMessage() {
+    return inFrame || messageOpen || actualReadableBytes() > 0;
   }
 
   private void onHeldUp(boolean heldUp) {
@@ -179,10 +208,7 @@ final class BoundedFrameDecoder extends WebSocket13FrameDecoder implements Incom
 
   @Override
   public boolean isIncomplete() {
-    return !broken
-        && transport.isReading()
-        && !memory.isAsking()
-        && (inFrame || messageOpen || actualReadableBytes() > 0);
+    return !broken && transport.isReading() && !memory.isAsking() && hasUnfinishedMessage();
   }
 
   @Override

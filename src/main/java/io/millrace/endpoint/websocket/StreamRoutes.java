@@ -272,8 +272,11 @@ public final class StreamRoutes implements HttpRoutes {
   private void bound(Channel channel, WebSocketTransport transport, StreamSession session) {
     BoundedFrameDecoder decoder =
         new BoundedFrameDecoder(
-            transport, session::maxFrameBytes, memory.incoming(), session::onMalformed);
-    incomingRequests.add(decoder);
+            transport,
+            session::maxFrameBytes,
+            memory.incoming(),
+            incomingRequests,
+            session::onMalformed);
     channel.closeFuture().addListener(closed -> incomingRequests.remove(decoder));
     channel
         .pipeline()
