@@ -27,31 +27,31 @@ import picocli.CommandLine.Option;
 @Command(
     name = "fanout",
     description = {
-      "Measure how one topic reaches many WebSocket consumers.",
+      "Measure the fan-out of one topic to many WebSocket consumers.",
       "",
-      "One producer sends messages by TCP at a steady rate (acks=1, no linger); every consumer has"
-          + " a WebSocket of its own and subscribes by URL, from=latest. First they are sent"
-          + " messages that do not count, until each consumer gets some and --warm-up is over; then"
-          + " --rate x --seconds messages that do.",
+      "One producer sends messages over TCP at a fixed rate (acks=1, no linger). Each consumer"
+          + " opens its own WebSocket and subscribes by URL with from=latest. The warm-up lasts"
+          + " until every consumer has received messages and --warm-up has elapsed. Then --rate x"
+          + " --seconds messages are measured.",
       "",
-      "Latency is measured in this process, from when a message was due to be sent (so waiting to"
-          + " send it counts) until its bytes were read from a consumer's socket; over all"
-          + " deliveries. Lost is what a consumer did not get although later messages of its"
-          + " partition came, or until nothing came any more for --patience; repeated is what came"
-          + " twice or out of order. The consumers look for the messages in the frames and decode"
-          + " nothing else; their CPU time is printed too, to show whether they held the broker"
-          + " back.",
+      "Latency is measured in this process for every delivery, from a message's scheduled send"
+          + " time until it is read from the consumer's socket. A message is lost if a consumer"
+          + " receives later messages of its partition without it, or if nothing arrives for"
+          + " --patience. It is repeated if it arrives twice or out of order. The consumers only"
+          + " scan frames for the messages. Their CPU time is printed too, to show whether they"
+          + " were the bottleneck.",
       "",
-      "With --keyed the messages have the keys k0, k1 and so on in turn, and each consumer asks for"
-          + " one key with where. A message that reaches another consumer is stray.",
+      "With --keyed, messages cycle through the keys k0, k1 and so on, and each consumer filters"
+          + " for one key. A message that reaches the wrong consumer is counted as stray.",
       "",
-      "With --system nats or jetstream the same messages go to a NATS server, for comparison: a"
-          + " stream FANOUT in files stores and acknowledges each; --bootstrap-server is its client"
-          + " address, --http that of its WebSocket. Its consumers subscribe to the subject (nats),"
-          + " or each is a push consumer of the stream (jetstream). With nats-core"
-          + " there is no stream, so nothing is stored or acknowledged. Each key has a subject.",
+      "With --system nats or jetstream, the same messages go to a NATS server for comparison. A"
+          + " file-backed stream named FANOUT stores and acknowledges them. --bootstrap-server is"
+          + " the server's client address, and --http its WebSocket address. Consumers subscribe"
+          + " to the subject (nats), or are push consumers of the stream (jetstream). With"
+          + " nats-core there is no stream, so nothing is stored or acknowledged. Each key has"
+          + " its own subject.",
       "",
-      "The exit code is 1 if anything was lost, repeated or stray."
+      "Exits with code 1 if any message was lost, repeated or stray."
     },
     sortOptions = false)
 final class BenchFanoutCommand extends Subcommand implements Callable<Integer> {
@@ -93,66 +93,67 @@ final class BenchFanoutCommand extends Subcommand implements Callable<Integer> {
   @Option(
       names = "--topic",
       paramLabel = "NAME",
-      description = "Where to send; made if it does not exist (default: ${DEFAULT-VALUE}).",
+      description = "The topic, which is created if it does not exist (default: ${DEFAULT-VALUE}).",
       defaultValue = "bench-fanout")
   private String topic;
 
   @Option(
       names = {"-p", "--partitions"},
       paramLabel = "N",
-      description = "Partitions of the topic, if it is made (default: ${DEFAULT-VALUE}).",
+      description = "Number of partitions, if the topic is created (default: ${DEFAULT-VALUE}).",
       defaultValue = "1")
   private int newPartitions;
 
   @Option(
       names = "--consumers",
       paramLabel = "N",
-      description = "WebSockets (default: ${DEFAULT-VALUE}).",
+      description = "Number of WebSocket consumers (default: ${DEFAULT-VALUE}).",
       defaultValue = "1000")
   private int consumers;
 
-  @Option(names = "--keyed", description = "Give each consumer a key, and only its messages.")
+  @Option(names = "--keyed", description = "Have each consumer filter for its own key.")
   private boolean keyed;
 
   @Option(
       names = "--rate",
       paramLabel = "PER_SECOND",
-      description = "Messages sent a second (default: ${DEFAULT-VALUE}).",
+      description = "Messages per second (default: ${DEFAULT-VALUE}).",
       defaultValue = "100")
   private int rate;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      description = "How long it is measured (default: ${DEFAULT-VALUE}).",
+      description = "Duration of the measurement (default: ${DEFAULT-VALUE}).",
       defaultValue = "30")
   private int seconds;
 
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description = "How long before that it is not (default: ${DEFAULT-VALUE}).",
+      description = "Duration of the warm-up (default: ${DEFAULT-VALUE}).",
       defaultValue = "10")
   private int warmUpSeconds;
 
   @Option(
       names = "--size",
       paramLabel = "BYTES",
-      description = "Bytes of each value (default: ${DEFAULT-VALUE}).",
+      description = "Value size in bytes (default: ${DEFAULT-VALUE}).",
       defaultValue = "100")
   private int sizeBytes;
 
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "json or avro: the consumers' sub-protocol (default: ${DEFAULT-VALUE}).",
+      description = "The consumers' subprotocol: json or avro (default: ${DEFAULT-VALUE}).",
       defaultValue = "json")
   private String format;
 
   @Option(
       names = "--threads",
       paramLabel = "N",
-      description = "Threads that read for all consumers (default: ${DEFAULT-VALUE}).",
+      description =
+          "Number of reader threads, shared by all consumers (default: ${DEFAULT-VALUE}).",
       defaultValue = "1")
   private int threads;
 
@@ -160,7 +161,7 @@ final class BenchFanoutCommand extends Subcommand implements Callable<Integer> {
       names = "--patience",
       paramLabel = "SECONDS",
       description =
-          "When nothing was delivered for so long, what is missing is lost (default:"
+          "Time without a delivery after which missing messages count as lost (default:"
               + " ${DEFAULT-VALUE}).",
       defaultValue = "10")
   private int patienceSeconds;
@@ -168,7 +169,7 @@ final class BenchFanoutCommand extends Subcommand implements Callable<Integer> {
   @Option(
       names = "--broker-pid",
       paramLabel = "PID",
-      description = "Also measure this process: CPU seconds and memory (Linux).",
+      description = "The broker's process id, to measure its CPU time and memory (Linux only).",
       defaultValue = "0")
   private long brokerPid;
 
