@@ -55,19 +55,28 @@ class ReadmeSnippetsIT {
     List<String> commands = curlLines();
 
     // when
-    String topics = outputOf(commands.get(0));
-    String written = outputOf(commands.get(1));
-    String read = outputOf(commands.get(2));
-    String event = firstLineWith("ATL", bash(commands.get(3)));
-    String metrics = outputOf(commands.get(4));
+    outputOf(commands.get(0));
+    String topics = outputOf(commands.get(1));
+    String written = outputOf(commands.get(2));
+    String read = outputOf(commands.get(3));
+    String event = firstLineWith("ATL", bash(commands.get(4)));
+    String latest = outputOf(commands.get(5));
+    String replaced = outputOf(commands.get(6));
+    String conflict = outputOf(commands.get(6));
+    String history = outputOf(commands.get(7));
+    String metrics = outputOf(commands.get(8));
 
     // then
-    assertThat(commands).hasSize(5);
-    assertThat(topics).contains("\"flights\"");
+    assertThat(commands).hasSize(9);
+    assertThat(topics).contains("\"delays\"");
     assertThat(written).contains("\"baseOffset\":\"0\"");
     assertThat(read).contains("ATL", "12.50");
     assertThat(event).contains("ATL", "12.50");
-    assertThat(metrics).contains("millrace_topic_messages_in_total{topic=\"flights\"} 1.0");
+    assertThat(latest).contains("ATL", "12.50");
+    assertThat(replaced).contains("\"baseOffset\":\"1\"");
+    assertThat(conflict).contains("APPEND_CONDITION_FAILED");
+    assertThat(history).containsSubsequence(":20}", ":12.50}");
+    assertThat(metrics).contains("millrace_topic_messages_in_total{topic=\"delays\"} 2.0");
   }
 
   @Test
@@ -100,7 +109,7 @@ class ReadmeSnippetsIT {
     assertThat(run("latest", "prices", "ACME")).isEqualTo("0@1\tACME\t2\n");
   }
 
-  /** The commands of the block of {@code curl} lines, without their remarks. */
+  /** The {@code curl} commands of the HTTP guide, in order. */
   private List<String> curlLines() throws IOException {
     List<String> commands = new ArrayList<>();
     for (List<String> block : Readme.blocks(Readme.CLIENTS, "sh")) {
