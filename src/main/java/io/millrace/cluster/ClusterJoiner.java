@@ -35,7 +35,7 @@ public final class ClusterJoiner {
   /**
    * @param identify asks the node of this key who it is, and waits for the answer; empty if there
    *     is none in time
-   * @param pause half a second or so
+   * @param pause up to half a second
    */
   public ClusterJoiner(
       ClusterNode node,

@@ -36,13 +36,21 @@ import org.slf4j.LoggerFactory;
 final class JoinClient {
   private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
   private static final long ANSWER_MS = 1_500;
+
+  /** The pause of {@link #awaitPeers}, whose rounds measure a wait that protects records. */
   private static final long PAUSE_MS = 500;
+
+  /** The first pauses of a new node, since nodes that start together are soon ready. */
+  private static final long SHORT_PAUSE_MS = 100;
+
+  private static final int SHORT_PAUSES = 18;
 
   private static final int TELL_EVERY = 6;
 
   private final VertxStep loops;
   private final ClusterNode node;
   private final BusLimits limits;
+  private long pauses;
 
   JoinClient(VertxStep loops, ClusterNode node, BusLimits limits) {
     this.loops = loops;
@@ -51,9 +59,11 @@ final class JoinClient {
   }
 
   void pause() throws Exception {
-    loops
-        .startWait()
-        .await(loops.vertx().timer(PAUSE_MS, TimeUnit.MILLISECONDS), "waiting to ask again");
+    pause(pauses++ < SHORT_PAUSES ? SHORT_PAUSE_MS : PAUSE_MS);
+  }
+
+  private void pause(long ms) throws Exception {
+    loops.startWait().await(loops.vertx().timer(ms, TimeUnit.MILLISECONDS), "waiting to ask again");
   }
 
   /** Asks the node with this key for its identity; empty if it does not answer. */
@@ -78,7 +88,7 @@ final class JoinClient {
       if (round % TELL_EVERY == 0) {
         LOG.info("waiting for the other voters: a majority of them must run");
       }
-      pause();
+      pause(PAUSE_MS);
     }
   }
 

@@ -246,6 +246,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     FatalErrors.watchThreads();
     Configuration configuration = Configuration.load(configFile, System.getenv(), flags);
     configuration.warnings().forEach(LOG::warn);
+    Preloading.begin(configuration.settings());
     Server server =
         new Server(configuration.settings(), configuration.origins(), configuration.users());
     server.startParts();
