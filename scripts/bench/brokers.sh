@@ -93,7 +93,7 @@ run_kafka() {
   disown "$!"
 }
 
-start_kafka() {
+format_kafka() {
   local i
   for ((i = 1; i <= nodes; i++)); do
     rm -rf "$work/kafka-$i"
@@ -102,6 +102,11 @@ start_kafka() {
       --initial-controllers "$(kafka_controllers)" -c "$work/kafka-$i.properties" >"$work/format-$i.log" 2>&1 ||
       { tail -n 3 "$work/format-$i.log" >&2; exit 1; }
   done
+}
+
+start_kafka() {
+  local i
+  format_kafka
   bootstrap=$(addresses "$kafka_ports")
   [ -z "${tls:-}" ] || bootstrap=$(addresses $((kafka_ports + 2)))
   begin_ready $((kafka_ports + 10))
