@@ -24,9 +24,11 @@ final class Preloading {
 
   private Preloading() {}
 
-  /** Starts the second thread of a single node. */
+  /** Prepares the class loading of a process that runs only this broker. */
   static void begin(SettingValues settings) {
-    if (!ClusterConfig.isWanted(settings)) {
+    if (ClusterConfig.isWanted(settings)) {
+      CompilerDirectives.add();
+    } else {
       Thread thread = new Thread(Preloading::load, "preloading");
       thread.setDaemon(true);
       thread.start();

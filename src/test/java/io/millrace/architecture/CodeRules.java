@@ -196,6 +196,7 @@ final class CodeRules {
           "node.ForcedRecovery",
           "node.NodeBackup",
           "node.StoppedNode",
+          "server.CompilerDirectives",
           "server.FirstAdministrator",
           "server.NativeCodecs",
           "server.RotatingFile",
