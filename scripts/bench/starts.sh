@@ -6,9 +6,9 @@
 # A start lasts from running java until each of six partitions of a new topic has acknowledged a record, with acks=all and a replica on
 # each node. Each round has new processes and empty directories, for one node and for three. Millrace runs as java -jar with the launcher's
 # heap and collector, but without a class archive. Kafka's time leaves out the formatting of its directories.
-# The two clusters of a round then idle side by side. So the first one idles during the second one's start; they take turns at being first.
+# Each cluster then idles. One system runs at a time, so that both are equally old then, and neither slows the start of the other.
 #
-# Environment:  ROUNDS (3)   SETTLE_SECONDS (30, before the idle time counts)   IDLE_SECONDS (20)   RESULTS (target/starts/results.tsv)
+# Environment:  ROUNDS (3)   SETTLE_SECONDS (15, before the idle time counts)   IDLE_SECONDS (15)   RESULTS (target/starts/results.tsv)
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 fail() { echo "starts.sh: $*" >&2; exit 1; }
@@ -19,7 +19,7 @@ jar=${1:-$root/target/millrace.jar}
 
 work=$root/target/starts
 results=${RESULTS:-$work/results.tsv}
-idle_seconds=${IDLE_SECONDS:-20}
+idle_seconds=${IDLE_SECONDS:-15}
 partitions=6
 mkdir -p "$work"
 MILLRACE_JAR=$work/millrace.jar
@@ -30,13 +30,10 @@ source "$root/scripts/bench/measure.sh"
 node_program() { printf '%s\n' java -XX:+UseSerialGC -Xms64m -Xmx256m -jar "$MILLRACE_JAR"; }
 node_settings() { printf '%s\n' "num.partitions=$partitions" "default.replication.factor=$nodes"; }
 
-declare -A brokers=() cpu_before=()
-# kill_brokers: those of both systems; a clean stop of a whole cluster would wait for its time limits.
+# kill_brokers: a clean stop of a whole cluster would wait for its time limits.
 kill_brokers() {
-  read -ra pids <<<"${brokers[*]}"
   kill -KILL "${pids[@]}" 2>/dev/null || :
   stop_brokers
-  brokers=()
 }
 trap 'kill_brokers; finish' EXIT
 
@@ -71,44 +68,27 @@ measure_start() {
       pids[i]=$(<"$NODES_DIR/$i.pid")
     done
   fi
-  brokers[$system]=${pids[*]}
   retry is_listening "$address"
   retry lists_all_nodes "$address"
   for ((i = 0; i < partitions; i++)); do retry acknowledges "$address" "$i"; done
   figures "$nodes-node" "$(calculate "($(date +%s%3N) - $begun) / 1000")" "$(broker_cpu)" -
 }
 
-cpu_of() {
-  local pids
-  read -ra pids <<<"${brokers[$1]}"
-  broker_cpu
-}
-
 measure_idle() {
-  local cpu
-  sleep "${SETTLE_SECONDS:-30}"
-  for system in kafka millrace; do cpu_before[$system]=$(cpu_of "$system"); done
-  sleep "$idle_seconds"
-  for system in kafka millrace; do
-    cpu=$(cpu_of "$system")
-    figures "$nodes-node" - - "$(calculate "100 * ($cpu - ${cpu_before[$system]}) / $idle_seconds / $nodes")"
-  done
+  sleep "${SETTLE_SECONDS:-15}"
+  measured sleep "$idle_seconds"
+  figures "$nodes-node" - - "$(calculate "100 * $cpu / $idle_seconds / $nodes")"
 }
 
 printf 'figures\tseconds to the first writes\tCPU seconds until then\tidle node, percent of a core\n' >"$results"
 for ((round = 1; round <= ${ROUNDS:-3}; round++)); do
-  nodes=1
-  for system in $(in_turn kafka millrace); do
-    measure_start
-    kill_brokers
+  for nodes in 1 3; do
+    for system in $(in_turn kafka millrace); do
+      measure_start
+      ((nodes == 1)) || measure_idle
+      kill_brokers
+    done
   done
-  nodes=3
-  for system in $(in_turn kafka millrace); do
-    measure_start
-    sleep 5 # The JIT compilers finish their queues.
-  done
-  measure_idle
-  kill_brokers
 done
 echo
 $load table "$results"
