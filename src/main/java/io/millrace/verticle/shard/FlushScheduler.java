@@ -88,7 +88,7 @@ final class FlushScheduler {
     this.delay =
         metrics.timer(
             "millrace.log.flush.delay",
-            "Time from a write to the end of the fsync that covers it.");
+            "Latency from a write to the end of the fsync that covers it.");
   }
 
   /** Starts one fsync for the partitions that the last events have written to. */
