@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # From nothing to a running stream: builds the jar if it is missing or old, starts a broker, sends 20,000 flights by TCP while a
-# WebSocket consumer reads them as they arrive, and compares every byte. The broker stays for you to go on with.
+# WebSocket consumer reads them as they arrive, and compares every byte. The broker keeps running.
 #   scripts/quickstart.sh          start, or show what is running already
-#   scripts/quickstart.sh --stop   end that broker; its data stay in millrace-data
+#   scripts/quickstart.sh --stop   stop that broker; its data stays in millrace-data
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 
@@ -21,9 +21,12 @@ build_if_needed() {
   fi
   command -v mvn >/dev/null || fail "no mvn found. Install Maven 3.8 or newer (Debian: apt-get install maven)."
   say "Building target/millrace.jar (this can take a few minutes, and longer if Maven has to download dependencies) ..."
-  # A build is over before the second compiler has paid for itself.
+  # The build has one thread, so other cores can collect and compile for it. With less inlining, its code is compiled sooner.
+  local options='-XX:InitialRAMPercentage=6 -XX:NewRatio=1 -XX:Tier4InvocationThreshold=30000 -XX:FreqInlineSize=100'
+  [[ ${MAVEN_OPTS:-}${JAVA_TOOL_OPTIONS:-} == *+Use*GC* ]] || options+=' -XX:+UseParallelGC'
+  if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then options+=' -XX:+UseTransparentHugePages'; fi
   # shellcheck disable=SC2086  # MAVEN_FLAGS is a list of words
-  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -B -q ${MAVEN_FLAGS:-} -Pquick package ||
+  MAVEN_OPTS="$options ${MAVEN_OPTS:-}" mvn -B -q ${MAVEN_FLAGS:-} -Pquick package ||
     fail "the build failed; its messages are above."
 }
 
@@ -105,7 +108,7 @@ say_how_to_go_on() {
   local address=
   [ "$tcp" = 127.0.0.1:7070 ] || address=" -b $tcp"
   say ""
-  say "The broker goes on (process $(broker_pid), log in $LOG). Try:"
+  say "The broker keeps running (process $(broker_pid), log in $LOG). Try:"
   printf '  %-50s %s\n' "http://$http/" 'in a browser: the topics, live' \
     "scripts/millrace consume $TOPIC --max 3$address" 'from a terminal' \
     "kcat -b $kafka -L" 'or any other Kafka client' \
@@ -125,7 +128,7 @@ case "${1:-}" in
 esac
 
 if [ -n "$(broker_pid)" ]; then
-  read_addresses || fail "another broker runs on $DATA already (process $(broker_pid)); go on with that one"
+  read_addresses || fail "another broker runs on $DATA already (process $(broker_pid)); use that one"
   say "It is running already: TCP on $tcp, HTTP and WebSocket on $http, Kafka on $kafka."
   say_how_to_go_on
   exit
