@@ -3,8 +3,8 @@
 //
 //   node restart.mjs PORT BROKER_PID CLIENTS RATE SIZE STEADY_SECONDS
 //
-// One event a second becomes due, also while the broker is down; RATE applies during STEADY_SECONDS. A client has caught up when it has all
-// events that were due when the clock started.
+// RATE applies during STEADY_SECONDS. While the broker is down, one event a second becomes due, and a client has caught up when it has them all.
+// No more become due while clients connect, because reading them would take half of this process's time.
 // The exit code is 1 if a client gives up, misses an event, gets one twice, or has not caught up after a minute.
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -100,7 +100,6 @@ async function catchUp(begin) {
 }
 
 process.stdin.on('end', () => process.exit(1)).resume();
-setRate(1);
 const stopProducing = await produce();
 const [firstHalf, first, firstCpu] = await catchUp(() => Array.from({ length: CONNECTING_CLIENTS }, (_, number) => consume(number)));
 
@@ -116,6 +115,7 @@ const stopped = seconds();
 console.log('restart');
 await once(process.stdin, 'data');
 const down = seconds() - stopped;
+clearInterval(pace);
 due++;
 const [againHalf, again, againCpu] = await catchUp(produce);
 
