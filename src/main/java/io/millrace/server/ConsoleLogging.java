@@ -43,8 +43,9 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
           "com.hazelcast",
           "io.microraft");
 
-  /** Loggers that warn about what is configured on purpose. */
-  private static final List<String> SILENT = List.of("io.micrometer", "com.hazelcast.cp");
+  /** Loggers that warn about what is configured on purpose, or that channel ids are random. */
+  private static final List<String> SILENT =
+      List.of("io.micrometer", "com.hazelcast.cp", "io.netty.util.internal.MacAddressUtil");
 
   /**
    * Loggers that warn, with stack traces, about every broken connection, every failed attempt to

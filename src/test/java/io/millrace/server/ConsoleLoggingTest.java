@@ -12,6 +12,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.spi.FilterReply;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.util.concurrent.DefaultPromise;
+import io.netty.util.internal.MacAddressUtil;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.impl.VertxEventLoopGroup;
 import java.nio.charset.StandardCharsets;
@@ -139,6 +140,15 @@ class ConsoleLoggingTest {
     // then
     assertThat(decisionOn(early)).isEqualTo(FilterReply.DENY);
     assertThat(decisionOn(new IllegalStateException())).isEqualTo(FilterReply.NEUTRAL);
+  }
+
+  @Test
+  void shouldNotWarnOnAMachineWithoutANetwork() {
+    // when
+    ConsoleLogging.configure(context, null, null);
+
+    // then
+    assertThat(levelOf(MacAddressUtil.class.getName())).isEqualTo(Level.ERROR);
   }
 
   private FilterReply decisionOn(Throwable cause) {
