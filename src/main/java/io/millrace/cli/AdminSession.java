@@ -189,10 +189,7 @@ final class AdminSession implements AutoCloseable {
 
   private List<TopicReport> withOffsets(
       List<TopicDetails> topics, List<BlockingTransaction> blocking) throws InterruptedException {
-    List<TopicPartition> all =
-        topics.stream()
-            .flatMap(topic -> topic.partitions().stream().map(p -> TopicReport.place(topic, p)))
-            .toList();
+    List<TopicPartition> all = topics.stream().flatMap(TopicReport::onlinePartitions).toList();
     Map<TopicPartition, OffsetAnswer> starts = await(admin.offsets(all, Admin.EARLIEST));
     Map<TopicPartition, OffsetAnswer> stable = await(admin.offsets(all, Admin.LATEST));
     Map<TopicPartition, OffsetAnswer> ends = highWatermarks(all);

@@ -136,7 +136,7 @@ final class TopicCommand extends CommandGroup {
               table.row(
                   topic.details().name(),
                   topic.partitions().size(),
-                  topic.records(),
+                  TopicReport.recordsText(topic.partitions()),
                   settingsText(topic.details()),
                   topic.load().sizeBytes(),
                   topic.load().recordsInPerSecond()));
@@ -221,7 +221,7 @@ final class TopicCommand extends CommandGroup {
           p.inSyncReplicas(),
           partition.logStartOffset(),
           partition.highWatermark(),
-          partition.records(),
+          TopicReport.recordsText(List.of(partition)),
           partition.lastStableOffset());
     }
     table.lines().forEach(this::print);

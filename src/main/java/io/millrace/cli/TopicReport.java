@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,12 +111,20 @@ record TopicReport(TopicDetails details, TopicLoad load, List<PartitionReport> p
     return TopicPartition.of(topic.name(), partition.partition());
   }
 
+  /** The partitions that have a leader. A request for any other waits until its timeout. */
+  static Stream<TopicPartition> onlinePartitions(TopicDetails topic) {
+    return topic.partitions().stream().filter(p -> p.leader() >= 0).map(p -> place(topic, p));
+  }
+
   private static long offset(@Nullable OffsetAnswer answer) {
     return answer == null ? -1 : answer.offset();
   }
 
-  long records() {
-    return partitions.stream().mapToLong(PartitionReport::records).sum();
+  /** The number of records in these partitions, or a dash if an offset is unknown. */
+  static String recordsText(List<PartitionReport> partitions) {
+    return partitions.stream().anyMatch(p -> p.logStartOffset() < 0 || p.highWatermark() < 0)
+        ? "-"
+        : String.valueOf(partitions.stream().mapToLong(PartitionReport::records).sum());
   }
 
   private IntSummaryStatistics replicaCounts() {

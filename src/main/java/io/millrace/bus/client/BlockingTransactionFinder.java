@@ -51,14 +51,17 @@ public final class BlockingTransactionFinder {
     this.time = time;
   }
 
-  /** One for each partition in which readers of committed records wait; never fails. */
+  /** One for each online partition in which readers of committed records wait; never fails. */
   public Future<List<BlockingTransaction>> find(TopicImage topic, long deadlineNanos) {
     ClusterImage image = metadata.image();
     if (!image.supports(Feature.TRANSACTIONS)) {
       return Future.succeededFuture(List.of());
     }
     List<PartitionId> ids =
-        topic.partitions().stream().map(each -> topic.partitionId(each.partition())).toList();
+        topic.partitions().stream()
+            .filter(each -> each.leader().isPresent())
+            .map(each -> topic.partitionId(each.partition()))
+            .toList();
     return blocked(partitions, image, ids, deadlineNanos)
         .compose(
             blocked ->
