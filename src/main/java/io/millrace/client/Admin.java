@@ -44,9 +44,11 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -403,7 +405,24 @@ public final class Admin {
               others.forEach(each -> all.putIfAbsent(each, CommittedOffset.NONE));
               return all.isEmpty()
                   ? Future.succeededFuture(List.of())
-                  : offsets(all.keySet(), LATEST).map(ends -> GroupOffset.listOf(all, ends));
+                  : onlineEnds(all.keySet()).map(ends -> GroupOffset.listOf(all, ends));
+            });
+  }
+
+  /** The end offsets of those partitions that have a leader; a broker would wait for the others. */
+  private Future<Map<TopicPartition, OffsetAnswer>> onlineEnds(
+      Collection<TopicPartition> partitions) {
+    return describeTopics(partitions.stream().map(TopicPartition::topic).distinct().toList())
+        .compose(
+            topics -> {
+              Set<TopicPartition> online = new LinkedHashSet<>(partitions);
+              for (TopicDetails topic : topics) {
+                topic.partitions().stream()
+                    .filter(each -> each.leader() < 0)
+                    .forEach(
+                        each -> online.remove(TopicPartition.of(topic.name(), each.partition())));
+              }
+              return offsets(online, LATEST);
             });
   }
 

@@ -10,6 +10,7 @@ import io.millrace.protocol.stream.message.CommittedPosition;
 import io.millrace.protocol.stream.message.DeleteGroup;
 import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.FetchOffsets;
+import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.GroupDeleted;
 import io.millrace.protocol.stream.message.GroupDescribed;
 import io.millrace.protocol.stream.message.GroupMember;
@@ -18,15 +19,19 @@ import io.millrace.protocol.stream.message.ListGroups;
 import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.ListedGroup;
 import io.millrace.protocol.stream.message.ListedOffset;
+import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.OffsetsFetched;
 import io.millrace.protocol.stream.message.OffsetsListed;
 import io.millrace.protocol.stream.message.OffsetsReset;
+import io.millrace.protocol.stream.message.PartitionDescription;
 import io.millrace.protocol.stream.message.ResetOffsets;
 import io.millrace.protocol.stream.message.StreamPartition;
+import io.millrace.protocol.stream.message.TopicDescription;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +40,7 @@ class AdminGroupsTest {
   private static final TopicPartition FIRST = TopicPartition.of("flights", 0);
   private static final TopicPartition SECOND = TopicPartition.of("flights", 1);
   private static final TopicPartition THIRD = TopicPartition.of("flights", 2);
+  private static final TopicPartition OFFLINE = TopicPartition.of("flights", 3);
 
   private final SimulatedLoop loop = new SimulatedLoop();
   private final ScriptedBroker broker = new ScriptedBroker(loop, AdminGroupsTest::answer);
@@ -59,7 +65,26 @@ class AdminGroupsTest {
           new OffsetsFetched(
               fetch.getRequestId(), fetch.getGroup(), List.of(position(0, 40), position(1, 70))));
     }
+    if (message instanceof GetMetadata describe) {
+      List<PartitionDescription> partitions =
+          IntStream.rangeClosed(0, OFFLINE.partition())
+              .mapToObj(
+                  p ->
+                      new PartitionDescription(
+                          p, p == OFFLINE.partition() ? -1 : 0, 0, List.of(0), List.of(0)))
+              .toList();
+      return List.of(
+          new MetadataReply(
+              describe.getRequestId(),
+              "cluster",
+              List.of(
+                  new TopicDescription(
+                      "flights", "AAAAAAAAAAEAAAAAAAAAAg", 0, partitions, Map.of()))));
+    }
     if (message instanceof ListOffsets list) {
+      if (list.getPartitions().contains(new StreamPartition("flights", OFFLINE.partition()))) {
+        return List.of(); // A broker waits for a leader.
+      }
       return List.of(
           new OffsetsListed(
               list.getRequestId(),
@@ -212,5 +237,15 @@ class AdminGroupsTest {
     // then
     assertThat(deleted.succeeded()).isTrue();
     assertThat(broker.received(DeleteGroup.class)).hasSize(1);
+  }
+
+  @Test
+  void shouldTellTheLagWhileAPartitionIsOffline() {
+    // when
+    List<GroupOffset> offsets = settled(admin.groupOffsets("delays", List.of(OFFLINE))).result();
+
+    // then
+    assertThat(offsets).extracting(GroupOffset::partition).containsExactly(FIRST, SECOND, OFFLINE);
+    assertThat(offsets).extracting(GroupOffset::lag).containsExactly(60L, -1L, -1L);
   }
 }
