@@ -282,7 +282,7 @@ final class TopicRules {
           new Deny<>(
               ErrorCode.INVALID_REPLICATION_FACTOR,
               String.format(
-                  "the replication factor is %s, expected 1 to %s (the number of brokers), or -1"
+                  "the replication factor is %s, expected 1 to %s (the number of available brokers), or -1"
                       + " for the default",
                   replicationFactor, brokers.size())));
     }

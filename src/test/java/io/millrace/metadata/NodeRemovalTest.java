@@ -63,7 +63,7 @@ class NodeRemovalTest {
     assertThat(removal(3).report(topic -> true).warnings())
         .singleElement()
         .asString()
-        .contains("away: [4]");
+        .contains("down: [4]");
     cluster.start(4).settle();
     assertThat(cluster.replicas()).containsExactly(1, 2, 4);
   }

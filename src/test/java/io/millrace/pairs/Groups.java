@@ -258,9 +258,9 @@ final class Groups {
       assertThat(text)
           .as("%s", group)
           .containsPattern(
-              " "
+              "Its lag is "
                   + lag
-                  + " records? \\w+ unread"
+                  + " records?"
                   + (waiting == 0 ? "\\." : ", and " + waiting + " record"));
     } else {
       Findings.assertIs(answer, null);
