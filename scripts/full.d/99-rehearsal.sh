@@ -248,6 +248,7 @@ expect_stored_once orders shop
 expect_stored_once mails shipping
 expect_stored_once messages tabs
 for user in ann bob; do expect 60 "$user's tab shows the stored messages, in order" cmp -s messages.stored "$user.shown"; done
+rm scroll # Otherwise the tabs would write into the directory while it is deleted.
 # Groups and queues deliver at least once.
 say "handled more than once: $(noted shipping handled | uniq -d | wc -l) orders, $(noted mailer handled | uniq -d | wc -l) mails"
 millrace why --output json >why.json
