@@ -20,7 +20,7 @@ build_if_needed() {
     return
   fi
   command -v mvn >/dev/null || fail "no mvn found. Install Maven 3.8 or newer (Debian: apt-get install maven)."
-  say "Building target/millrace.jar (this can take a few minutes, and longer if Maven has to download dependencies) ..."
+  say "Building target/millrace.jar (about a minute on two cores, and longer if Maven has to download dependencies) ..."
   # The build has one thread, so other cores can collect and compile for it. With less inlining, its code is compiled sooner.
   local options='-XX:InitialRAMPercentage=6 -XX:NewRatio=1 -XX:Tier4InvocationThreshold=30000 -XX:FreqInlineSize=100'
   [[ ${MAVEN_OPTS:-}${JAVA_TOOL_OPTIONS:-} == *+Use*GC* ]] || options+=' -XX:+UseParallelGC'
