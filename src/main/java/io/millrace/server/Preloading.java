@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.bus.wire.BusCodec;
 import io.millrace.cluster.ClusterConfig;
 import io.millrace.model.config.SettingValues;
 import java.util.List;
@@ -42,7 +43,7 @@ final class Preloading {
 
   /** Like {@link #load}, but begins with the codec that a message of another node needs. */
   static void loadForCluster() {
-    initialize("io.millrace.bus.wire.FrameCodec");
+    BusCodec.preload();
     load();
   }
 

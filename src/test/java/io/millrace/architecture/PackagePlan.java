@@ -173,12 +173,11 @@ final class PackagePlan {
           row("cluster", "joining: discovery, node identity, routes")
               .importing("tls", "model.*")
               .using(HAZELCAST, VERTX),
-          generated("bus.message", "messages between verticles of different nodes"),
           row("bus.request", "the messages on the bus, and their addresses")
               .importing("record", "model.*")
               .using(VERTX),
           row("bus.wire", "messages between nodes as bytes and back")
-              .importing("avro", "bus.message", "bus.request", "record", "model.*")
+              .importing("avro", "bus.request", "record", "model.*")
               .using(AVRO, VERTX),
           row("bus", "the event bus: senders, other nodes, limits, deadlines")
               .importing("bus.request", "bus.wire", "record", "model.*")

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *   int8   version, 1
  *   int8   kind ({@link WireKind})
  *   int32  length of the envelope in bytes
- *   ...    envelope: an Avro record of io.millrace.bus.message
+ *   ...    envelope: an Avro record ({@link BusSchemas})
  *   ...    record batches, raw, back to back; their lengths are in the envelope
  * </pre>
  *
@@ -49,6 +49,19 @@ public final class BusCodec implements MessageCodec<BusMessage, BusMessage> {
 
   public BusCodec(TimeSource time) {
     this.time = new RemainingTime(time);
+  }
+
+  /** Builds the converters of the messages that every node of a cluster sends during its start. */
+  public static void preload() {
+    List.of(
+            WireKind.HELLO,
+            WireKind.HELLO_ANSWER,
+            WireKind.CONTROLLER_QUESTION,
+            WireKind.CONTROLLER_ANSWER,
+            WireKind.METADATA_FETCH,
+            WireKind.METADATA_FETCHED,
+            WireKind.RAFT_MAIL)
+        .forEach(FrameCodec::shapeOf);
   }
 
   @Override

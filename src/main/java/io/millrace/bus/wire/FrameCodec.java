@@ -19,33 +19,37 @@ import io.netty.buffer.ByteBufUtil;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
 import java.util.Map;
-import org.apache.avro.specific.SpecificData;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codec for frames of one message. The first frame loads this class, which refuses records that
- * do not fit their schemas; a node without peers does not need it.
+ * The codec for frames of one message. The converter of a kind is built for its first frame, since
+ * a starting node needs only a few of them.
  *
  * <p>Threading: any thread.
  */
 final class FrameCodec {
-  private static final Map<WireKind, RecordShape> SHAPES =
-      Arrays.stream(WireKind.values())
-          .filter(WireKind::isMessage)
-          .collect(
-              toMap(
-                  identity(),
-                  kind ->
-                      ShapeFactory.message(
-                          SpecificData.get().getSchema(kind.envelope()), kind.content())));
+  private static final Map<WireKind, RecordShape> SHAPES = new ConcurrentHashMap<>();
 
   /** The kind of each message; without transactions, if it may have some. */
   private static final Map<Class<?>, WireKind> KINDS =
-      SHAPES.keySet().stream()
-          .sorted()
+      Arrays.stream(WireKind.values())
+          .filter(WireKind::isMessage)
           .collect(toMap(WireKind::content, identity(), (plain, transactional) -> plain));
 
   private FrameCodec() {}
+
+  /** The converter of a kind that is one message. */
+  static RecordShape shapeOf(WireKind kind) {
+    RecordShape shape = SHAPES.get(kind);
+    return shape == null ? build(kind) : shape;
+  }
+
+  /** One thread at a time: two can deadlock if they initialize classes in different orders. */
+  private static synchronized RecordShape build(WireKind kind) {
+    return SHAPES.computeIfAbsent(
+        kind, absent -> ShapeFactory.message(absent.envelope(), absent.content()));
+  }
 
   /** The form in which a message is sent that has no schema of its own. */
   interface SentForm {
@@ -156,15 +160,14 @@ final class FrameCodec {
   static void encode(Buffer frame, BusMessage message, RemainingTime time) {
     Object sent = toSent(message);
     WireKind kind = kindOf(sent);
-    RecordShape shape = kind == null ? null : SHAPES.get(kind);
-    if (kind == null || shape == null) {
+    if (kind == null) {
       throw new IllegalStateException(
           message.getClass().getSimpleName()
               + " is a local message and cannot be sent to another node");
     }
     WireOutput out = new WireOutput(time);
     try {
-      shape.write(sent, out);
+      shapeOf(kind).write(sent, out);
       out.appendTo(frame, kind);
     } finally {
       out.release();
@@ -180,12 +183,11 @@ final class FrameCodec {
    *     not what {@link #encode} writes
    */
   static BusMessage decode(WireKind kind, ByteBuf envelope, ByteBuf contents, RemainingTime time) {
-    RecordShape shape = SHAPES.get(kind);
-    if (shape == null) {
+    if (!kind.isMessage()) {
       throw WireFormatError.of("unexpected frame of kind %s".formatted(kind));
     }
     WireInput in = new WireInput(time, ByteBufUtil.getBytes(envelope), contents);
-    Object sent = in.read(shape, kind.content());
+    Object sent = in.read(shapeOf(kind), kind.content());
     // The caller refuses bytes that are left over.
     envelope.skipBytes(envelope.readableBytes() - in.remaining());
     if (sent instanceof ReplicaFetchRequest fetch) {

@@ -3,10 +3,6 @@ package io.millrace.bus.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.bus.message.ReplicaFetch;
-import io.millrace.bus.message.ReplicaFetchEntry;
-import io.millrace.bus.message.ReplicaFetched;
-import io.millrace.bus.message.ReplicaFetchedResult;
 import io.millrace.bus.request.Address;
 import io.millrace.bus.request.BusMessage;
 import io.millrace.bus.request.ReplicaFetchReply;
@@ -35,9 +31,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericData;
+import org.apache.avro.generic.GenericDatumWriter;
+import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.EncoderFactory;
-import org.apache.avro.specific.SpecificRecordBase;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -217,17 +216,17 @@ class ReplicaWireTest {
     assertThatThrownBy(() -> codec.decodeFromWire(0, sent)).isInstanceOf(StreamException.class);
   }
 
-  static Stream<ReplicaFetchEntry> impossibleEntries() {
+  static Stream<GenericRecord> impossibleEntries() {
     return Stream.of(
-        new ReplicaFetchEntry(1L, 2L, -1, 0, 0L, 0L, -1, 0L),
-        new ReplicaFetchEntry(1L, 2L, 0, -1, 0L, 0L, -1, 0L),
-        new ReplicaFetchEntry(1L, 2L, 0, 0, 5L, 6L, -1, 0L),
-        new ReplicaFetchEntry(1L, 2L, 0, 0, 5L, ~6L, -1, 0L));
+        entry(1L, 2L, -1, 0, 0L, 0L, -1, 0L),
+        entry(1L, 2L, 0, -1, 0L, 0L, -1, 0L),
+        entry(1L, 2L, 0, 0, 5L, 6L, -1, 0L),
+        entry(1L, 2L, 0, 0, 5L, ~6L, -1, 0L));
   }
 
   @ParameterizedTest
   @MethodSource("impossibleEntries")
-  void shouldRefuseARequestThatNoFollowerMakes(ReplicaFetchEntry entry) {
+  void shouldRefuseARequestThatNoFollowerMakes(GenericRecord entry) {
     // given
     Buffer sent = framed(fetch(3, entry));
 
@@ -249,11 +248,13 @@ class ReplicaWireTest {
   @Test
   void shouldRefuseASizeThatTheFrameDoesNotHold() {
     // given
-    ReplicaFetchedResult result =
-        new ReplicaFetchedResult(1L, 2L, 0, 0, "", 3, 0L, 0L, 0L, -1, -1L, Integer.MAX_VALUE);
+    Schema reply = WireKind.REPLICA_FETCHED.envelope();
+    Schema results = reply.getField("results").schema().getElementType();
+    GenericRecord result =
+        record(results, 1L, 2L, 0, 0, "", 3, 0L, 0L, 0L, -1, -1L, Integer.MAX_VALUE);
     Buffer sent = Buffer.buffer();
     BusCodec.appendHeader(
-        sent, WireKind.REPLICA_FETCHED, avro(new ReplicaFetched(1L, 0, List.of(result))));
+        sent, WireKind.REPLICA_FETCHED, avro(record(reply, 1L, 0, List.of(result))));
 
     // when // then
     assertThatThrownBy(() -> codec.decodeFromWire(0, sent))
@@ -261,22 +262,43 @@ class ReplicaWireTest {
         .hasMessageContaining("2147483647");
   }
 
-  private static ReplicaFetch fetch(int replica, ReplicaFetchEntry... entries) {
-    return new ReplicaFetch(1L, LOOP.value(), replica, 1L, 1L, 1, 0, 1_000, List.of(entries));
+  private static GenericRecord record(Schema schema, Object... values) {
+    GenericRecord record = new GenericData.Record(schema);
+    schema.getFields().forEach(field -> record.put(field.pos(), values[field.pos()]));
+    return record;
   }
 
-  private static byte[] avro(SpecificRecordBase record) {
+  private static GenericRecord entry(Object... values) {
+    Schema entries = WireKind.REPLICA_FETCH.envelope().getField("entries").schema();
+    return record(entries.getElementType(), values);
+  }
+
+  private static GenericRecord fetch(int replica, GenericRecord... entries) {
+    return record(
+        WireKind.REPLICA_FETCH.envelope(),
+        1L,
+        LOOP.value(),
+        replica,
+        1L,
+        1L,
+        1,
+        0,
+        1_000,
+        List.of(entries));
+  }
+
+  private static byte[] avro(GenericRecord record) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     BinaryEncoder encoder = EncoderFactory.get().directBinaryEncoder(bytes, null);
     try {
-      record.customEncode(encoder);
+      new GenericDatumWriter<>(record.getSchema()).write(record, encoder);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return bytes.toByteArray();
   }
 
-  private static Buffer framed(ReplicaFetch fetch) {
+  private static Buffer framed(GenericRecord fetch) {
     Buffer buffer = Buffer.buffer();
     BusCodec.appendHeader(buffer, WireKind.REPLICA_FETCH, avro(fetch));
     return buffer;

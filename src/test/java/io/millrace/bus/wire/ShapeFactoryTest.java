@@ -15,7 +15,6 @@ import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
-import org.apache.avro.specific.SpecificData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,7 +28,7 @@ class ShapeFactoryTest {
       names = {"MAIL", "VOID"})
   void shouldWriteWhatTheSchemaSays(WireKind kind) throws IOException {
     // given
-    Schema schema = SpecificData.get().getSchema(kind.envelope());
+    Schema schema = kind.envelope();
     Buffer frame = Buffer.buffer();
 
     // when

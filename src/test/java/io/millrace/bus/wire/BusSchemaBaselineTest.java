@@ -1,4 +1,4 @@
-package io.millrace.bus;
+package io.millrace.bus.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaBuilder;
 import org.apache.avro.SchemaNormalization;
-import org.apache.avro.specific.SpecificData;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -30,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * that it does not know.
  */
 class BusSchemaBaselineTest {
-  private static final Path SCHEMAS = Path.of("src/main/avro/bus");
+  private static final Path SCHEMAS = Path.of("src/main/resources/bus-schemas");
   private static final Path BASELINES = Path.of("src/test/resources/schemas/bus");
 
   /** What others name comes first: a partition, then what the controller is asked and answers. */
@@ -55,11 +54,8 @@ class BusSchemaBaselineTest {
   @ParameterizedTest
   @MethodSource("messages")
   void shouldBeAsItsBaselineSays(String message) throws Exception {
-    // given
-    Class<?> type = Class.forName("io.millrace.bus.message." + message);
-
     // when
-    Schema schema = SpecificData.get().getSchema(type);
+    Schema schema = BusSchemas.named(message);
 
     // then
     assertThat(releasedPart(schema))
