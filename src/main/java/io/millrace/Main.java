@@ -1,6 +1,7 @@
 package io.millrace;
 
 import io.millrace.cli.MillraceCommand;
+import io.millrace.server.CompilerDirectives;
 import io.millrace.server.Server;
 import java.nio.file.Path;
 
@@ -13,6 +14,9 @@ public final class Main {
     if (TestMain.isMeant(arguments)) {
       new TestMain(Path.of(arguments[1])).run();
     } else {
+      if (arguments.length > 0 && arguments[0].equals("serve")) {
+        CompilerDirectives.add();
+      }
       System.exit(MillraceCommand.run(Server::start, arguments));
     }
   }

@@ -7,18 +7,17 @@ import java.nio.file.Path;
 import javax.management.JMException;
 import javax.management.JMRuntimeException;
 import javax.management.ObjectName;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directive (JEP 165) that leaves the JDK's class loading to HotSpot's quick compiler. That
- * code is hot only during the start, when optimizing it takes processor time from the start itself.
+ * The directive (JEP 165) that leaves the JDK's class loading and its linking of lambdas to
+ * HotSpot's quick compiler. That code is hot only during the start, when optimizing it takes
+ * processor time from the start itself.
  *
- * <p>Only cluster nodes add it. It needs the MBean server, which Hazelcast starts anyway.
+ * <p>A broker adds it first of all, even before it has a logger. Parsing the command line already
+ * makes the JDK's bytecode generator hot, and that is the costliest code to optimize.
  */
-final class CompilerDirectives {
-  private static final Logger LOG = LoggerFactory.getLogger(CompilerDirectives.class);
-
+public final class CompilerDirectives {
   /** The rest of java.lang.invoke must stay out: requests use its handles. */
   private static final String CLASS_LOADING =
       """
@@ -28,25 +27,38 @@ final class CompilerDirectives {
         "java/net/URLStreamHandler.*", "sun/net/www/ParseUtil.*",
         "jdk/internal/org/objectweb/asm/*.*", "jdk/internal/classfile/*.*",
         "java/lang/invoke/InvokerBytecodeGenerator.*", "java/lang/invoke/MethodHandleNatives.*",
-        "java/lang/invoke/MethodType.makeImpl", "java/lang/invoke/MethodType.methodType"],
+        "java/lang/invoke/MethodType.*", "java/lang/invoke/MethodType$*.*",
+        "java/lang/invoke/MethodTypeForm.*", "java/lang/invoke/MemberName*.*",
+        "java/lang/invoke/LambdaForm.*", "java/lang/invoke/LambdaForm$Name*.*",
+        "java/lang/invoke/LambdaFormEditor*.*", "java/lang/invoke/LambdaFormBuffer.*",
+        "java/lang/invoke/*Metafactory*.*", "java/lang/invoke/TypeConvertingMethodAdapter.*",
+        "java/lang/invoke/MethodHandles$Lookup*.*", "java/lang/invoke/InfoFromMemberName.*",
+        "java/lang/invoke/BootstrapMethodInvoker.*", "java/lang/invoke/CallSite.makeSite",
+        "sun/invoke/util/VerifyAccess.*", "sun/invoke/util/BytecodeDescriptor.*",
+        "sun/net/www/protocol/jar/*.*", "sun/net/util/URLUtil.*", "java/lang/Package.*",
+        "java/util/zip/InflaterInputStream.*", "java/security/CodeSource.*",
+        "java/lang/invoke/MethodHandle.<init>", "java/lang/Class.descriptorString",
+        "jdk/internal/reflect/*Assembler.*"],
         c2: {Exclude: true}}]
       """;
 
   private CompilerDirectives() {}
 
   /** Adds the directive to this process, if its JVM and its temporary directory allow that. */
-  static void add() {
+  public static void add() {
     try {
       Path file = Files.createTempFile("millrace-", ".json");
       try {
         Files.writeString(file, CLASS_LOADING);
         String answer = command("compilerDirectivesAdd", "\"" + file + "\"");
-        LOG.debug("compiler directives: {}", answer.strip());
+        LoggerFactory.getLogger(CompilerDirectives.class)
+            .debug("compiler directives: {}", answer.strip());
       } finally {
         Files.delete(file);
       }
     } catch (IOException | JMException | JMRuntimeException e) {
-      LOG.debug("starting without compiler directives", e);
+      LoggerFactory.getLogger(CompilerDirectives.class)
+          .debug("starting without compiler directives", e);
     }
   }
 

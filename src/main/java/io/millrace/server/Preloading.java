@@ -27,9 +27,7 @@ final class Preloading {
 
   /** Prepares the class loading of a process that runs only this broker. */
   static void begin(SettingValues settings) {
-    if (ClusterConfig.isWanted(settings)) {
-      CompilerDirectives.add();
-    } else {
+    if (!ClusterConfig.isWanted(settings)) {
       Thread thread = new Thread(Preloading::load, "preloading");
       thread.setDaemon(true);
       thread.start();
