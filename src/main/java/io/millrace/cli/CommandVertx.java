@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
 import java.util.concurrent.TimeUnit;
 
 /** Factory of the Vert.x instance that a command's clients run on. */
@@ -19,6 +20,11 @@ final class CommandVertx {
     return Vertx.vertx(
         new VertxOptions()
             .setEventLoopPoolSize(1)
+            // No file is read from the jar, so no temporary folder is needed.
+            .setFileSystemOptions(
+                new FileSystemOptions()
+                    .setClassPathResolvingEnabled(false)
+                    .setFileCachingEnabled(false))
             .setMaxEventLoopExecuteTimeUnit(TimeUnit.SECONDS)
             .setMaxEventLoopExecuteTime(SLOW_SECONDS));
   }

@@ -47,7 +47,6 @@ import org.apache.avro.specific.SpecificRecord;
  */
 final class AdminAccessRequests {
   private static final int SALT_BYTES = 32;
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   private final AdminRequests.OfFeature requests;
   private final AdminRequests.OfFeature logins;
@@ -112,7 +111,7 @@ final class AdminAccessRequests {
 
   static VerifierEntry verifier(ScramMechanism mechanism, String password) {
     byte[] bytes = new byte[SALT_BYTES];
-    RANDOM.nextBytes(bytes);
+    new SecureRandom().nextBytes(bytes);
     byte[] salt = ScramVerifier.salt(bytes);
     // As for names that no user has, so that a log-in does not tell which users exist.
     ScramVerifier verifier =
