@@ -15,12 +15,15 @@ import java.util.concurrent.Executor;
 final class ArrivedReplies {
   private final Queue<Runnable> arrived = new ConcurrentLinkedQueue<>();
   private final Executor shard;
+  private final Runnable onRecords;
 
   /**
    * @param shard runs an event of the shard, after the loop's present task
+   * @param onRecords runs on the loop for each reply that has records
    */
-  ArrivedReplies(Executor shard) {
+  ArrivedReplies(Executor shard, Runnable onRecords) {
     this.shard = shard;
+    this.onRecords = onRecords;
   }
 
   /** A listener for the loop, which calls this one on the shard's thread. */
@@ -28,6 +31,9 @@ final class ArrivedReplies {
     return new ReplicaClient.Listener() {
       @Override
       public void onPart(ReplicaFetchReply part) {
+        if (part.results().stream().anyMatch(result -> result.slice().isPresent())) {
+          onRecords.run();
+        }
         add(() -> listener.onPart(part));
       }
 

@@ -20,6 +20,10 @@ import org.slf4j.LoggerFactory;
 final class InSyncReplicaCheck implements ShardListener {
   private static final Logger LOGGER = LoggerFactory.getLogger(InSyncReplicaCheck.class);
   private static final long LOOK_NANOS = 100_000_000;
+
+  /** The allowance for a tick that follows a late one, as an idle shard has only one per look. */
+  private static final long EARLY_NANOS = 10_000_000;
+
   private static final long ASK_AGAIN_NANOS = 500_000_000;
 
   private final ShardPartitions partitions;
@@ -68,7 +72,7 @@ final class InSyncReplicaCheck implements ShardListener {
   @Override
   public void onTick() {
     long now = time.monotonicNanos();
-    if (now - lastLookNanos < LOOK_NANOS) {
+    if (now - lastLookNanos < LOOK_NANOS - EARLY_NANOS) {
       return;
     }
     lastLookNanos = now;

@@ -35,14 +35,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogVerticle extends VerticleBase {
   private static final long UPKEEP_MS = 1_000;
-  private static final long FLUSH_TICK_MS = 25;
 
   private final ShardEnvironment environment;
   private final TimeSource time;
   private final Metrics.Timer loopLag;
   private final List<TypedBus.Registration> registrations = new ArrayList<>();
-  private final List<Long> timers = new ArrayList<>();
-  private long expectedTickNanos;
+  private long upkeepTimer;
   private @Nullable LoopBus replicaLoop;
   private @Nullable PeerOutbox peerOutbox;
 
@@ -58,6 +56,9 @@ public final class LogVerticle extends VerticleBase {
 
   @SuppressWarnings("NullAway.Init")
   private Shard shard;
+
+  @SuppressWarnings("NullAway.Init")
+  private ShardTicker ticker;
 
   public LogVerticle(ShardEnvironment environment) {
     this.environment = environment;
@@ -75,6 +76,7 @@ public final class LogVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     SettingValues settings = environment.settings();
+    ticker = new ShardTicker(context, time, this::onFlushTick);
     worker = vertx.createSharedWorkerExecutor("log-shard-" + environment.shard(), 1);
     thread =
         new ShardThread(
@@ -83,7 +85,7 @@ public final class LogVerticle extends VerticleBase {
             settings.get(LogSettings.LOG_THREADING_STALL_MS),
             settings.get(LogSettings.LOG_THREADING_QUIET_MS),
             worker);
-    tasks = new WorkerTasks(vertx, context, event -> run(event), settings, environment.limits());
+    tasks = new WorkerTasks(vertx, context, this::onTaskDone, settings, environment.limits());
     shard =
         new Shard(
             environment,
@@ -100,15 +102,14 @@ public final class LogVerticle extends VerticleBase {
       registrations.add(
           environment
               .bus()
-              .consume(Addresses.shardReplicas(number), r -> run(() -> shard.onReplicaFetch(r))));
+              .consume(
+                  Addresses.shardReplicas(number), r -> runRoutine(() -> shard.onReplicaFetch(r))));
     }
     registrations.add(
         environment.bus().consume(Addresses.shard(number), r -> run(() -> shard.onRequest(r))));
     registrations.add(
         environment.bus().consume(Addresses.shardImages(number), i -> run(() -> shard.onImage(i))));
-    timers.add(vertx.setPeriodic(FLUSH_TICK_MS, id -> onFlushTick()));
-    timers.add(vertx.setPeriodic(UPKEEP_MS, id -> run(shard::onUpkeepTick)));
-    expectedTickNanos = time.monotonicNanos() + FLUSH_TICK_MS * 1_000_000;
+    upkeepTimer = vertx.setPeriodic(UPKEEP_MS, id -> runRoutine(shard::onUpkeepTick));
     return Future.succeededFuture();
   }
 
@@ -141,9 +142,10 @@ public final class LogVerticle extends VerticleBase {
     environment
         .limits()
         .fetchWindows()
-        .wakeWith(environment.shard(), () -> context.runOnContext(v -> run(() -> {})));
+        .wakeWith(environment.shard(), () -> context.runOnContext(v -> runRoutine(() -> {})));
     ReplicaClient client = new ReplicaClient(loop);
-    ArrivedReplies replies = new ArrivedReplies(event -> context.runOnContext(v -> run(event)));
+    ArrivedReplies replies =
+        new ArrivedReplies(event -> context.runOnContext(v -> runRoutine(event)), ticker::onWork);
     return (leader, question, listener) ->
         context.runOnContext(v -> client.fetch(leader, question, replies.passingTo(listener)));
   }
@@ -170,21 +172,31 @@ public final class LogVerticle extends VerticleBase {
   }
 
   private void run(Runnable event) {
+    ticker.onWork();
+    runRoutine(event);
+  }
+
+  /** Runs an event that an idle shard has too, and that therefore leaves its ticks slow. */
+  private void runRoutine(Runnable event) {
     thread.execute(() -> shard.run(event));
   }
 
-  private void onFlushTick() {
-    long now = time.monotonicNanos();
-    loopLag.recordNanos(Math.max(0, now - expectedTickNanos));
-    expectedTickNanos = now + FLUSH_TICK_MS * 1_000_000;
-    thread.tick(now);
-    run(shard::onFlushTick);
+  private void onTaskDone(Runnable callback) {
+    ticker.onTaskDone();
+    runRoutine(callback);
+  }
+
+  private void onFlushTick(long lateNanos) {
+    loopLag.recordNanos(lateNanos);
+    thread.tick(time.monotonicNanos());
+    runRoutine(shard::onFlushTick);
   }
 
   @Override
   public Future<?> stop() {
     registrations.forEach(TypedBus.Registration::close);
-    timers.forEach(vertx::cancelTimer);
+    ticker.stop();
+    vertx.cancelTimer(upkeepTimer);
     if (replicaLoop != null) {
       replicaLoop.close();
     }

@@ -269,7 +269,7 @@ final class Shard {
     fetches.forEach(this::onReplicaFetch);
   }
 
-  /** Called every few milliseconds. */
+  /** Called at each tick of the {@link ShardTicker}. */
   void onFlushTick() {
     flushes.run();
     if (!stopping) {

@@ -27,7 +27,7 @@ interface ShardListener {
   /** Called when all partitions have applied an image. */
   default void onImage() {}
 
-  /** Called every few milliseconds, until the shard stops. */
+  /** Called at each tick of the {@link ShardTicker}, until the shard stops. */
   default void onTick() {}
 
   /** Called about every second, until the shard stops. */

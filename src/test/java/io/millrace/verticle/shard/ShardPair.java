@@ -75,7 +75,7 @@ final class ShardPair implements AutoCloseable {
   private final ArrayDeque<Runnable> messages = new ArrayDeque<>();
   private final Map<Long, ReplicaClient.Listener> unanswered = new LinkedHashMap<>();
   private final ArrayDeque<Runnable> followerEvents = new ArrayDeque<>();
-  private final ArrivedReplies arrived = new ArrivedReplies(followerEvents::add);
+  private final ArrivedReplies arrived = new ArrivedReplies(followerEvents::add, () -> {});
   private final Shard leader;
   private final Shard follower;
 
