@@ -23,6 +23,8 @@ build_if_needed() {
   say "Building target/millrace.jar (about a minute on two cores, and longer if Maven has to download dependencies) ..."
   # The build has one thread, so other cores can collect and compile for it. With less inlining, its code is compiled sooner.
   local options='-XX:InitialRAMPercentage=6 -XX:NewRatio=1 -XX:Tier4InvocationThreshold=30000 -XX:FreqInlineSize=100'
+  # The compiler's trees live until its end, so they are copied only once, and loading classes causes no full collection.
+  options+=' -XX:MaxTenuringThreshold=0 -XX:MetaspaceSize=128m'
   [[ ${MAVEN_OPTS:-}${JAVA_TOOL_OPTIONS:-} == *+Use*GC* ]] || options+=' -XX:+UseParallelGC'
   if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then options+=' -XX:+UseTransparentHugePages'; fi
   # shellcheck disable=SC2086  # MAVEN_FLAGS is a list of words
