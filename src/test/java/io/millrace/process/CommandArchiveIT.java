@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,13 +22,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The class archive that the launcher keeps in the user's cache. */
 class CommandArchiveIT {
-  /** A java that prints its arguments, and writes an archive if it is asked for one. */
+  /** A java that prints its arguments. It writes an archive once it has read the pipe GATE. */
   private static final String JAVA =
       """
       #!/bin/sh
       echo "$@"
       for word; do
-        case $word in -XX:ArchiveClassesAtExit=*) echo classes >"${word#*=}" ;; esac
+        case $word in -XX:ArchiveClassesAtExit=*) cat "${GATE:-/dev/null}" >"${word#*=}" ;; esac
       done
       """;
 
@@ -83,6 +84,44 @@ class CommandArchiveIT {
     assertThat(run("whoami")).doesNotContain(ARCHIVE);
     awaitArchives(2);
     assertThat(run("whoami")).contains(ARCHIVE).doesNotContain(old.toString());
+  }
+
+  @Test
+  void shouldNeitherHoldTheCallersPipesNorGetItsSignals() throws Exception {
+    // given
+    Path gate = jar.resolveSibling("gate");
+    assertThat(new ProcessBuilder("mkfifo", gate.toString()).start().waitFor()).isZero();
+    variables.put("GATE", gate.toString());
+    String caller = "output=$(scripts/millrace whoami 2>&1 3>&1); kill -HUP 0";
+
+    // when: the caller has a process group of its own
+    Process shell = start("-c", "set -m; bash -c '" + caller + "' & wait");
+    boolean hasEnded = shell.waitFor(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
+    Process opener = start("-c", "echo classes >\"$GATE\"");
+
+    // then
+    try {
+      assertThat(hasEnded).as("the caller has ended before the archive is written").isTrue();
+      awaitArchives(1);
+    } finally {
+      opener.destroyForcibly();
+    }
+  }
+
+  @Test
+  void shouldTryAgainAnHourAfterAFailure() throws Exception {
+    // given
+    run("whoami");
+    Path archive = awaitArchives(1).get(0);
+    Files.delete(archive);
+    Files.setLastModifiedTime(
+        archive.getParent(), FileTime.from(Instant.now().minusSeconds(3_700)));
+
+    // when
+    run("whoami");
+
+    // then
+    assertThat(awaitArchives(1)).containsExactly(archive);
   }
 
   @Test
@@ -147,13 +186,17 @@ class CommandArchiveIT {
 
   /** Returns both outputs of the launcher, which must succeed. */
   private String run(String command) throws Exception {
-    ProcessBuilder builder = new ProcessBuilder("bash", "scripts/millrace", command);
-    builder.environment().keySet().retainAll(List.of("PATH"));
-    builder.environment().putAll(variables);
-    Process launcher = builder.redirectErrorStream(true).start();
+    Process launcher = start("scripts/millrace", command);
     String printed = new String(launcher.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(launcher.waitFor()).as(printed).isZero();
     return printed;
+  }
+
+  private Process start(String first, String second) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder("bash", first, second);
+    builder.environment().keySet().retainAll(List.of("PATH"));
+    builder.environment().putAll(variables);
+    return builder.redirectErrorStream(true).start();
   }
 
   private List<Path> awaitArchives(int count) {
