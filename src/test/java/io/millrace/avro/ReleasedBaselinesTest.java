@@ -1,5 +1,7 @@
 package io.millrace.avro;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -15,8 +17,11 @@ import org.apache.avro.SchemaNormalization;
 import org.junit.jupiter.api.Test;
 
 /**
- * The baseline tests hold schemas to their baselines, and this one holds the baselines to the
- * releases: a changed schema cannot pass by being copied over a released one. Docs may change.
+ * The comparison of schemas and frames with the fingerprints of each release. Docs may change.
+ *
+ * <p>Nodes and clients of different releases talk to each other, and no frame carries its schema.
+ * So a released message never changes. Only the unions of the controller's commands and answers may
+ * grow at their ends, because a branch is identified by its position.
  */
 class ReleasedBaselinesTest {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -24,7 +29,10 @@ class ReleasedBaselinesTest {
   /** Schemas of stored records, a folder for each version. A released version gets no more. */
   private static final Path STORED = Path.of("src/main/resources");
 
-  /** Schemas and frames of messages. New ones are added beside them. */
+  /** Schemas of messages. New ones are added beside them. */
+  private static final Path MESSAGES = Path.of("src/main/avro");
+
+  /** Sample frames of the coordinators' messages. */
   private static final Path SENT = Path.of("src/test/resources/schemas");
 
   /** Messages whose last field is a union of contents, which may grow at its end. */
@@ -40,16 +48,14 @@ class ReleasedBaselinesTest {
         List.of("metadata-schemas", "group-schemas", "transaction-schemas", "share-schemas")) {
       for (Path version : list(STORED.resolve(kind))) {
         today.add(name(STORED, version) + " has " + list(version).size() + " schemas");
-        addSchemas(STORED, version);
+        addSchemas(name(STORED, version), version);
       }
     }
+    addSchemas("bus", MESSAGES.resolve("bus"));
+    addSchemas("v1", MESSAGES.resolve("client"));
     for (Path entry : list(SENT)) {
-      if (Files.isDirectory(entry)) {
-        addSchemas(SENT, entry);
-      } else {
-        for (String frame : Files.readAllLines(entry)) {
-          today.add(name(SENT, entry) + " " + frame.split(" ")[0] + " " + fingerprint(frame));
-        }
+      for (String frame : Files.readAllLines(entry)) {
+        today.add(name(SENT, entry) + " " + frame.split(" ")[0] + " " + fingerprint(frame));
       }
     }
 
@@ -57,9 +63,29 @@ class ReleasedBaselinesTest {
     Released.assertKept("schemas.txt", today);
   }
 
-  private void addSchemas(Path root, Path folder) throws IOException {
+  @Test
+  void shouldPinThePositionOfEveryReleasedCommand() {
+    // given
+    List<String> released = Released.lines("schemas.txt");
+
+    // when
+    List<String> commands =
+        released.stream()
+            .filter(line -> line.matches("bus/\\w+Ask\\.avsc .*"))
+            .map(line -> line.substring("bus/".length(), line.indexOf('.')))
+            .toList();
+
+    // then
+    assertThat(released)
+        .filteredOn(line -> line.startsWith("bus/ControllerQuestion.avsc branch "))
+        .map(line -> line.substring(line.indexOf('"') + 1, line.length() - 1))
+        .isNotEmpty()
+        .containsExactlyInAnyOrderElementsOf(commands);
+  }
+
+  private void addSchemas(String listedAs, Path folder) throws IOException {
     for (Path file : list(folder)) {
-      String name = name(root, file);
+      String name = listedAs + "/" + file.getFileName();
       JsonNode schema = JSON.readTree(file.toFile());
       removeDocs(schema);
       if (ENVELOPES.contains(name)) {

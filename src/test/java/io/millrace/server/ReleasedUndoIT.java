@@ -10,21 +10,23 @@ import io.millrace.testing.SettingPairs;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The write-ahead log and the trash of a released node that was killed open whole. */
+/**
+ * The write-ahead log, the trash and the key history of a released node that was killed open whole.
+ */
 class ReleasedUndoIT {
   private static final List<Integer> NUMBERS = IntStream.rangeClosed(1, 3_000).boxed().toList();
 
-  @TempDir private static Path data;
-  private static Server server;
+  @TempDir private Path data;
+  private Server server;
 
-  @BeforeAll
-  static void start() {
-    Released.unpack("6782901", "undo/", data);
+  private void start(String release) {
+    Released.unpack(release, "undo/", data);
     // The sample gets older, and nothing in it may expire.
     server =
         Server.open(
@@ -39,26 +41,40 @@ class ReleasedUndoIT {
                     "0")));
   }
 
-  @AfterAll
-  static void stop() {
+  @AfterEach
+  void stop() {
     server.close();
   }
 
-  @Test
-  void shouldHaveEveryAcknowledgedRecord() {
-    assertThat(numbersOf("durable")).isEqualTo(NUMBERS);
-  }
+  @ParameterizedTest
+  @ValueSource(strings = {"6782901", "c0a246d"})
+  void shouldHaveEveryAcknowledgedRecordAndRestoreADeletedTopic(String release) {
+    // given
+    start(release);
 
-  @Test
-  void shouldRestoreADeletedTopicFromTheTrash() {
     // when
     TerminalRun.run("topic", "restore", "gone", "-b", address());
 
     // then
     assertThat(numbersOf("gone")).isEqualTo(NUMBERS);
+    assertThat(numbersOf("durable")).isEqualTo(NUMBERS);
   }
 
-  private static List<Integer> numbersOf(String topic) {
+  @Test
+  void shouldHaveTheHistoryOfAKey() {
+    // given
+    start("c0a246d");
+
+    // when
+    String history =
+        TerminalRun.run(
+            "history", "rooms", "room-7", "--max", "500", "--format", "raw", "-b", address());
+
+    // then
+    assertThat(history.lines()).hasSize(100).doesNotHaveDuplicates();
+  }
+
+  private List<Integer> numbersOf(String topic) {
     return TerminalRun.run("consume", topic, "--format", "raw", "-b", address())
         .lines()
         .map(Integer::valueOf)
@@ -66,7 +82,7 @@ class ReleasedUndoIT {
         .toList();
   }
 
-  private static String address() {
+  private String address() {
     return "127.0.0.1:" + server.port(Listener.TCP);
   }
 }

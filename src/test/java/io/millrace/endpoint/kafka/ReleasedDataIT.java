@@ -66,7 +66,7 @@ class ReleasedDataIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"95cca10", "fc5fe88", "6782901"})
+  @ValueSource(strings = {"95cca10", "fc5fe88", "6782901", "c0a246d"})
   void shouldShowTheDataOfThreeNodes(String commit) {
     // given
     Released.unpack(commit, "three-nodes/", folder);
