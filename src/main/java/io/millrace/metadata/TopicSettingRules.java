@@ -12,44 +12,14 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Validation of topic settings that depends on more than the setting itself: on other settings of
  * the server, and on what every node that follows the metadata log can read.
  */
 final class TopicSettingRules {
-  /**
-   * The settings known to nodes of a metadata version before {@link Feature#KAFKA_TOPIC_SETTINGS}.
-   * Such nodes stop if the log has any other name.
-   */
-  private static final Set<String> FIRST_NAMES =
-      Set.of(
-          "max.message.bytes",
-          "message.timestamp.type",
-          "message.timestamp.before.max.ms",
-          "message.timestamp.after.max.ms",
-          "retention.ms",
-          "retention.bytes",
-          "segment.bytes",
-          "segment.ms",
-          "index.interval.bytes",
-          "segment.index.bytes",
-          "compression.type",
-          "flush.ms",
-          "flush.mode",
-          "min.insync.replicas",
-          "unclean.leader.election.enable",
-          "validate.records",
-          "cleanup.policy",
-          "delete.retention.ms",
-          "min.compaction.lag.ms",
-          "max.compaction.lag.ms",
-          "min.cleanable.dirty.ratio");
-
   private final NodeSettings broker;
 
   TopicSettingRules(NodeSettings broker) {
@@ -85,50 +55,15 @@ final class TopicSettingRules {
               + name
               + ": a leader that lacks decisions would end committed transactions otherwise");
     }
-    checkTiers(state.cluster(), name, now, changes);
-    if (!state.cluster().supports(Feature.SETTING_HINTS)) {
-      changes.forEach(
-          (changed, value) -> {
-            if (TopicSettings.changesHint(changed, value)) {
-              throw unreadable(changed, value);
-            }
-          });
+    if (state.cluster().supports(Feature.TIERED_STORAGE)) {
+      new TierSettingRules(broker).check(state.cluster(), name, now, changes);
     }
-    String takesDeadLetters = changes.get(TopicSettings.DEAD_LETTERS.name());
-    if (Boolean.parseBoolean(takesDeadLetters) && !state.cluster().supports(Feature.QUEUES)) {
-      throw unreadable(TopicSettings.DEAD_LETTERS.name(), "true");
-    }
-    String indexesKeys = changes.get(TopicSettings.KEY_INDEX_ENABLE.name());
-    if (indexesKeys != null && !state.cluster().supports(Feature.KEY_INDEX)) {
-      throw unreadable(TopicSettings.KEY_INDEX_ENABLE.name(), indexesKeys);
-    }
-    String indexesHistory = changes.get(TopicSettings.KEY_HISTORY_ENABLE.name());
-    if (indexesHistory != null && !state.cluster().supports(Feature.KEY_HISTORY)) {
-      throw unreadable(TopicSettings.KEY_HISTORY_ENABLE.name(), indexesHistory);
-    }
-    String stamp = changes.get(TopicSettings.TICKET_SUBJECT_HEADER.name());
-    if (stamp != null && !state.cluster().supports(Feature.PERSONAL_TICKETS)) {
-      throw unreadable(TopicSettings.TICKET_SUBJECT_HEADER.name(), stamp);
-    }
-    String waits = changes.get(TopicSettings.QUEUE_RETENTION_MS.name());
-    if (waits != null && !state.cluster().supports(Feature.QUEUE_RETENTION)) {
-      throw unreadable(TopicSettings.QUEUE_RETENTION_MS.name(), waits);
-    }
-    String protects = changes.get(TopicSettings.DELETION_PROTECTION.name());
-    if (protects != null && !state.cluster().supports(Feature.SAFE_REMOVAL)) {
-      throw unreadable(TopicSettings.DELETION_PROTECTION.name(), protects);
-    }
-    if (!state.cluster().supports(Feature.SCHEMA_REGISTRY)) {
-      changes.forEach(
-          (changed, value) -> {
-            if (TopicSettings.isOfSchemas(changed)) {
-              throw unreadable(changed, value);
-            }
-          });
-    }
-    if (!state.cluster().supports(Feature.KAFKA_TOPIC_SETTINGS)) {
-      changes.forEach(TopicSettingRules::checkReadableByAll);
-    }
+    changes.forEach(
+        (changed, value) -> {
+          if (!TopicSettings.isReadableIn(state.metadataVersion(), changed, value)) {
+            throw unreadable(changed, value);
+          }
+        });
     return changes;
   }
 
@@ -166,23 +101,6 @@ final class TopicSettingRules {
     }
   }
 
-  private void checkTiers(
-      ClusterImage image, TopicName name, SettingValues now, Map<String, String> changes) {
-    if (image.supports(Feature.TIERED_STORAGE)) {
-      new TierSettingRules(broker).check(image, name, now, changes);
-      return;
-    }
-    SettingValues next = now.with(changes);
-    for (Setting<?> setting : TopicSettings.all()) {
-      String value = changes.get(setting.name());
-      if (value != null
-          && TopicSettings.isOfTiers(setting)
-          && !next.get(setting).equals(setting.defaultValue())) {
-        throw unreadable(setting.name(), value);
-      }
-    }
-  }
-
   private static void checkCompactionLags(SettingValues next) {
     Setting<Long> min = TopicSettings.MIN_COMPACTION_LAG_MS;
     Setting<Long> max = TopicSettings.MAX_COMPACTION_LAG_MS;
@@ -206,15 +124,6 @@ final class TopicSettingRules {
               bytes,
               largestRequest,
               ListenerSettings.SOCKET_REQUEST_MAX_BYTES));
-    }
-  }
-
-  private static void checkReadableByAll(String name, String value) {
-    boolean isNewValue =
-        (name.equals(TopicSettings.CLEANUP_POLICY.name()) && value.equals(Setting.NONE))
-            || (name.equals(TopicSettings.FLUSH_MS.name()) && value.equals("0"));
-    if (isNewValue || !FIRST_NAMES.contains(name)) {
-      throw unreadable(name, value);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.model.config;
 
+import io.millrace.model.Feature;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -36,8 +37,11 @@ final class FixedTopicSettings {
 
   private static <T> Setting<T> restricted(String reason, Setting<T> setting) {
     String value = setting.defaultText();
-    return setting.restricted(
-        "only " + (value.isEmpty() ? "an empty list" : value) + ": " + reason,
-        setting.defaultValue()::equals);
+    return setting
+        .since(Feature.KAFKA_TOPIC_SETTINGS)
+        .notMirrored()
+        .restricted(
+            "only " + (value.isEmpty() ? "an empty list" : value) + ": " + reason,
+            setting.defaultValue()::equals);
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.model.config;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import java.lang.reflect.Field;
 import java.util.Arrays;
@@ -34,7 +35,7 @@ public final class Setting<T> {
   private final String name;
   private final T defaultValue;
   private final Values<T> values;
-  private final String area;
+  private final TopicTraits<T> traits;
   private final String documentation;
   private final SettingScope scope;
 
@@ -42,14 +43,14 @@ public final class Setting<T> {
       String name,
       T defaultValue,
       Values<T> values,
-      String area,
+      TopicTraits<T> traits,
       String documentation,
       SettingScope scope) {
     this.scope = scope;
     this.name = name;
     this.defaultValue = defaultValue;
     this.values = values;
-    this.area = area;
+    this.traits = traits;
     this.documentation = documentation;
   }
 
@@ -59,7 +60,7 @@ public final class Setting<T> {
         name,
         defaultValue,
         new Values<>(type, range, List.of(), parser),
-        "",
+        TopicTraits.none(),
         "",
         SettingScope.RESTART);
   }
@@ -257,34 +258,80 @@ public final class Setting<T> {
           return value;
         };
     Values<T> fewer = new Values<>(values.type(), newRange, List.of(), checked);
-    return new Setting<>(name, defaultValue, fewer, area, documentation, scope);
+    return new Setting<>(name, defaultValue, fewer, traits, documentation, scope);
   }
 
   /** The same choice, accepted in capitals too. */
   Setting<T> inAnyCase() {
     Function<String, T> parser = text -> values.parser().apply(text.toLowerCase(Locale.ROOT));
     Values<T> lenient = new Values<>(values.type(), values.range(), values.choices(), parser);
-    return new Setting<>(name, defaultValue, lenient, area, documentation, scope);
+    return new Setting<>(name, defaultValue, lenient, traits, documentation, scope);
   }
 
   private Setting<T> among(List<String> choices) {
     Values<T> listed = new Values<>(values.type(), values.range(), choices, values.parser());
-    return new Setting<>(name, defaultValue, listed, area, documentation, scope);
+    return new Setting<>(name, defaultValue, listed, traits, documentation, scope);
   }
 
   /** The same setting with this documentation. */
   public Setting<T> doc(String text) {
-    return new Setting<>(name, defaultValue, values, area, text, scope);
+    return new Setting<>(name, defaultValue, values, traits, text, scope);
   }
 
   /** The same setting in this area, under which settings with the same purpose are shown. */
   Setting<T> in(String purpose) {
-    return new Setting<>(name, defaultValue, values, purpose, documentation, scope);
+    return with(traits.in(purpose));
+  }
+
+  /**
+   * The same topic setting, refused until all nodes have the feature. Older ones cannot read its
+   * name.
+   */
+  Setting<T> since(Feature feature) {
+    return valuesSince(feature, value -> true);
+  }
+
+  /** The same topic setting, which has only its default until all nodes have the feature. */
+  Setting<T> changeableSince(Feature feature) {
+    return valuesSince(feature, value -> !value.equals(defaultValue));
+  }
+
+  /** The same topic setting, with some values refused until all nodes have the feature. */
+  Setting<T> valuesSince(Feature feature, Predicate<T> isNew) {
+    return with(traits.with(new TopicTraits.Gate<>(feature, isNew)));
+  }
+
+  /** The same topic setting, which keeps its value when Kafka's AlterConfigs omits it. */
+  Setting<T> notInKafka() {
+    return with(traits.with(TopicTraits.Flag.NOT_IN_KAFKA));
+  }
+
+  /** The same topic setting, which a mirror does not copy from its source. */
+  Setting<T> notMirrored() {
+    return with(traits.with(TopicTraits.Flag.NOT_MIRRORED));
+  }
+
+  /** The same topic setting, for which brokers have no {@code topic.defaults.} setting. */
+  Setting<T> withoutBrokerDefault() {
+    return with(traits.with(TopicTraits.Flag.WITHOUT_BROKER_DEFAULT));
+  }
+
+  private Setting<T> with(TopicTraits<T> changed) {
+    return new Setting<>(name, defaultValue, values, changed, documentation, scope);
+  }
+
+  boolean is(TopicTraits.Flag flag) {
+    return traits.flags().contains(flag);
+  }
+
+  /** Whether nodes of a metadata version can read this value; an empty text is the default. */
+  boolean isReadableIn(int metadataVersion, String text) {
+    return traits.isReadableIn(metadataVersion, text.isEmpty() ? defaultValue : parse(text));
   }
 
   /** The same setting under another name, for the defaults at another level. */
   Setting<T> renamed(String otherName) {
-    return new Setting<>(otherName, defaultValue, values, area, documentation, scope);
+    return new Setting<>(otherName, defaultValue, values, traits, documentation, scope);
   }
 
   /**
@@ -292,7 +339,7 @@ public final class Setting<T> {
    * NodeSettings} for the value each time.
    */
   Setting<T> live(SettingScope newScope) {
-    return new Setting<>(name, defaultValue, values, area, documentation, newScope);
+    return new Setting<>(name, defaultValue, values, traits, documentation, newScope);
   }
 
   /** The way in which it is changed, if it is a broker setting. */
@@ -330,7 +377,7 @@ public final class Setting<T> {
 
   /** What the setting is about, in a word; empty except for topic settings. */
   public String area() {
-    return area;
+    return traits.area();
   }
 
   /** The unit: "ms", "bytes", "bytes/s", or empty where the documentation gives it. */

@@ -1,5 +1,6 @@
 package io.millrace.model.config;
 
+import io.millrace.model.Feature;
 import io.millrace.model.TopicName;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,9 @@ public final class TopicSettings {
   public static final Setting<Long> QUEUE_RETENTION_MS =
       Setting.longInteger("queue.retention.ms", 0, 0, Long.MAX_VALUE)
           .in(KEEPING)
+          .since(Feature.QUEUE_RETENTION)
+          .notInKafka()
+          .withoutBrokerDefault()
           .doc(
               "Maximum age up to which unfinished records and dead letters of queues are kept"
                   + " beyond retention.ms; 0 to disable.");
@@ -62,6 +66,8 @@ public final class TopicSettings {
           .doc("Maximum size of a segment; the log rolls before it is exceeded.");
   public static final Setting<Integer> INTERNAL_SEGMENT_BYTES =
       Setting.integer("internal.segment.bytes", 0, 0, Integer.MAX_VALUE)
+          .since(Feature.KAFKA_TOPIC_SETTINGS)
+          .withoutBrokerDefault()
           .doc("Overrides segment.bytes unless it is 0. Kafka has it for tests.");
   public static final Setting<Long> SEGMENT_MS =
       Setting.longInteger("segment.ms", 7 * DAY_MS, 1, Long.MAX_VALUE)
@@ -70,6 +76,7 @@ public final class TopicSettings {
   public static final Setting<Long> SEGMENT_JITTER_MS =
       Setting.longInteger("segment.jitter.ms", 0, 0, Long.MAX_VALUE)
           .in(FILES)
+          .since(Feature.KAFKA_TOPIC_SETTINGS)
           .doc("Maximum random time by which a segment is rolled before segment.ms.");
   public static final Setting<Integer> INDEX_INTERVAL_BYTES =
       Setting.integer("index.interval.bytes", 4_096, 0, Integer.MAX_VALUE)
@@ -86,38 +93,45 @@ public final class TopicSettings {
   public static final Setting<Long> FLUSH_MS =
       Setting.longInteger("flush.ms", 1_000, 0, Long.MAX_VALUE)
           .in(SAFETY)
+          .valuesSince(Feature.KAFKA_TOPIC_SETTINGS, ms -> ms == 0)
           .doc("Maximum time between an append and its fsync with flush.mode=async.");
   public static final Setting<Long> FLUSH_MESSAGES =
       Setting.longInteger("flush.messages", Long.MAX_VALUE, 1, Long.MAX_VALUE)
           .in(SAFETY)
+          .since(Feature.KAFKA_TOPIC_SETTINGS)
           .doc(
               "Number of records after which a partition is fsynced before flush.ms; 1 means"
                   + " flush.mode=ack.");
   public static final Setting<FlushMode> FLUSH_MODE =
       Setting.choice("flush.mode", FlushMode.ASYNC)
           .in(SAFETY)
+          .notInKafka()
           .doc(
               "Durability. ack: a write is acknowledged after its fsync (group commit); async:"
                   + " fsync runs in the background.");
   public static final Setting<Integer> MIN_INSYNC_REPLICAS =
       Setting.integerOrAuto("min.insync.replicas", Short.MAX_VALUE)
           .in(SAFETY)
+          .notMirrored()
           .doc(
               "Minimum in-sync replicas for acks=all, capped at the replica count; auto: 2 with"
                   + " three or more replicas, otherwise 1.");
   public static final Setting<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =
       Setting.bool("unclean.leader.election.enable", false)
           .in(SAFETY)
+          .notMirrored()
           .doc(
               "Whether an out-of-sync replica may become leader as a last resort, which can lose"
                   + " acknowledged records.");
   public static final Setting<Boolean> VALIDATE_RECORDS =
       Setting.bool("validate.records", false)
           .in(RECORDS)
+          .notInKafka()
           .doc("Whether every record of a batch is checked before it is appended.");
   public static final Setting<List<CleanupPolicy>> CLEANUP_POLICY =
       Setting.choices("cleanup.policy", List.of(CleanupPolicy.DELETE))
           .in(KEEPING)
+          .valuesSince(Feature.KAFKA_TOPIC_SETTINGS, List::isEmpty)
           .doc(
               "How old records are removed: delete by retention.*; compact keeps the last record of"
                   + " each key; none keeps all.");
@@ -147,28 +161,43 @@ public final class TopicSettings {
   public static final Setting<Boolean> REMOTE_STORAGE_ENABLE =
       Setting.bool("remote.storage.enable", false)
           .in(TIERS)
+          .since(Feature.KAFKA_TOPIC_SETTINGS)
+          .changeableSince(Feature.TIERED_STORAGE)
+          .notMirrored()
           .doc(
               "Enables tiered storage: records are uploaded to the object store, for long"
                   + " retention and as a backup.");
   public static final Setting<Long> LOCAL_RETENTION_MS =
       Setting.longInteger("local.retention.ms", AS_RETENTION, AS_RETENTION, Long.MAX_VALUE)
           .in(TIERS)
+          .since(Feature.KAFKA_TOPIC_SETTINGS)
+          .changeableSince(Feature.TIERED_STORAGE)
+          .notMirrored()
           .doc(
               "How long uploaded segments are also kept on local disk; -1 for no limit, -2 for"
                   + " retention.ms.");
   public static final Setting<Long> LOCAL_RETENTION_BYTES =
       Setting.longInteger("local.retention.bytes", AS_RETENTION, AS_RETENTION, Long.MAX_VALUE)
           .in(TIERS)
+          .since(Feature.KAFKA_TOPIC_SETTINGS)
+          .changeableSince(Feature.TIERED_STORAGE)
+          .notMirrored()
           .doc(
               "Local size of a partition above which uploaded segments are deleted from disk; -1"
                   + " for no limit, -2 for retention.bytes.");
   public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
       Setting.bool("remote.log.copy.disable", false)
           .in(TIERS)
+          .since(Feature.KAFKA_TOPIC_SETTINGS)
+          .changeableSince(Feature.TIERED_STORAGE)
+          .notMirrored()
           .doc("Stops uploads to tiered storage; existing remote data stays readable.");
   public static final Setting<Boolean> REMOTE_LOG_DELETE_ON_DISABLE =
       Setting.bool("remote.log.delete.on.disable", false)
           .in(TIERS)
+          .since(Feature.KAFKA_TOPIC_SETTINGS)
+          .changeableSince(Feature.TIERED_STORAGE)
+          .notMirrored()
           .doc(
               "Allows disabling remote.storage.enable, which deletes the records that exist only"
                   + " in the object store.");
@@ -176,6 +205,10 @@ public final class TopicSettings {
   public static final Setting<Boolean> SCHEMA_REGISTRY =
       Setting.bool("schema.registry", false)
           .in(RECORDS)
+          .since(Feature.SCHEMA_REGISTRY)
+          .notInKafka()
+          .notMirrored()
+          .withoutBrokerDefault()
           .doc(
               "Whether only this server's schema registry may write to the topic; for _schemas, set"
                   + " by schema adopt.");
@@ -183,11 +216,18 @@ public final class TopicSettings {
   public static final Setting<Boolean> DEAD_LETTERS =
       Setting.bool("errors.deadletterqueue.group.enable", false)
           .in(RECORDS)
+          .since(Feature.KAFKA_TOPIC_SETTINGS)
+          .changeableSince(Feature.QUEUES)
+          .withoutBrokerDefault()
           .doc("Whether queues may write their dead letters to the topic.");
 
   public static final Setting<Boolean> KEY_INDEX_ENABLE =
       Setting.bool("key.index.enable", false)
           .in(RECORDS)
+          .since(Feature.KEY_INDEX)
+          .notInKafka()
+          .notMirrored()
+          .withoutBrokerDefault()
           .doc(
               "Whether the latest offset of each key is kept in memory, for lookups, tables and"
                   + " conditional appends.");
@@ -195,17 +235,28 @@ public final class TopicSettings {
   public static final Setting<Boolean> KEY_HISTORY_ENABLE =
       Setting.bool("key.history.enable", false)
           .in(RECORDS)
+          .since(Feature.KEY_HISTORY)
+          .notInKafka()
+          .notMirrored()
+          .withoutBrokerDefault()
           .doc("Whether an index on disk lets reads by key or key prefix skip the other records.");
 
   public static final Setting<String> TICKET_SUBJECT_HEADER =
       Setting.text("ticket.subject.header", "")
           .in(RECORDS)
+          .since(Feature.PERSONAL_TICKETS)
+          .notInKafka()
+          .withoutBrokerDefault()
           .doc(
               "Header into which the broker writes the subject of the writer's ticket; empty for none.");
 
   public static final Setting<Boolean> DELETION_PROTECTION =
       Setting.bool("deletion.protection", false)
           .in(SAFETY)
+          .since(Feature.SAFE_REMOVAL)
+          .notInKafka()
+          .notMirrored()
+          .withoutBrokerDefault()
           .doc(
               "Protects against deleting the topic or its records, and against settings that"
                   + " reduce its retention.");
@@ -213,54 +264,46 @@ public final class TopicSettings {
   public static final Setting<Boolean> KEY_SCHEMA_VALIDATION =
       Setting.bool("confluent.key.schema.validation", false)
           .in(RECORDS)
+          .since(Feature.SCHEMA_REGISTRY)
+          .notInKafka()
+          .withoutBrokerDefault()
           .doc(
               "Whether the broker validates that each key refers to a schema registered for its"
                   + " subject.");
   public static final Setting<SubjectNameStrategy> KEY_SUBJECT_NAME_STRATEGY =
       Setting.choice("confluent.key.subject.name.strategy", SubjectNameStrategy.TOPIC)
           .in(RECORDS)
+          .since(Feature.SCHEMA_REGISTRY)
+          .notInKafka()
+          .withoutBrokerDefault()
           .doc("Naming strategy for the subject that key schemas must be registered under.");
   public static final Setting<Boolean> VALUE_SCHEMA_VALIDATION =
       Setting.bool("confluent.value.schema.validation", false)
           .in(RECORDS)
+          .since(Feature.SCHEMA_REGISTRY)
+          .notInKafka()
+          .withoutBrokerDefault()
           .doc(
               "Whether the broker validates that each value refers to a schema registered for"
                   + " its subject.");
   public static final Setting<SubjectNameStrategy> VALUE_SUBJECT_NAME_STRATEGY =
       Setting.choice("confluent.value.subject.name.strategy", SubjectNameStrategy.TOPIC)
           .in(RECORDS)
+          .since(Feature.SCHEMA_REGISTRY)
+          .notInKafka()
+          .withoutBrokerDefault()
           .doc("Naming strategy for the subject that value schemas must be registered under.");
 
-  /** The settings that came with the schema registry. */
-  private static final List<Setting<?>> OF_SCHEMAS =
-      List.of(
-          SCHEMA_REGISTRY,
-          KEY_SCHEMA_VALIDATION,
-          KEY_SUBJECT_NAME_STRATEGY,
-          VALUE_SCHEMA_VALIDATION,
-          VALUE_SUBJECT_NAME_STRATEGY);
-
-  private static final List<Setting<?>> WITHOUT_DEFAULTS =
-      Stream.concat(
-              Stream.of(
-                  INTERNAL_SEGMENT_BYTES,
-                  DEAD_LETTERS,
-                  KEY_HISTORY_ENABLE,
-                  KEY_INDEX_ENABLE,
-                  DELETION_PROTECTION,
-                  TICKET_SUBJECT_HEADER,
-                  QUEUE_RETENTION_MS),
-              OF_SCHEMAS.stream())
-          .toList();
+  private static final List<Setting<?>> DECLARED = Setting.constantsOf(TopicSettings.class);
 
   /** The settings for which a broker may have other defaults. */
   static final List<Setting<?>> CHANGEABLE =
-      Setting.constantsOf(TopicSettings.class).stream()
-          .filter(setting -> !WITHOUT_DEFAULTS.contains(setting))
+      DECLARED.stream()
+          .filter(setting -> !setting.is(TopicTraits.Flag.WITHOUT_BROKER_DEFAULT))
           .toList();
 
   private static final List<Setting<?>> ALL =
-      Stream.of(CHANGEABLE, WITHOUT_DEFAULTS, TopicHints.ALL, FixedTopicSettings.ALL)
+      Stream.of(DECLARED, TopicHints.ALL, FixedTopicSettings.ALL)
           .<Setting<?>>flatMap(List::stream)
           .toList();
 
@@ -340,14 +383,6 @@ public final class TopicSettings {
     return setting.area().equals(TIERS);
   }
 
-  /** True if this sets a hint to another value than its default, which earlier releases refuse. */
-  public static boolean changesHint(String name, String value) {
-    return !value.isEmpty()
-        && TopicHints.ALL.stream()
-            .anyMatch(
-                hint -> hint.name().equals(name) && !hint.parse(value).equals(hint.defaultValue()));
-  }
-
   /** Whether the setting is shown only where it is set. */
   public static boolean isHidden(Setting<?> setting) {
     return setting == INTERNAL_SEGMENT_BYTES;
@@ -355,19 +390,17 @@ public final class TopicSettings {
 
   /** Whether Kafka does not have the setting. */
   public static boolean isOnlyHere(Setting<?> setting) {
-    return setting == FLUSH_MODE
-        || setting == VALIDATE_RECORDS
-        || setting == KEY_INDEX_ENABLE
-        || setting == KEY_HISTORY_ENABLE
-        || setting == DELETION_PROTECTION
-        || setting == TICKET_SUBJECT_HEADER
-        || setting == QUEUE_RETENTION_MS
-        || OF_SCHEMAS.contains(setting);
+    return setting.is(TopicTraits.Flag.NOT_IN_KAFKA);
   }
 
-  /** Whether the setting came with the schema registry, so that earlier releases lack it. */
-  public static boolean isOfSchemas(String name) {
-    return OF_SCHEMAS.stream().anyMatch(setting -> setting.name().equals(name));
+  /** Whether a mirror follows its source in this setting. */
+  public static boolean isMirrored(Setting<?> setting) {
+    return !setting.is(TopicTraits.Flag.NOT_MIRRORED);
+  }
+
+  /** Whether nodes of a metadata version can read a change, whose name and value must be valid. */
+  public static boolean isReadableIn(int metadataVersion, String name, String value) {
+    return DEFAULTS.named(name).orElseThrow().isReadableIn(metadataVersion, value);
   }
 
   /** Parses and checks the given values; settings that are not given have their defaults. */

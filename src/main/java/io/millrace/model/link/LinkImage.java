@@ -26,22 +26,11 @@ public record LinkImage(
     SettingValues settings,
     Map<String, String> overrides,
     PromotionTerms terms) {
-  /** The topic settings that say how this cluster stores records, and so are not copied. */
-  private static final Set<Setting<?>> OF_THIS_CLUSTER =
-      Set.of(
-          TopicSettings.MIN_INSYNC_REPLICAS,
-          TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE,
-          TopicSettings.SCHEMA_REGISTRY,
-          TopicSettings.DELETION_PROTECTION,
-          TopicSettings.KEY_HISTORY_ENABLE,
-          TopicSettings.KEY_INDEX_ENABLE);
-
   /** The names of the topic settings in which a mirror follows its source. */
   public static final Set<String> FOLLOWED_SETTINGS =
       TopicSettings.all().stream()
-          .filter(each -> !OF_THIS_CLUSTER.contains(each) && !TopicSettings.isFixed(each))
+          .filter(TopicSettings::isMirrored)
           .map(Setting::name)
-          .filter(name -> !name.startsWith("remote.") && !name.startsWith("local.retention."))
           .collect(Collectors.toUnmodifiableSet());
 
   public LinkImage {
