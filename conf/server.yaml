@@ -534,8 +534,8 @@
 # Number of partitions compacted at the same time. [int, 1 to 64]
 #log.cleaner.threads: 1
 
-# Memory for compaction's deduplication across all threads, at 32 bytes per key; more keys need more passes. [long, 4096 to 8589934592]
-#log.cleaner.dedupe.buffer.size: 33554432
+# Memory for compaction's deduplication across all threads, at 32 bytes per key; 0 for 32 MiB plus a fifth of the heap above 256 MiB. [long, 0 to 8589934592]
+#log.cleaner.dedupe.buffer.size: 0
 
 # Interval at which compaction looks for work when there was none and no checkpoint followed. [long, ms, 1 or more]
 #log.cleaner.backoff.ms: 15000

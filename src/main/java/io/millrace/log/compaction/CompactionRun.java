@@ -124,7 +124,7 @@ final class CompactionRun {
       return counted(() -> current.advance(stepBytes));
     }
     cleaning = null;
-    written.add(current.writer().describe());
+    written.add(current.describe());
     if (!current.isChanged()) {
       return () -> {
         current.discard();

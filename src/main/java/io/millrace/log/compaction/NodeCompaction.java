@@ -14,6 +14,8 @@ import java.util.function.LongSupplier;
  */
 public final class NodeCompaction {
   private static final double NANOS_PER_SECOND = 1e9;
+  private static final long SMALL_HEAP_BYTES = 256L << 20;
+  private static final long SMALL_HEAP_MAP_BYTES = 32L << 20;
 
   private final int threads;
   private final long mapBytes;
@@ -35,7 +37,7 @@ public final class NodeCompaction {
    */
   public NodeCompaction(SettingValues broker, Metrics metrics, LongSupplier secrets) {
     this.threads = broker.get(LogSettings.LOG_CLEANER_THREADS);
-    this.mapBytes = broker.get(LogSettings.LOG_CLEANER_DEDUPE_BUFFER_SIZE) / threads;
+    this.mapBytes = mapBytes(broker, Runtime.getRuntime().maxMemory());
     this.backoffMs = broker.get(LogSettings.LOG_CLEANER_BACKOFF_MS);
     this.bytesPerSecond = broker.get(LogSettings.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND);
     this.secrets = secrets;
@@ -60,6 +62,13 @@ public final class NodeCompaction {
         "millrace.log.cleaner.uncleanable.partitions",
         "Partitions that cannot be compacted; the log says why.",
         this::uncompactable);
+  }
+
+  /** The memory for the keys of one compaction. */
+  static long mapBytes(SettingValues broker, long heapBytes) {
+    long given = broker.get(LogSettings.LOG_CLEANER_DEDUPE_BUFFER_SIZE);
+    long byHeap = SMALL_HEAP_MAP_BYTES + Math.max(0, heapBytes - SMALL_HEAP_BYTES) / 5;
+    return (given > 0 ? given : byHeap) / broker.get(LogSettings.LOG_CLEANER_THREADS);
   }
 
   synchronized boolean tryBegin() {

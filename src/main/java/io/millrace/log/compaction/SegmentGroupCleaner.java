@@ -4,6 +4,7 @@ import io.millrace.log.LogTask;
 import io.millrace.log.compaction.BatchCleaner.Verdict;
 import io.millrace.log.segment.BatchInput;
 import io.millrace.log.segment.ClosedSegment;
+import io.millrace.log.segment.CompactedSegment;
 import io.millrace.log.segment.SegmentWriter;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * offsets stay contiguous: a gap always means damage. An empty batch never spans the beginning of a
  * leader epoch.
  *
+ * <p>A single segment is only read until a batch changes, so that one without changes costs no
+ * writes. That batch then waits while those before it are copied.
+ *
  * <p>Threading: one thread at a time; blocking.
  */
 final class SegmentGroupCleaner {
@@ -28,6 +32,9 @@ final class SegmentGroupCleaner {
   private final Iterator<ClosedSegment> segments;
   private @Nullable SegmentWriter writer;
   private @Nullable BatchInput input;
+  private @Nullable FirstChange firstChange;
+  private long unchangedEndOffset;
+  private long unchangedRecords;
   private boolean complete;
   private boolean changed;
   private boolean hasGap;
@@ -35,6 +42,9 @@ final class SegmentGroupCleaner {
   private long gapLast;
   private int gapEpoch;
   private long gapNewestMs;
+
+  /** The verdict on the input's present batch, and a second input for the batches before it. */
+  private record FirstChange(Verdict verdict, BatchInput unchanged) {}
 
   SegmentGroupCleaner(
       List<ClosedSegment> group, LogTask<SegmentWriter> begin, BatchCleaner cleaner) {
@@ -67,6 +77,8 @@ final class SegmentGroupCleaner {
           break;
         }
         input = segments.next().open();
+      } else if (firstChange != null) {
+        read += copyUpTo(firstChange, current, target);
       } else if (current.next()) {
         read += current.sizeBytes();
         clean(current, target);
@@ -79,28 +91,67 @@ final class SegmentGroupCleaner {
   }
 
   private void clean(BatchInput current, SegmentWriter target) throws IOException {
+    Verdict verdict = cleaner.judge(current.buffer(), current.at(), current.isAborted());
+    changed |= isChange(verdict, current.buffer(), current.at());
+    if (changed && target.nextOffset() < unchangedEndOffset) {
+      firstChange = new FirstChange(verdict, group.get(0).open());
+    } else {
+      apply(verdict, current, target);
+    }
+  }
+
+  private boolean isChange(Verdict verdict, ByteBuffer buffer, int at) {
+    boolean isGap =
+        BatchHeader.recordCount(buffer, at) == 0 && BatchHeader.producerId(buffer, at) < 0;
+    // An empty batch of an earlier run that stays the same is not a change.
+    return verdict instanceof Verdict.Replace
+        || (verdict instanceof Verdict.Drop && (!isGap || hasGap));
+  }
+
+  /** Copies one unchanged batch, and applies the change after the last; returns the bytes read. */
+  private int copyUpTo(FirstChange change, BatchInput current, SegmentWriter target)
+      throws IOException {
+    BatchInput unchanged = change.unchanged();
+    if (!unchanged.next()) {
+      throw new IOException(group.get(0) + " ends before offset " + unchangedEndOffset);
+    }
+    int sizeBytes = unchanged.sizeBytes();
+    target.append(unchanged.buffer(), unchanged.at(), sizeBytes);
+    if (target.nextOffset() == unchangedEndOffset) {
+      unchanged.close();
+      firstChange = null;
+      apply(change.verdict(), current, target);
+    }
+    return sizeBytes;
+  }
+
+  private void apply(Verdict verdict, BatchInput current, SegmentWriter target) throws IOException {
     ByteBuffer buffer = current.buffer();
     int at = current.at();
-    Verdict verdict = cleaner.judge(buffer, at, current.isAborted());
     if (verdict instanceof Verdict.Drop) {
       drop(buffer, at, target);
       return;
     }
     closeGap(target);
     if (verdict instanceof Verdict.Replace replace) {
-      changed = true;
-      target.append(replace.batch(), 0, replace.batch().limit());
+      append(target, replace.batch(), 0, replace.batch().limit());
     } else {
-      target.append(buffer, at, current.sizeBytes());
+      append(target, buffer, at, current.sizeBytes());
+    }
+  }
+
+  private void append(SegmentWriter target, ByteBuffer buffer, int at, int sizeBytes)
+      throws IOException {
+    if (changed) {
+      target.append(buffer, at, sizeBytes);
+    } else {
+      unchangedEndOffset = BatchHeader.nextOffset(buffer, at);
+      unchangedRecords += CompactedSegment.recordsIn(buffer, at);
     }
   }
 
   private void drop(ByteBuffer buffer, int at, SegmentWriter target) throws IOException {
     int epoch = BatchHeader.leaderEpoch(buffer, at);
-    boolean isGap =
-        BatchHeader.recordCount(buffer, at) == 0 && BatchHeader.producerId(buffer, at) < 0;
-    // An empty batch of an earlier run that stays the same is not a change.
-    changed |= !isGap || hasGap;
     if (hasGap && epoch != gapEpoch) {
       closeGap(target);
     }
@@ -118,7 +169,7 @@ final class SegmentGroupCleaner {
     if (hasGap) {
       hasGap = false;
       ByteBuffer batch = BatchRewriter.inPlaceOf(gapBase, gapLast, gapEpoch, gapNewestMs);
-      target.append(batch, 0, batch.limit());
+      append(target, batch, 0, batch.limit());
     }
   }
 
@@ -129,6 +180,15 @@ final class SegmentGroupCleaner {
   /** Whether the new segment differs from the old ones. */
   boolean isChanged() {
     return changed;
+  }
+
+  /** The segment that this compaction leaves, once complete. */
+  CompactedSegment describe() {
+    ClosedSegment first = group.get(0);
+    return changed
+        ? writer().describe()
+        : new CompactedSegment(
+            first.baseOffset(), first.nextOffset(), first.sizeBytes(), unchangedRecords);
   }
 
   /** The writer of the new segment, once complete. */
@@ -147,6 +207,10 @@ final class SegmentGroupCleaner {
       current.close();
     }
     input = null;
+    if (firstChange != null) {
+      firstChange.unchanged().close();
+      firstChange = null;
+    }
     SegmentWriter written = writer;
     if (written != null) {
       written.discard();

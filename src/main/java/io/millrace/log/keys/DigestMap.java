@@ -53,6 +53,13 @@ public final class DigestMap {
     return offsetIn(find(first, second));
   }
 
+  /** A copy with more slots. */
+  public DigestMap grownTo(int newSlots) {
+    DigestMap grown = new DigestMap(newSlots);
+    forEach(grown::put);
+    return grown;
+  }
+
   void remove(long first, long second) {
     int slot = find(first, second);
     if (offsetIn(slot) != NONE) {
@@ -119,10 +126,15 @@ public final class DigestMap {
   }
 
   public int maxEntries() {
+    return maxEntries(slots);
+  }
+
+  /** The number of entries that so many slots hold. */
+  public static int maxEntries(int slots) {
     return slots - Math.max(1, slots / 4);
   }
 
-  int slots() {
+  public int slots() {
     return slots;
   }
 }

@@ -75,7 +75,8 @@ public record CompactedSegment(long baseOffset, long nextOffset, int sizeBytes, 
     return found;
   }
 
-  static int recordsIn(ByteBuffer batch, int at) {
+  /** The number of records in a batch, without markers. */
+  public static int recordsIn(ByteBuffer batch, int at) {
     return BatchHeader.isControl(batch, at) ? 0 : BatchHeader.recordCount(batch, at);
   }
 }

@@ -119,10 +119,10 @@ public final class LogSettings {
       Setting.integer("log.cleaner.threads", 1, 1, 64)
           .doc("Number of partitions compacted at the same time.");
   public static final Setting<Long> LOG_CLEANER_DEDUPE_BUFFER_SIZE =
-      Setting.longInteger("log.cleaner.dedupe.buffer.size", 33_554_432, 4_096, 8L << 30)
+      Setting.longInteger("log.cleaner.dedupe.buffer.size", 0, 0, 8L << 30)
           .doc(
               "Memory for compaction's deduplication across all threads, at 32 bytes per key;"
-                  + " more keys need more passes.");
+                  + " 0 for 32 MiB plus a fifth of the heap above 256 MiB.");
   public static final Setting<Long> LOG_CLEANER_BACKOFF_MS =
       Setting.longInteger("log.cleaner.backoff.ms", 15_000, 1, Long.MAX_VALUE)
           .doc(

@@ -6,11 +6,14 @@ import io.millrace.log.ManualTime;
 import io.millrace.log.NioDisk;
 import io.millrace.model.Metrics;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.SettingValues;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class NodeCompactionTest {
   private final ManualTime time = new ManualTime();
@@ -41,6 +44,23 @@ final class NodeCompactionTest {
 
     // then
     assertThat(hadTurn).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"128, 32", "256, 32", "1024, 185", "6144, 1209"})
+  void shouldSizeTheMapByTheHeap(long heapMib, long mapMib) {
+    assertThat(NodeCompaction.mapBytes(BrokerSettings.of(Map.of()), heapMib << 20) >> 20)
+        .isEqualTo(mapMib);
+  }
+
+  @Test
+  void shouldShareAGivenMapSizeAmongTheThreadsWhateverTheHeap() {
+    // given
+    SettingValues given =
+        BrokerSettings.of(
+            Map.of("log.cleaner.dedupe.buffer.size", "33554432", "log.cleaner.threads", "2"));
+    // when / then
+    assertThat(NodeCompaction.mapBytes(given, 8L << 30)).isEqualTo(16 << 20);
   }
 
   private Compactor shardOf(KeyedLog log) {

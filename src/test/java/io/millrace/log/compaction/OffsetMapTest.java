@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class OffsetMapTest {
@@ -59,6 +60,36 @@ final class OffsetMapTest {
     }
     // then
     assertThat(map.utilization()).isGreaterThan(0.9);
+  }
+
+  @Test
+  void shouldStaySmallForManyRecordsOfFewKeys() {
+    // given
+    OffsetMap map = mapOf(64 << 20, 1_000_000_000);
+    // when
+    for (int offset = 0; offset < 100_000; offset++) {
+      map.put(bytes("key-" + offset % 1_000), offset);
+    }
+    // then
+    assertThat(map.sizeBytes()).isLessThanOrEqualTo(1 << 20);
+  }
+
+  @Test
+  void shouldGrowToItsLimitAndKeepEveryKey() {
+    // given
+    long maxBytes = 5_000_000;
+    OffsetMap map = mapOf(maxBytes, 1_000_000_000);
+    // when
+    int keys = 0;
+    while (map.put(bytes("key-" + keys), keys)) {
+      keys++;
+    }
+    // then
+    assertThat(map.sizeBytes()).isLessThanOrEqualTo(maxBytes);
+    assertThat(maxBytes / keys).isEqualTo(32);
+    assertThat(map.utilization()).isBetween(0.95, 1.0);
+    assertThat(IntStream.range(0, keys).filter(key -> map.get(bytes("key-" + key)) != key))
+        .isEmpty();
   }
 
   private static OffsetMap mapOf(long maxBytes, long maxKeys) {
