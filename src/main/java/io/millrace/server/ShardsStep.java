@@ -6,10 +6,13 @@ import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.link.Mirrors;
+import io.millrace.log.NioDisk;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.directory.Trash;
 import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.log.retention.RetentionClock;
+import io.millrace.log.scrub.ScrubCycle;
+import io.millrace.log.scrub.ScrubPositionFile;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.model.OpenFiles;
 import io.millrace.model.TimeSource;
@@ -70,6 +73,7 @@ final class ShardsStep implements StartStep {
   private final LogOpenings openings = new LogOpenings();
   private @Nullable TypedBus bus;
   private @Nullable DirectoryLogs logs;
+  private @Nullable ScrubCycle scrubCycle;
   private @Nullable TopicMeters topicMeters;
   private @Nullable NodeKeyIndexes keyIndexes;
   private @Nullable BatchedTierCommits tierCommits;
@@ -198,6 +202,7 @@ final class ShardsStep implements StartStep {
     TierEnvironment tiers = new TierEnvironment(settings, openTier(), tierCommits);
     ReplicationEnvironment parts = replication.get();
     NodeLimits limits = new NodeLimits(settings, shards(), TimeSource.SYSTEM);
+    scrubCycle = limits.scrubCycle();
     for (int shard = 0; shard < shards(); shard++) {
       ShardEnvironment environment =
           new ShardEnvironment(
@@ -228,9 +233,9 @@ final class ShardsStep implements StartStep {
     return openings;
   }
 
-  /** Logs the summary of the recoveries; called once every log is open. */
+  /** Logs the summary of the recoveries and starts scrubbing; called once every log is open. */
   void recovered() {
-    if (logs == null) {
+    if (logs == null || scrubCycle == null) {
       throw new IllegalStateException("the logs are not open");
     }
     RecoverySummary recoveries = logs.recoveries();
@@ -238,10 +243,16 @@ final class ShardsStep implements StartStep {
     // io.millrace.log.segment.
     Level level = recoveries.hasCut() ? Level.WARN : Level.INFO;
     recoveries.line().ifPresent(line -> LOG.atLevel(level).log(line));
+    // The directory's own disk would empty the trash to make room for this file.
+    ScrubPositionFile position = new ScrubPositionFile(new NioDisk(), data.directory().path());
+    scrubCycle.start(position.read(), position::write, TimeSource.SYSTEM.monotonicNanos());
   }
 
   @Override
   public void stop() throws Exception {
+    if (scrubCycle != null) {
+      scrubCycle.stop();
+    }
     if (tierCommits != null) {
       tierCommits.close();
     }

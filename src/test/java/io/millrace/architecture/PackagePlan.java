@@ -94,7 +94,7 @@ final class PackagePlan {
           row("log.compaction", "the last record of each key")
               .importing("log", "log.keys", "log.segment", "record", "model.*"),
           row("log.scrub", "rereads cold segments to detect corruption early")
-              .importing("log", "record", "model.*"),
+              .importing("log", "log.segment", "record", "model.*"),
           row("log.journal", "the write-ahead log and its replay")
               .importing("log", "log.segment", "model.*"),
           row("log.directory", "the data directory: lock, identity, checkpoints, its partitions")

@@ -20,6 +20,7 @@ enum FileKind {
   CHECKPOINTS("checkpoints"),
   CLUSTER_PROPERTIES("cluster\\.properties", Position.ANY, Where.CLUSTER),
   NODE_ADDRESSES("nodes\\.properties", Position.ANY, Where.CLUSTER),
+  SCRUB_POSITION("scrub-position"),
   RESERVE("reserve"),
   WRITE_JOURNAL("write-journal\\.[01]"),
   WRITE_JOURNAL_STATE("write-journal\\.state"),

@@ -4,9 +4,13 @@ import static io.millrace.testing.Await.require;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.log.NioDisk;
 import io.millrace.log.directory.CheckpointFile;
 import io.millrace.log.directory.PartitionCheckpoint;
+import io.millrace.log.scrub.ScrubPosition;
+import io.millrace.log.scrub.ScrubPositionFile;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
 import io.millrace.testing.Await;
 import io.millrace.testing.Released;
 import io.millrace.testing.TestNodes;
@@ -86,6 +90,9 @@ final class Sample implements AutoCloseable {
     for (int node : nodes.ids()) {
       // A partition that the metadata does not know, for stray/.
       Released.unpack("95cca10", "one-node/orders-0/", nodes.data(node).resolve("orders-0"));
+      // These logs are too small for the scrubber to save a position.
+      new ScrubPositionFile(new NioDisk(), nodes.data(node))
+          .write(new ScrubPosition(new PartitionId(new TopicId(1, 1), 0), 1, 2));
     }
     start(nodes.ids(), true);
     workload.write(8);

@@ -495,6 +495,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         new NodeCompaction(settings, Metrics.NONE, world.random()::nextLong);
     NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy();
     NodeLimits ofNode = new NodeLimits(settings, admissions.size(), node);
+    ofNode.scrubCycle().start(Optional.empty(), position -> {}, node.monotonicNanos());
     for (int shard = 0; shard < admissions.size(); shard++) {
       deploy(
               new LogVerticle(

@@ -6,7 +6,6 @@ import io.millrace.log.ReadOutcome;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -14,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The background check of one shard's logs: reads all durable data that is not hot and verifies its
- * CRCs, one log after the other in an endless cycle, at a bounded rate. A damaged log, which its
- * own reads detect and report, is not checked again.
+ * CRCs, whenever the node's {@link ScrubCycle} reaches one of them, at a bounded rate. A damaged
+ * log, which its own reads detect and report, is not checked again.
  *
  * <p>At most one piece is being checked at a time: {@link #next} returns it, {@link #checked} or
  * {@link #failed} receives the result.
@@ -28,31 +27,23 @@ public final class Scrubber {
   private long bytesPerSecond;
   private final int pieceBytes;
   private final Map<PartitionId, PartitionLog> logs = new HashMap<>();
-  private final ArrayDeque<PartitionId> turns = new ArrayDeque<>();
-  private long nextOffset;
-
-  /** The end of the present log when its turn began, so that a growing log does not keep it. */
-  private long turnEndOffset;
-
-  private int passedLogs;
-  private long notBeforeNanos;
-  private @Nullable Piece out;
+  private final ScrubCycle cycle;
+  private @Nullable ScrubPosition out;
 
   /**
    * @param bytesPerSecond log.scrub.bytes.per.second; 0 for never
    * @param pieceBytes log.read.step.bytes, the most that one task reads beyond a single batch
-   * @param nowNanos monotonic
    */
-  public Scrubber(long bytesPerSecond, int pieceBytes, long nowNanos) {
+  public Scrubber(long bytesPerSecond, int pieceBytes, ScrubCycle cycle) {
     this.bytesPerSecond = bytesPerSecond;
     this.pieceBytes = pieceBytes;
-    this.notBeforeNanos = nowNanos;
+    this.cycle = cycle;
   }
 
   /** Changes the rate; the next piece does not wait for the old one. */
   public void setRate(long newBytesPerSecond, long nowNanos) {
     bytesPerSecond = newBytesPerSecond;
-    notBeforeNanos = nowNanos;
+    cycle.pauseUntil(nowNanos);
   }
 
   /** A piece of a log that is being checked. */
@@ -61,50 +52,58 @@ public final class Scrubber {
   /** Adds a log to the cycle. */
   public void add(PartitionId partition, PartitionLog log) {
     if (logs.put(partition, log) == null) {
-      turns.addLast(partition);
+      cycle.add(partition);
     }
   }
 
   /** Removes a log that is closed or deleted from the cycle. */
   public void remove(PartitionId partition) {
     if (logs.remove(partition) != null) {
-      if (partition.equals(turns.peekFirst())) {
-        nextOffset = 0;
-      }
-      turns.remove(partition);
+      cycle.remove(partition);
     }
   }
 
   /**
-   * The next piece to check; empty while one is being checked, the rate limit is reached, or no
-   * data is cold. Visits each log at most once.
+   * The next piece to check; empty while one is being checked, the rate limit is reached, no data
+   * is cold, or a log of another shard has the turn.
    *
    * @param nowNanos monotonic
    */
   public Optional<Piece> next(long nowNanos) {
-    if (out != null || logs.isEmpty() || bytesPerSecond == 0 || nowNanos - notBeforeNanos < 0) {
-      return Optional.empty();
-    }
-    // One more visit than there are logs: the first one may have reached its end, and begins again.
-    for (int looked = 0; looked <= logs.size(); looked++) {
-      PartitionId partition = turns.getFirst();
-      PartitionLog log = logs.get(partition);
-      if (log != null && nextOffset == 0) {
-        turnEndOffset = log.durableEndOffset();
+    while (out == null && bytesPerSecond > 0) {
+      ScrubPosition due = cycle.due(nowNanos).orElse(null);
+      PartitionLog log = due == null ? null : logs.get(due.partition());
+      if (due == null || log == null) {
+        break;
       }
-      Optional<LogTask<ReadOutcome>> cold =
-          log == null ? Optional.empty() : coldAt(log, Math.max(nextOffset, log.startOffset()));
+      ScrubPosition position =
+          new ScrubPosition(
+              due.partition(),
+              Math.max(due.offset(), log.startOffset()),
+              Math.min(due.endOffset(), log.durableEndOffset()));
+      Optional<LogTask<ReadOutcome>> cold = coldAt(log, position);
       if (cold.isPresent()) {
-        out = new Piece(partition, cold.get());
-        return Optional.of(out);
+        return Optional.of(begin(position, cold.get()));
       }
-      moveOn();
+      cycle.pass(due.partition(), nowNanos);
     }
     return Optional.empty();
   }
 
-  private Optional<LogTask<ReadOutcome>> coldAt(PartitionLog log, long offset) {
-    if (log.damage().isPresent() || offset >= Math.min(turnEndOffset, log.durableEndOffset())) {
+  private Piece begin(ScrubPosition position, LogTask<ReadOutcome> read) {
+    out = position;
+    Runnable saving = cycle.saving(position);
+    return new Piece(
+        position.partition(),
+        () -> {
+          saving.run();
+          return read.run();
+        });
+  }
+
+  private Optional<LogTask<ReadOutcome>> coldAt(PartitionLog log, ScrubPosition position) {
+    long offset = position.offset();
+    if (log.damage().isPresent() || offset >= position.endOffset()) {
       return Optional.empty();
     }
     ReadOutcome outcome = log.read(offset, pieceBytes, log.durableEndOffset());
@@ -124,20 +123,20 @@ public final class Scrubber {
    * @return the damage, if there is any
    */
   public Optional<String> checked(ReadOutcome outcome, long nowNanos) {
-    PartitionId partition = endPiece();
+    ScrubPosition piece = endPiece(nowNanos);
+    PartitionId partition = piece.partition();
     if (outcome instanceof ReadOutcome.Damaged damaged) {
       remove(partition);
       return Optional.of(damaged.reason());
     }
-    boolean stillItsTurn = partition.equals(turns.peekFirst());
     if (outcome instanceof ReadOutcome.Batches batches) {
-      charge(batches.slice().sizeBytes(), nowNanos);
-      if (stillItsTurn) {
-        nextOffset = batches.slice().nextOffset();
-      }
+      int sizeBytes = batches.slice().sizeBytes();
+      charge(Math.max(pieceBytes, sizeBytes), nowNanos);
+      cycle.advance(
+          new ScrubPosition(partition, batches.slice().nextOffset(), piece.endOffset()), sizeBytes);
       batches.slice().release();
-    } else if (stillItsTurn) {
-      moveOn();
+    } else {
+      cycle.pass(partition, nowNanos);
     }
     return Optional.empty();
   }
@@ -148,46 +147,28 @@ public final class Scrubber {
    *
    * @return the failure, if there is any
    */
-  public Optional<String> failed(IOException cause) {
-    PartitionId partition = endPiece();
+  public Optional<String> failed(IOException cause, long nowNanos) {
+    PartitionId partition = endPiece(nowNanos).partition();
     if (cause instanceof NoSuchFileException) {
       return Optional.empty();
     }
+    cycle.pass(partition, nowNanos);
     remove(partition);
     return Optional.of("reading " + partition + " failed: " + cause.getMessage());
   }
 
-  private PartitionId endPiece() {
-    Piece piece = out;
+  private ScrubPosition endPiece(long nowNanos) {
+    ScrubPosition piece = out;
     if (piece == null) {
       throw new IllegalStateException("no piece is being checked");
     }
     out = null;
-    return piece.partition();
+    charge(pieceBytes, nowNanos);
+    return piece;
   }
 
   private void charge(int sizeBytes, long nowNanos) {
     double seconds = (double) sizeBytes / Math.max(1, bytesPerSecond);
-    notBeforeNanos = nowNanos + (long) (seconds * NANOS_PER_SECOND);
-  }
-
-  /** The monotonic time until which the last piece has used up the rate. */
-  public long notBeforeNanos() {
-    return notBeforeNanos;
-  }
-
-  /** Whether it has gone through all its logs since this last returned true. */
-  public boolean endsCycle() {
-    boolean isOver = passedLogs >= logs.size();
-    if (isOver) {
-      passedLogs = 0;
-    }
-    return isOver;
-  }
-
-  private void moveOn() {
-    passedLogs++;
-    nextOffset = 0;
-    turns.addLast(turns.removeFirst());
+    cycle.pauseUntil(nowNanos + (long) (seconds * NANOS_PER_SECOND));
   }
 }

@@ -1,6 +1,6 @@
 package io.millrace.verticle.shard;
 
-import io.millrace.log.scrub.ScrubTurns;
+import io.millrace.log.scrub.ScrubCycle;
 import io.millrace.model.ByteRateLimit;
 import io.millrace.model.OpenFiles;
 import io.millrace.model.TimeSource;
@@ -18,7 +18,7 @@ public final class NodeLimits {
   private final ByteRateLimit moveThrottle;
   private final FetchWindows fetchWindows;
   private final AppendFiles appendFiles;
-  private final ScrubTurns scrubTurns;
+  private final ScrubCycle scrubCycle = new ScrubCycle();
   private final AtomicInteger jointFlushes = new AtomicInteger();
   private final Map<Tasks.Pool, AtomicInteger> waitingReads =
       Map.of(Tasks.Pool.READ, new AtomicInteger(), Tasks.Pool.DOWNLOAD, new AtomicInteger());
@@ -30,7 +30,6 @@ public final class NodeLimits {
             broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC), nowNanos);
     this.fetchWindows = new FetchWindows(broker, nowNanos);
     this.appendFiles = new AppendFiles(OpenFiles.ofProcess().forAppending(), shards);
-    this.scrubTurns = new ScrubTurns(nowNanos);
   }
 
   /** The rate at which partitions are copied that are being added to the node. */
@@ -51,8 +50,9 @@ public final class NodeLimits {
     return jointFlushes;
   }
 
-  ScrubTurns scrubTurns() {
-    return scrubTurns;
+  /** The cycle of the scrubbers, which read nothing until it is started. */
+  public ScrubCycle scrubCycle() {
+    return scrubCycle;
   }
 
   /** The number of unfinished tasks in each pool to which {@code log.read.queue.max} applies. */

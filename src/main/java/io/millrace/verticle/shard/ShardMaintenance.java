@@ -4,7 +4,6 @@ import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.TransientDiskException;
-import io.millrace.log.scrub.ScrubTurns;
 import io.millrace.log.scrub.Scrubber;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
@@ -34,20 +33,14 @@ import org.slf4j.LoggerFactory;
 final class ShardMaintenance implements ShardListener {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShardMaintenance.class);
 
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
-
   // Operators suspend retention with a longer interval, which a full disk must not override.
   private static final long MAX_HURRIED_INTERVAL_MS = 3_600_000;
-
-  // The scrubber pauses for so long if all records are still hot.
-  private static final long SCRUB_IDLE_NANOS = 10_000_000_000L;
 
   private final Tasks tasks;
   private final PartitionLogs logs;
   private final TimeSource time;
   private final FlushScheduler flushes;
   private final Scrubber scrubber;
-  private final ScrubTurns scrubTurns;
   private final CompactionScheduler compaction;
   private final RepairEnds repairs;
   private final long checkpointNanos;
@@ -68,8 +61,6 @@ final class ShardMaintenance implements ShardListener {
   private long lastRetentionNanos;
   private boolean maintainingTrash;
   private boolean trashFails;
-  private boolean scrubbing;
-  private long nextScrubNanos;
 
   ShardMaintenance(ShardEnvironment environment, Tasks tasks, FlushScheduler flushes) {
     SettingValues settings = environment.settings();
@@ -83,11 +74,9 @@ final class ShardMaintenance implements ShardListener {
     this.broker = settings;
     this.lastCheckpointNanos = time.monotonicNanos();
     this.lastRetentionNanos = lastCheckpointNanos;
-    this.nextScrubNanos = lastCheckpointNanos;
     long bytesPerSecond = settings.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND);
     int stepBytes = settings.get(LogSettings.LOG_READ_STEP_BYTES);
-    this.scrubber = new Scrubber(bytesPerSecond, stepBytes, lastCheckpointNanos);
-    this.scrubTurns = environment.limits().scrubTurns();
+    this.scrubber = new Scrubber(bytesPerSecond, stepBytes, environment.limits().scrubCycle());
     this.compaction =
         new CompactionScheduler(environment.compaction(), tasks, time, this::checkpointedEnd);
   }
@@ -105,22 +94,13 @@ final class ShardMaintenance implements ShardListener {
   public void onSettings(SettingValues next) {
     long scrubRate = next.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND);
     if (scrubRate != broker.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND)) {
-      nextScrubNanos = time.monotonicNanos();
-      scrubber.setRate(scrubRate, nextScrubNanos);
-      scrubTurns.pauseUntil(nextScrubNanos);
+      scrubber.setRate(scrubRate, time.monotonicNanos());
     }
     long cleanerRate = next.get(LogSettings.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND);
     if (cleanerRate != broker.get(LogSettings.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND)) {
       compaction.setRate(cleanerRate);
     }
     broker = next;
-  }
-
-  /** The duration of one step at the scrubber's rate; it has no work before that is over. */
-  private long scrubStepNanos() {
-    return broker.get(LogSettings.LOG_READ_STEP_BYTES)
-        * NANOS_PER_SECOND
-        / Math.max(1, broker.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND));
   }
 
   /** Converts a setting to nanoseconds; it may be {@link Long#MAX_VALUE}. */
@@ -359,42 +339,21 @@ final class ShardMaintenance implements ShardListener {
       checkpoint(); // Only its checkpoint shows that a log's directory is missing.
     }
     compaction.run();
-    scrub();
+    scrubber.next(time.monotonicNanos()).ifPresent(this::scrub);
   }
 
-  private void scrub() {
-    long now = time.monotonicNanos();
-    if (scrubbing || now - nextScrubNanos < 0 || !scrubTurns.mayRead(scrubber, now)) {
-      return;
-    }
-    Scrubber.Piece piece = scrubber.next(now).orElse(null);
-    if (piece == null) {
-      scrubTurns.leave(scrubber);
-      nextScrubNanos = now + SCRUB_IDLE_NANOS;
-      return;
-    }
-    scrubbing = true;
+  private void scrub(Scrubber.Piece piece) {
     tasks.run(
         Tasks.Pool.READ,
         piece.task(),
         (ReadOutcome outcome) -> {
           scrubber.checked(outcome, time.monotonicNanos());
-          scrubbed(piece);
+          checkHealth(piece.partition());
         },
         failure -> {
-          scrubber.failed(failure);
-          scrubbed(piece);
+          scrubber.failed(failure, time.monotonicNanos());
+          checkHealth(piece.partition());
         });
-  }
-
-  private void scrubbed(Scrubber.Piece piece) {
-    scrubbing = false;
-    long now = time.monotonicNanos();
-    scrubTurns.pauseUntil(now + Math.max(scrubStepNanos(), scrubber.notBeforeNanos() - now));
-    if (scrubber.endsCycle()) {
-      scrubTurns.leave(scrubber);
-    }
-    checkHealth(piece.partition());
   }
 
   private void checkHealth(PartitionId id) {

@@ -3,6 +3,7 @@ package io.millrace.log.scrub;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.NioDisk;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
 import io.millrace.model.PartitionId;
@@ -10,20 +11,33 @@ import io.millrace.model.TopicId;
 import io.millrace.record.RecordSlice;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class ScrubberTest {
   private static final int PIECE_BYTES = 100;
   private static final long SECOND = 1_000_000_000L;
 
-  private final Scrubber scrubber = new Scrubber(1_000, PIECE_BYTES, 0);
+  @TempDir Path directory;
+  private ScrubCycle cycle = new ScrubCycle();
+  private Scrubber scrubber = new Scrubber(1_000, PIECE_BYTES, cycle);
   private final List<Object> released = new ArrayList<>();
   private final List<String> found = new ArrayList<>();
   private long now;
+
+  @BeforeEach
+  void startCycle() {
+    ScrubPositionFile file = new ScrubPositionFile(new NioDisk(), directory);
+    cycle.start(file.read(), file::write, now);
+  }
 
   @Test
   void shouldCheckEverythingColdOfEveryLogInTurn() throws IOException {
@@ -54,7 +68,7 @@ final class ScrubberTest {
   @Test
   void shouldHandOutNothingWhenItIsOffOrNothingIsCold() {
     // given
-    Scrubber off = new Scrubber(0, PIECE_BYTES, 0);
+    Scrubber off = new Scrubber(0, PIECE_BYTES, cycle);
     off.add(id(1), new FakeLog(30, 100).asLog());
     FakeLog hot = new FakeLog(30, 100);
     hot.hotFrom = 0;
@@ -86,13 +100,13 @@ final class ScrubberTest {
     scrubber.add(id(1), log.asLog());
     // when
     scrubber.next(0).orElseThrow();
-    Optional<String> deleted = scrubber.failed(new NoSuchFileException("0.log"));
-    scrubber.next(0).orElseThrow();
-    Optional<String> failed = scrubber.failed(new IOException("Input/output error"));
+    Optional<String> deleted = scrubber.failed(new NoSuchFileException("0.log"), 0);
+    scrubber.next(SECOND).orElseThrow();
+    Optional<String> failed = scrubber.failed(new IOException("Input/output error"), SECOND);
     // then
     assertThat(deleted).isEmpty();
     assertThat(failed).get().asString().contains("Input/output error");
-    assertThat(scrubber.next(0)).isEmpty();
+    assertThat(scrubber.next(60 * SECOND)).isEmpty();
   }
 
   @Test
@@ -107,7 +121,7 @@ final class ScrubberTest {
     scrubber.checked(piece.task().run(), now);
     // then
     assertThat(check(2)).containsExactly("2@0", "2@10");
-    assertThatThrownBy(() -> scrubber.failed(new IOException()))
+    assertThatThrownBy(() -> scrubber.failed(new IOException(), now))
         .isInstanceOf(IllegalStateException.class);
   }
 
@@ -134,6 +148,81 @@ final class ScrubberTest {
 
     // then
     assertThat(check(2)).containsExactly("1@10", "2@0");
+  }
+
+  @Test
+  void shouldResumeAfterAKillInWhateverOrderTheLogsOpen() throws IOException {
+    // given
+    restartWith(30, 1, 2, 3);
+    assertThat(check(5)).endsWith("2@10");
+    // when
+    restartWith(1_000, 3, 1, 2);
+    // then
+    assertThat(check(3)).containsExactly("2@10", "2@20", "3@0");
+  }
+
+  @Test
+  void shouldResumeWithTheNextLogIfItsOwnIsGoneOrShorter() throws IOException {
+    // given
+    restartWith(30, 1, 2, 3);
+    check(5);
+    // when / then
+    restartWith(30, 1, 3);
+    assertThat(check(1)).containsExactly("3@0");
+    restartWith(10, 1, 2, 3);
+    assertThat(check(1)).containsExactly("3@0");
+  }
+
+  @Test
+  void shouldBeginAgainIfAnyByteOfThePositionIsCorruptOrMissing() throws IOException {
+    // given
+    restartWith(30, 1, 2);
+    check(5);
+    Path file = directory.resolve(ScrubPositionFile.NAME);
+    byte[] intact = Files.readAllBytes(file);
+    for (int at = 0; at < intact.length; at++) {
+      byte[] flipped = intact.clone();
+      flipped[at] = (byte) ~flipped[at];
+      for (byte[] corrupt : List.of(flipped, Arrays.copyOf(intact, at))) {
+        // when
+        Files.write(file, corrupt);
+        restartWith(30, 1, 2);
+        // then
+        assertThat(check(1)).containsExactly("1@0");
+      }
+    }
+  }
+
+  @Test
+  void shouldScrubAlthoughThePositionCannotBeSaved() throws IOException {
+    // given
+    Files.createDirectory(directory.resolve(ScrubPositionFile.NAME));
+    // when
+    restartWith(20, 1, 2);
+    // then
+    assertThat(check(3)).containsExactly("1@0", "1@10", "2@0");
+  }
+
+  @Test
+  void shouldReadNothingWhileTheNodeClosesItsLogs() {
+    // given
+    restartWith(30, 1, 2);
+    // when
+    cycle.stop();
+    scrubber.remove(id(1));
+    // then
+    assertThat(scrubber.next(SECOND)).isEmpty();
+  }
+
+  /** Opens logs whose batches are so large that each position is saved. */
+  private void restartWith(long endOffset, int... partitions) {
+    cycle = new ScrubCycle();
+    scrubber = new Scrubber(ScrubCycle.SAVE_BYTES, PIECE_BYTES, cycle);
+    for (int partition : partitions) {
+      scrubber.add(id(partition), new FakeLog(endOffset, ScrubCycle.SAVE_BYTES).asLog());
+      assertThat(scrubber.next(now)).as("while logs are being opened").isEmpty();
+    }
+    startCycle();
   }
 
   private List<String> check(int pieces) throws IOException {

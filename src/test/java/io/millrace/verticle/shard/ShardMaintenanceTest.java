@@ -90,6 +90,10 @@ class ShardMaintenanceTest {
             NoQueues.environment(),
             NoTiers.environment(),
             new NodeLimits(BrokerSettings.of(Map.of()), 1, time));
+    environment
+        .limits()
+        .scrubCycle()
+        .start(Optional.empty(), position -> {}, time.monotonicNanos());
     upkeep =
         new ShardMaintenance(
             environment,
@@ -290,7 +294,7 @@ class ShardMaintenanceTest {
     // given
     Map<ShardMaintenance, Integer> pieces = new LinkedHashMap<>();
     for (int shard = 0; shard < 8; shard++) {
-      pieces.put(shardWithColdRecords(), 0);
+      pieces.put(shardWithColdRecords(shard), 0);
     }
 
     // when
@@ -312,9 +316,9 @@ class ShardMaintenanceTest {
         .isEqualTo(40);
   }
 
-  private ShardMaintenance shardWithColdRecords() throws IOException {
+  private ShardMaintenance shardWithColdRecords(int number) throws IOException {
     InMemoryLog records = new InMemoryLog();
-    hosted = hosted(records);
+    hosted = hosted(records, number);
     append();
     hosted.partition().onFlushed(hosted.partition().beginFlush(TailSink.NONE).run());
     records.setCold(true);
@@ -340,11 +344,15 @@ class ShardMaintenanceTest {
   }
 
   private HostedPartition hosted(InMemoryLog records) {
+    return hosted(records, 0);
+  }
+
+  private HostedPartition hosted(InMemoryLog records, int number) {
     TopicName topic = new TopicName("flights");
     Partition partition =
         new Partition(
-            new PartitionId(new TopicId(1, 2), 0),
-            new TopicPartition(topic, 0),
+            new PartitionId(new TopicId(1, 2), number),
+            new TopicPartition(topic, number),
             PartitionEnvironment.alone(SELF, time, 100),
             new PartitionLogs.OpenedLog(records, 0),
             TopicSettings.of(Map.of()));

@@ -133,6 +133,10 @@ final class ShardPair implements AutoCloseable {
             NoQueues.environment(),
             NoTiers.environment(),
             new NodeLimits(settings, shards, time));
+    environment
+        .limits()
+        .scrubCycle()
+        .start(Optional.empty(), position -> {}, time.monotonicNanos());
     return new Shard(
         environment,
         new Outbox((to, batch) -> batch.replies().forEach(this::sendReply)),

@@ -136,6 +136,10 @@ final class ShardStorageTest {
             NoQueues.environment(),
             NoTiers.environment(),
             new NodeLimits(settings, 1, time));
+    environment
+        .limits()
+        .scrubCycle()
+        .start(Optional.empty(), position -> {}, time.monotonicNanos());
     flushes = new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1), tasks, null);
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     replies = new FollowerReplyHandler(logs, flushes, upkeep);
