@@ -381,7 +381,7 @@ public final class Producer {
                               + " ms")));
       // A timer would keep the closed producer, and what it refers to, until it is due.
       closed.future().onComplete(done -> over.cancel());
-      flush().onComplete(flushed -> end(null));
+      flush().eventually(sender::awaitReceipt).onComplete(flushed -> end(null));
     }
     return closed.future();
   }

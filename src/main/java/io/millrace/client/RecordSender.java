@@ -5,9 +5,13 @@ import io.millrace.model.Acks;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
+import io.millrace.protocol.stream.message.GetMetadata;
+import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.protocol.stream.message.Welcome;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -193,6 +197,23 @@ final class RecordSender implements Connection.Listener {
     Reply reply = settings.acks() == Acks.NONE ? null : new BatchReply(from, batch);
     return connection.produce(
         from.queue().topic(), batch.partition(), settings.acks().wireValue(), batch.bytes(), reply);
+  }
+
+  /**
+   * Completes once the broker has read the batches without acks, which a close would discard, or
+   * the connection is lost. It reads in order, so any reply to a later request shows that.
+   */
+  Future<Void> awaitReceipt() {
+    if (settings.acks() != Acks.NONE || senders.isEmpty() || !connection.isReady()) {
+      return Future.succeededFuture();
+    }
+    Promise<Void> read = Promise.promise();
+    String topic = senders.keySet().iterator().next().topic();
+    connection.request(
+        id -> new GetMetadata(id, List.of(topic)),
+        Integer.MAX_VALUE,
+        Reply.of(MetadataReply.class, reply -> read.complete(), failure -> read.complete()));
+    return read.future();
   }
 
   /** Ignores the reply to a batch, if it was sent and one comes. */

@@ -9,6 +9,7 @@ import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.ShellCommand;
 import io.millrace.model.TimeSource;
+import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
@@ -46,6 +47,7 @@ public final class Refusals {
   private static final String HTTP = "send an HTTP request";
   private static final String LIMIT = "exceed a limit";
   private static final String NEW_ID = "take a transactional id";
+  private static final String SILENT = "write without acks";
   private static final String READ_ONLY = "write to a read-only topic";
 
   /** Clients can name themselves as they like. */
@@ -146,6 +148,28 @@ public final class Refusals {
       addAndLog(
           new Refusal(Kind.RECORDS_REFUSED, clientId, address, what, Resource.topic(topic)),
           reason);
+    }
+  }
+
+  /**
+   * Records with {@code acks=0} were refused. Their producer does not resend them, so every error
+   * counts.
+   *
+   * @param topic as the client named it; empty if it gave an unknown id
+   */
+  public void onDropped(String clientId, String address, String topic, String reason) {
+    String name = printable(topic.substring(0, Math.min(TopicName.MAX_LENGTH, topic.length())));
+    Resource resource = Resource.topic(name.isEmpty() ? "?" : name);
+    Refusal refusal = new Refusal(Kind.RECORDS_REFUSED, clientId, address, SILENT, resource);
+    String cause = reason.substring(0, Math.min(MAX_REASON, reason.length()));
+    add(refusal, cause);
+    if (isDueForLog(refusal)) {
+      LOG.warn(
+          "dropped records that were sent with acks=0: client={} address={} topic={} cause={}",
+          printable(refusal.client()),
+          refusal.address(),
+          resource.name(),
+          printable(cause));
     }
   }
 
@@ -319,6 +343,13 @@ public final class Refusals {
 
   private static Wording ofRecords(String client, Refusal refusal, String reason) {
     String topic = refusal.resource().name();
+    if (refusal.what().equals(SILENT)) {
+      return new Wording(
+          "Topic %s drops records that client %s sends with acks=0.".formatted(topic, client),
+          sentence(reason),
+          "Fix the cause, and send the records again. With acks=1 or acks=all, the producer sees such errors and can retry.",
+          ShellCommand.of("millrace topic describe", topic));
+    }
     return new Wording(
         "Topic %s rejects records from client %s.".formatted(topic, client),
         sentence(reason),

@@ -1,5 +1,6 @@
 package io.millrace.endpoint;
 
+import io.millrace.bus.Admission;
 import io.millrace.bus.MemoryBudget;
 import io.millrace.model.Metrics;
 import io.millrace.model.config.RequestSizes;
@@ -13,15 +14,19 @@ import io.netty.util.internal.PlatformDependent;
  *
  * @param incoming for requests, from their arrival until they are released
  * @param outgoing for responses, until the kernel has taken them
+ * @param disconnected for the unread requests of closed connections; half as much as {@code
+ *     incoming}
  */
-public record ConnectionMemory(MemoryBudget incoming, OutgoingMemory outgoing) {
+public record ConnectionMemory(
+    MemoryBudget incoming, OutgoingMemory outgoing, Admission disconnected) {
   private static final long MIN_BYTES = 32L << 20;
 
   /** The budgets from the settings; each defaults to a quarter of direct memory. */
   public static ConnectionMemory of(SettingValues settings) {
     return new ConnectionMemory(
         new MemoryBudget(bytes(settings, ServerSettings.REQUEST_MEMORY_BYTES)),
-        new OutgoingMemory(bytes(settings, ServerSettings.RESPONSE_MEMORY_BYTES)));
+        new OutgoingMemory(bytes(settings, ServerSettings.RESPONSE_MEMORY_BYTES)),
+        new Admission(Integer.MAX_VALUE, bytes(settings, ServerSettings.REQUEST_MEMORY_BYTES) / 2));
   }
 
   /** The largest request on Kafka's port. */

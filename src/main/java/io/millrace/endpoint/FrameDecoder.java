@@ -42,6 +42,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
   private int lengthSoFar;
   private boolean broken;
   private boolean progress;
+  private @Nullable Remainder remainder;
+  private Runnable whenInactive = this::giveUp;
+
+  /** The receiver of the frames that outlive the channel and its pipeline. */
+  private record Remainder(Consumer<ByteBuf> frames, Runnable whenDone) {}
 
   FrameDecoder(
       FrameSocket socket,
@@ -61,7 +66,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
         () -> {
           // Whole frames may have been waiting for this memory only.
           cut(context);
-          context.fireChannelReadComplete();
+          if (!socket.isDisconnected()) {
+            context.fireChannelReadComplete();
+          }
         });
   }
 
@@ -104,6 +111,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
     if (broken) {
       received.release();
     }
+    if (remainder != null && unreadBytes() == 0) {
+      giveUp();
+    }
   }
 
   /** Returns false if nothing more can be done now. */
@@ -142,7 +152,12 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
     frame = null;
     length = NO_LENGTH;
     memory.restartClock();
-    context.fireChannelRead(memory.end(context.alloc(), whole));
+    ByteBuf reserved = memory.end(context.alloc(), whole);
+    if (remainder == null) {
+      context.fireChannelRead(reserved);
+    } else {
+      remainder.frames().accept(reserved);
+    }
     return true;
   }
 
@@ -212,18 +227,41 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
     return memory.begin(frameBytes);
   }
 
+  /**
+   * Sets the action for the end of the channel, which must call {@link #drain} or {@link #giveUp}.
+   */
+  void onInactive(Runnable action) {
+    whenInactive = action;
+  }
+
+  /** The received bytes that may still become frames. */
+  long unreadBytes() {
+    ByteBuf begun = frame;
+    boolean isWhole = begun != null && begun.writerIndex() == length;
+    return broken || !socket.isServed() ? 0 : received.sizeBytes() + (isWhole ? length : 0);
+  }
+
+  /** Passes on the remaining frames of a closed channel, as fast as their handler reads. */
+  void drain(Consumer<ByteBuf> frames, Runnable whenDone) {
+    remainder = new Remainder(frames, whenDone);
+  }
+
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
-    giveUp();
+    if (remainder == null) {
+      giveUp();
+    }
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    giveUp();
+    socket.setDisconnected();
+    whenInactive.run();
     context.fireChannelInactive();
   }
 
-  private void giveUp() {
+  /** Discards what has not been passed on. */
+  void giveUp() {
     broken = true;
     received.release();
     ByteBuf begun = frame;
@@ -232,5 +270,10 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
       begun.release();
     }
     memory.close();
+    Remainder ended = remainder;
+    remainder = null;
+    if (ended != null) {
+      ended.whenDone().run();
+    }
   }
 }

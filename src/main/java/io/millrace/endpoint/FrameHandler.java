@@ -20,6 +20,12 @@ public interface FrameHandler {
   /** The socket is writable again: {@link FrameSocket#isWritable}. */
   void onWritable();
 
+  /**
+   * Nothing can be sent any more. The frames that had arrived while reading was paused may still
+   * follow, since a producer without acks closes as soon as it has sent its records.
+   */
+  void onDisconnected();
+
   /** The connection was closed, by either side; always the last call. */
   void onClosed();
 

@@ -1,5 +1,6 @@
 package io.millrace.endpoint;
 
+import io.millrace.bus.Admission;
 import io.millrace.bus.Ticks;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
@@ -13,6 +14,9 @@ import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,7 @@ public abstract class FrameListener extends ListenerVerticle {
   private final NetServerOptions options;
   private final IncomingRequests incomingRequests;
   private final Metrics.Counter refused;
+  private final Set<FrameDecoder> draining = new HashSet<>();
   private final AtomicInteger open = new AtomicInteger();
   private Metrics.@Nullable Registration openGauge;
   private @Nullable NetServer server;
@@ -153,15 +158,47 @@ public abstract class FrameListener extends ListenerVerticle {
     if (slot != null) {
       socket.onKnown(slot::setKnown);
     }
-    connection.closeHandler(
-        closed -> {
+    Runnable end =
+        () -> {
           open.decrementAndGet();
           incomingRequests.remove(decoder);
           handler.onClosed();
           if (slot != null) {
             slot.close();
           }
-        });
+        };
+    Runnable drain = () -> drain(decoder, handler, peer, end);
+    decoder.onInactive(() -> ((ContextInternal) context).dispatch(drain));
+  }
+
+  /**
+   * Ends a closed connection once its handler has had all frames. When the peer closes, Netty's
+   * epoll transport reads all that the socket holds, even while reading is paused.
+   */
+  private void drain(FrameDecoder decoder, FrameHandler handler, String peer, Runnable end) {
+    handler.onDisconnected();
+    long sizeBytes = decoder.unreadBytes();
+    Admission memory = services.memory().disconnected();
+    if (sizeBytes > 0 && memory.tryTake(sizeBytes)) {
+      ContextInternal own = (ContextInternal) context;
+      draining.add(decoder);
+      decoder.drain(
+          frame -> own.dispatch(frame, handler::onFrame),
+          () -> {
+            draining.remove(decoder);
+            memory.release(sizeBytes);
+            own.dispatch(end);
+          });
+      return;
+    }
+    if (sizeBytes > 0) {
+      onRefused(
+          peer,
+          "%s bytes of its requests are dropped: it has disconnected, and closed connections have left too many unread (request.memory.bytes)"
+              .formatted(sizeBytes));
+    }
+    decoder.giveUp();
+    end.run();
   }
 
   /**
@@ -210,6 +247,7 @@ public abstract class FrameListener extends ListenerVerticle {
             services.settings().get(ServerSettings.SHUTDOWN_TIMEOUT_MS), TimeUnit.MILLISECONDS)
         .eventually(
             () -> {
+              List.copyOf(draining).forEach(FrameDecoder::giveUp);
               release();
               vertx.cancelTimer(timer);
               if (openGauge != null) {

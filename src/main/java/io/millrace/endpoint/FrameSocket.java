@@ -52,6 +52,7 @@ public final class FrameSocket {
   private boolean memoryGranted = true;
   private boolean closing;
   private boolean known;
+  private boolean disconnected;
   private Runnable whenReadable = () -> {};
   private Runnable whenKnown = () -> {};
   private Consumer<Boolean> whenHeldUp = heldUp -> {};
@@ -223,12 +224,31 @@ public final class FrameSocket {
   }
 
   private void updateReading() {
+    if (disconnected) {
+      channel.executor().execute(whenReadable);
+      return;
+    }
     boolean open = mayRead();
     boolean before = channel.channel().config().isAutoRead();
     channel.channel().config().setAutoRead(open);
     if (open && !before) {
       channel.executor().execute(whenReadable);
     }
+  }
+
+  void setDisconnected() {
+    disconnected = true;
+    updateReading();
+  }
+
+  /** Whether the channel is closed; {@link #setReading} then paces the frames that are left. */
+  public boolean isDisconnected() {
+    return disconnected;
+  }
+
+  /** Whether the client is known, and the server has not closed the connection. */
+  boolean isServed() {
+    return known && !closing;
   }
 
   /** Whether received bytes may be decoded now. */
@@ -284,6 +304,9 @@ public final class FrameSocket {
     }
     closing = true;
     updateReading();
+    if (disconnected) {
+      return;
+    }
     send(LAST);
     // A peer that does not read would keep the socket open for ever.
     ScheduledFuture<?> timer =

@@ -25,6 +25,10 @@ final class ReceivedBytes {
     return buffers.isEmpty();
   }
 
+  long sizeBytes() {
+    return buffers.stream().mapToLong(ByteBuf::readableBytes).sum();
+  }
+
   /** The next byte, 0 to 255; there must be one. */
   int readByte() {
     int next = buffers.element().readUnsignedByte();

@@ -184,8 +184,9 @@ final class PartitionAppender {
           "a transaction needs acks=all: without a batch that is lost later it would be"
               + " incomplete");
     }
-    // The batches that fill the queue may be waiting for this marker.
-    return isFull() && !origin.isMarker()
+    // The batches that fill the queue may be waiting for this marker. One without acks never joins
+    // it.
+    return isFull() && !origin.isMarker() && acks != Acks.NONE
         ? BatchResult.failed(
             ErrorCode.THROTTLED,
             "too many batches of this partition wait for acknowledgement: " + pending())

@@ -142,6 +142,11 @@ public final class BusPartitionClient implements PartitionClient {
   }
 
   @Override
+  public boolean isCrowded(PartitionId partition) {
+    return ports.port(ports.portOf(partition)).isCrowded();
+  }
+
+  @Override
   public Waiting fetch(FetchRequest request, Consumer<FetchReply> whenDone) {
     SessionShards session =
         request

@@ -22,10 +22,18 @@ import java.util.function.Consumer;
  */
 public interface PartitionClient {
   /**
-   * Appends batches. With {@link io.millrace.model.Acks#NONE} the reply comes as soon as the
-   * batches were sent to their shards, and has no information.
+   * Appends batches. With {@link io.millrace.model.Acks#NONE} a full shard does not refuse them, so
+   * the caller must heed {@link #isCrowded}.
    */
   void produce(ProduceRequest request, Consumer<ProduceReply> whenDone);
+
+  /**
+   * Whether so much waits for a partition's shard that a connection must get the reply to its write
+   * before it sends another.
+   */
+  default boolean isCrowded(PartitionId partition) {
+    return false;
+  }
 
   /** Reads records, and waits for more if there are fewer than {@code minBytes}. */
   Waiting fetch(FetchRequest request, Consumer<FetchReply> whenDone);

@@ -11,7 +11,6 @@ import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A pending produce request, split over the shards of its partitions. */
 final class ProduceCall {
-  private static final BatchResult HANDED_OVER =
-      new BatchResult(ErrorCode.NONE, "", -1, -1, -1, -1);
 
   private final ProduceRequest request;
   private final ShardPorts ports;
@@ -59,9 +56,6 @@ final class ProduceCall {
     if (whenDone != null && !remote.isEmpty()) {
       waiting.add(this);
       waitingCalls = waiting;
-    }
-    if (request.acks() == Acks.NONE) {
-      answer(Collections.nCopies(request.entries().size(), HANDED_OVER));
     }
   }
 
@@ -119,6 +113,13 @@ final class ProduceCall {
                   split.entries(),
                   request.imageVersion(),
                   request.deadlineNanos()));
+    }
+
+    @Override
+    boolean tryAdmit(long requestBytes) {
+      return request.acks() == Acks.NONE
+          ? port.admission().tryTakeBeyondLimits(requestBytes)
+          : super.tryAdmit(requestBytes);
     }
 
     @Override

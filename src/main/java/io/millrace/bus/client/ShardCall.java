@@ -44,7 +44,7 @@ abstract class ShardCall implements LoopBus.Pending {
       refuse(ErrorCode.SHUTTING_DOWN, "the server is shutting down");
       return;
     }
-    if (!port.admission().tryTake(sizeBytes)) {
+    if (!tryAdmit(sizeBytes)) {
       refuse(
           ErrorCode.THROTTLED,
           "too many requests are waiting for this log shard; retry later, or raise"
@@ -64,6 +64,11 @@ abstract class ShardCall implements LoopBus.Pending {
       end();
       refuse(port.closed(), port.reason());
     }
+  }
+
+  /** Acquires the shard's capacity for this call, if there is enough. */
+  boolean tryAdmit(long requestBytes) {
+    return port.admission().tryTake(requestBytes);
   }
 
   private void onLost(boolean mayHaveLeft) {

@@ -17,6 +17,17 @@ import io.millrace.model.ErrorCode;
  */
 record ShardPort(
     boolean remote, Sender<ShardRequest> sender, Admission admission, ErrorCode closed) {
+  /** Another node does not tell how full its shards are, so the unanswered requests stand in. */
+  private static final int CROWDED_REMOTE_MESSAGES = 1_000;
+
+  private static final long CROWDED_REMOTE_BYTES = 8L << 20;
+
+  boolean isCrowded() {
+    return remote
+        ? admission.messages() > CROWDED_REMOTE_MESSAGES || admission.bytes() > CROWDED_REMOTE_BYTES
+        : admission.isCrowded();
+  }
+
   /** The address for replies from these shards to a loop. */
   Address<ReplyBatch> replyTo(LoopBus loop) {
     return remote ? loop.nodeAddress() : loop.address();

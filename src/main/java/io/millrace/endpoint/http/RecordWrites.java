@@ -119,10 +119,15 @@ final class RecordWrites {
     }
     SingleReplyTransport transport =
         write(context, access, asked, bytes, reply -> answer(context, reply));
-    if (message.getAcks() == 0 && !transport.isDone()) {
-      // Nothing reports the result, as the client asked with acks=0.
-      transport.end();
-      accept(context);
+    if (message.getAcks() == 0) {
+      // Nothing reports the result, as the client asked. A late response slows it in an overload.
+      transport.whenReading(
+          () -> {
+            if (!transport.isDone()) {
+              transport.end();
+              accept(context);
+            }
+          });
     }
   }
 

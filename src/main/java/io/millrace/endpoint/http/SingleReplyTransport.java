@@ -21,6 +21,8 @@ final class SingleReplyTransport implements SessionTransport {
   private final Consumer<JsonObject> whenDone;
   private @Nullable StreamSession session;
   private boolean done;
+  private boolean isPaused;
+  private Runnable whenResumed = () -> {};
 
   SingleReplyTransport(Consumer<JsonObject> whenDone) {
     this.whenDone = whenDone;
@@ -32,6 +34,23 @@ final class SingleReplyTransport implements SessionTransport {
 
   boolean isDone() {
     return done;
+  }
+
+  /** Runs the action once the session would read a further request, which may be now. */
+  void whenReading(Runnable action) {
+    if (isPaused) {
+      whenResumed = action;
+    } else {
+      action.run();
+    }
+  }
+
+  @Override
+  public void setReading(boolean reading) {
+    isPaused = !reading;
+    if (reading) {
+      whenResumed.run();
+    }
   }
 
   /** Closes the session; requests that are in progress continue. */

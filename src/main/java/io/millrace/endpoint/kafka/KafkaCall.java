@@ -219,9 +219,12 @@ public final class KafkaCall {
     }
   }
 
-  /** Completes the request without a response, as the client asked. */
-  public void answerNothing() {
+  /** Completes the request without a response, as the client asked, and counts its error. */
+  public void answerNothing(Errors error) {
     toAnswered();
+    if (error != Errors.NONE) {
+      meters().onError(error.name());
+    }
     connection.throttle().onAnswer(this, null);
     connection.onAnswered();
   }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.message.ApiMessageType;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +74,7 @@ public final class KafkaConnection implements FrameHandler {
   private boolean isHeldUp;
   private boolean heard;
   private boolean starting;
+  private @Nullable KafkaCall awaited;
 
   /**
    * @param peer the client's address, for logs
@@ -192,6 +194,10 @@ public final class KafkaConnection implements FrameHandler {
       onMalformed(e);
       return;
     }
+    if (isDisconnected() && !isProduce(call)) {
+      call.cancel();
+      return;
+    }
     if (phase == Phase.HANDSHAKE && !mustLogIn()) {
       toOpen();
     }
@@ -257,12 +263,23 @@ public final class KafkaConnection implements FrameHandler {
   }
 
   private boolean mayStart(KafkaCall next) {
-    if (phase == Phase.CLOSED || !socket.isWritable() || isThrottled()) {
+    if (phase == Phase.CLOSED || !canRespond() || isThrottled() || awaited != null) {
       return false;
     }
     int started = calls.size() - waiting.size();
     return started == 0
         || (next.handler().overlaps() && calls.element().handler() == next.handler());
+  }
+
+  private boolean canRespond() {
+    return isDisconnected() || socket.isWritable();
+  }
+
+  /** Neither reads nor starts another request before this one is answered. */
+  public void pauseUntilAnswered(KafkaCall call) {
+    if (!call.isAnswered()) {
+      awaited = call;
+    }
   }
 
   /** While the connection ends, a pause would only delay that. */
@@ -287,6 +304,9 @@ public final class KafkaConnection implements FrameHandler {
 
   /** Called when a call was answered: sends its response unless an earlier one is missing. */
   void onAnswered() {
+    if (awaited != null && awaited.isAnswered()) {
+      awaited = null;
+    }
     while (!calls.isEmpty() && calls.element().isAnswered()) {
       KafkaCall call = calls.remove();
       inFlightBytes -= call.sizeBytes();
@@ -300,7 +320,7 @@ public final class KafkaConnection implements FrameHandler {
   }
 
   private void send(EncodedResponse response) {
-    if (phase == Phase.CLOSED) {
+    if (phase == Phase.CLOSED || isDisconnected()) {
       response.release();
       return;
     }
@@ -330,7 +350,8 @@ public final class KafkaConnection implements FrameHandler {
         phase != Phase.ENDING
             && calls.size() < limits.maxInFlightRequests()
             && inFlightBytes < limits.maxInFlightBytes()
-            && socket.isWritable()
+            && awaited == null
+            && canRespond()
             && !throttle.isPaused());
   }
 
@@ -369,6 +390,11 @@ public final class KafkaConnection implements FrameHandler {
     loop.logins().journal().refusals().onLimit(clientId, peer, reason);
   }
 
+  /** Reports that a batch without acks was refused, in the log and to {@code why}. */
+  public void onDropped(String topic, String reason) {
+    loop.logins().journal().refusals().onDropped(clientId, peer, topic, reason);
+  }
+
   /** Closes the connection at once and logs the reason. */
   void close(String reason) {
     if (phase != Phase.CLOSED) {
@@ -378,9 +404,34 @@ public final class KafkaConnection implements FrameHandler {
     }
   }
 
+  /** Whether the client has gone; its writes without acks are still appended. */
+  public boolean isDisconnected() {
+    return socket.isDisconnected();
+  }
+
+  private static boolean isProduce(KafkaCall call) {
+    return call.head().api() == ApiMessageType.PRODUCE;
+  }
+
+  @Override
+  public void onDisconnected() {
+    List<KafkaCall> useless = calls.stream().filter(call -> !isProduce(call)).toList();
+    calls.removeIf(call -> !isProduce(call));
+    waiting.removeIf(call -> !isProduce(call));
+    for (KafkaCall call : useless) {
+      inFlightBytes -= call.sizeBytes();
+      call.cancel();
+    }
+    onAnswered();
+  }
+
   @Override
   public void onClosed() {
-    toClosed();
+    if (waiting.isEmpty()) {
+      toClosed();
+    } else {
+      end();
+    }
     loop.remove(this);
   }
 
@@ -464,7 +515,7 @@ public final class KafkaConnection implements FrameHandler {
     boolean awaitsLogin = phase == Phase.HANDSHAKE && mustLogIn();
     // A client that does not read its responses must not keep its requests in memory for ever.
     if (((heard || (isHeldUp && calls.isEmpty())) && !awaitsLogin)
-        || (!calls.isEmpty() && socket.isWritable())) {
+        || (!calls.isEmpty() && canRespond())) {
       heard = false;
       heardNanos = nowNanos;
       return;

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session;
 
+import io.vertx.core.Future;
 import java.util.function.IntConsumer;
 
 /**
@@ -20,6 +21,7 @@ final class Backpressure {
   private boolean unread;
   private boolean heldUp;
   private boolean paused;
+  private int holds;
   private boolean reading = true;
 
   /**
@@ -33,12 +35,18 @@ final class Backpressure {
     this.onTooManyInFlight = onTooManyInFlight;
   }
 
-  void began(int sizeBytes) {
+  /**
+   * @param isSilent whether the client expects no reply. It may have closed its socket, and any
+   *     message would then make its system discard what is unsent.
+   */
+  void began(int sizeBytes, boolean isSilent) {
     requests++;
     requestBytes += sizeBytes;
     if (!tooManyInFlight && isLimitReached()) {
       tooManyInFlight = true;
-      onTooManyInFlight.accept(requests);
+      if (!isSilent) {
+        onTooManyInFlight.accept(requests);
+      }
       update();
     }
   }
@@ -88,9 +96,20 @@ final class Backpressure {
     var unused = update();
   }
 
+  /** Stops reading until the future completes. */
+  void holdUntil(Future<?> done) {
+    holds++;
+    update();
+    done.onComplete(
+        result -> {
+          holds--;
+          update();
+        });
+  }
+
   /** Starts or stops reading as the limits demand; true if reading resumes. */
   private boolean update() {
-    boolean wanted = !tooManyInFlight && !unread && !paused;
+    boolean wanted = !tooManyInFlight && !unread && !paused && holds == 0;
     boolean resumes = wanted && !reading;
     if (wanted != reading) {
       reading = wanted;
@@ -104,7 +123,7 @@ final class Backpressure {
    * about the client.
    */
   boolean isServerBusy() {
-    return tooManyInFlight || heldUp || paused;
+    return tooManyInFlight || heldUp || paused || holds > 0;
   }
 
   /** Whether reading has stopped until the client reads its answers. */

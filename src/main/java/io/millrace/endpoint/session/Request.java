@@ -2,9 +2,12 @@ package io.millrace.endpoint.session;
 
 import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.protocol.stream.message.Produce;
+import io.millrace.protocol.stream.message.ProduceRecords;
 import io.vertx.core.Future;
 import java.util.function.Function;
 import org.apache.avro.specific.SpecificRecord;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request that gets exactly one answer. Until then it counts against its connection's limits.
@@ -29,8 +32,18 @@ public final class Request {
    * @throws StreamException SHUTTING_DOWN if no more requests are taken
    */
   public static Request begin(StreamSession session, SpecificRecord message, int sizeBytes) {
-    session.requestBegan(sizeBytes);
+    session.requestBegan(sizeBytes, silentTopic(message) != null);
     return new Request(session, message, sizeBytes);
+  }
+
+  /** The topic of a write without acks; null for any other message. */
+  static @Nullable String silentTopic(SpecificRecord message) {
+    if (message instanceof Produce batch && batch.getAcks() == 0) {
+      return batch.getTopic();
+    }
+    return message instanceof ProduceRecords plain && plain.getAcks() == 0
+        ? plain.getTopic()
+        : null;
   }
 
   /** The deadline of a request with this timeout; 0 for the default. */
@@ -51,18 +64,20 @@ public final class Request {
 
   /** Answers that a topic does not take the records. */
   public void refuseRecords(String topic, StreamException error) {
-    GroupRequest.ClientOrigin origin = session.origin();
-    session
-        .loop()
-        .services()
-        .journal()
-        .refusals()
-        .onRecords(
-            origin.clientId(),
-            origin.clientHost(),
-            topic,
-            error.code(),
-            String.valueOf(error.getMessage()));
+    if (silentTopic(message) == null) {
+      GroupRequest.ClientOrigin origin = session.origin();
+      session
+          .loop()
+          .services()
+          .journal()
+          .refusals()
+          .onRecords(
+              origin.clientId(),
+              origin.clientHost(),
+              topic,
+              error.code(),
+              String.valueOf(error.getMessage()));
+    }
     fail(error);
   }
 

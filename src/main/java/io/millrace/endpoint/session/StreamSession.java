@@ -19,7 +19,9 @@ import io.millrace.protocol.stream.message.Throttle;
 import io.millrace.quota.ClientQuotas;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +47,8 @@ import org.slf4j.LoggerFactory;
 public final class StreamSession implements FrameHandler {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSession.class);
 
+  private static final long POSTPONE_MS = 5;
+
   private enum Phase {
     AWAITING_HELLO,
     AUTHENTICATING,
@@ -68,6 +72,8 @@ public final class StreamSession implements FrameHandler {
   private Isolation isolation = Isolation.COMMITTED;
   private boolean decodesSchemas;
   private boolean byUrl;
+  private boolean isOverQuota;
+  private boolean takesLateWrites;
   private boolean wantsEmptyRecords;
 
   StreamSession(
@@ -94,6 +100,9 @@ public final class StreamSession implements FrameHandler {
       if (phase != Phase.CLOSED) {
         liveness.heard(loop.nowNanos());
         dispatch(loop.decode(format, frame.nioBuffer()), frame);
+      } else if (takesLateWrites) {
+        SpecificRecord message = loop.decode(format, frame.nioBuffer());
+        onLateMessage(message, frame);
       }
     } catch (StreamException e) {
       onMalformed(e);
@@ -102,9 +111,23 @@ public final class StreamSession implements FrameHandler {
     }
   }
 
+  private void onLateMessage(SpecificRecord message, ByteBuf frame) {
+    if (Request.silentTopic(message) == null) {
+      return;
+    }
+    if (isOverQuota) {
+      // A wait would let a throttled client fill the node's memory through closed connections.
+      loop.meters(message).onError(ErrorCode.QUOTA_EXCEEDED.name());
+      fail(message, new StreamException(ErrorCode.QUOTA_EXCEEDED));
+    } else {
+      dispatch(message, frame);
+    }
+  }
+
   /** The received bytes are not a valid message: sends the reason and closes. */
   @Override
   public void onMalformed(StreamException e) {
+    takesLateWrites = false;
     if (phase == Phase.CLOSED) {
       return;
     }
@@ -134,12 +157,16 @@ public final class StreamSession implements FrameHandler {
       close(CloseCode.WRONG_ORDER, text);
       return;
     }
+    handle(message, frame);
+    throttle.onHandled(message, frame.readableBytes());
+  }
+
+  private void handle(SpecificRecord message, ByteBuf frame) {
     try {
       quotas().timed(() -> loop.dispatch(this, message, frame));
     } catch (RuntimeException e) {
       fail(message, e);
     }
-    throttle.onHandled(message, frame.readableBytes());
   }
 
   /** Answers a message with an error. */
@@ -150,6 +177,10 @@ public final class StreamSession implements FrameHandler {
           "failed to handle a {} message from {}", message.getClass().getSimpleName(), peer, cause);
     }
     String text = String.valueOf(e.getMessage());
+    String silentTopic = Request.silentTopic(message);
+    if (silentTopic != null) {
+      loop.services().journal().refusals().onDropped(clientId, peer, silentTopic, text);
+    }
     sendError(RequestIds.requestId(message), RequestIds.streamId(message), e.code(), text);
   }
 
@@ -313,6 +344,61 @@ public final class StreamSession implements FrameHandler {
     backpressure.setHeldUp(heldUp);
   }
 
+  @Override
+  public void onDisconnected() {
+    takesLateWrites = phase == Phase.OPEN;
+    onClosed();
+    backpressure.onWritable();
+    backpressure.setPaused(false);
+  }
+
+  /** Whether the client has gone, and its remaining writes without acks are still appended. */
+  public boolean takesLateWrites() {
+    return takesLateWrites;
+  }
+
+  /** Reads no further message until the future completes. */
+  public void pauseUntil(Future<?> done) {
+    backpressure.holdUntil(done);
+  }
+
+  /**
+   * Handles the present message again once the server has room for it, and reads no other until
+   * then. Only its frame is kept, which counts as request memory.
+   */
+  public void postpone(ByteBuf frame, BooleanSupplier hasRoom) {
+    frame.retain();
+    Promise<Void> room = Promise.promise();
+    backpressure.began(0, true);
+    pauseUntil(room.future().andThen(now -> handlePostponed(frame)));
+    awaitRoom(hasRoom, room);
+  }
+
+  private void awaitRoom(BooleanSupplier hasRoom, Promise<Void> room) {
+    loop.services()
+        .later()
+        .apply(POSTPONE_MS)
+        .onComplete(
+            due -> {
+              if (hasRoom.getAsBoolean()) {
+                room.complete();
+              } else {
+                awaitRoom(hasRoom, room);
+              }
+            });
+  }
+
+  private void handlePostponed(ByteBuf frame) {
+    try {
+      handle(loop.decode(format, frame.nioBuffer()), frame);
+    } catch (StreamException e) {
+      onMalformed(e);
+    } finally {
+      frame.release();
+      requestEnded(0);
+    }
+  }
+
   /** The connection was closed; nothing is sent any more. */
   @Override
   public void onClosed() {
@@ -330,7 +416,7 @@ public final class StreamSession implements FrameHandler {
         send(new Goaway(loop.limits().goawayDelayMs(), cause));
       }
       // Members commit before the connection closes; that counts as a request.
-      requestBegan(0);
+      requestBegan(0, false);
       Future<Void> left = streams.leaveGroups();
       phase = Phase.DRAINING;
       left.onComplete(done -> requestEnded(0));
@@ -358,9 +444,9 @@ public final class StreamSession implements FrameHandler {
   }
 
   /** Registers a request; each one ends with {@link #requestEnded}. */
-  void requestBegan(int sizeBytes) {
+  void requestBegan(int sizeBytes, boolean isSilent) {
     requireNotDraining();
-    backpressure.began(sizeBytes);
+    backpressure.began(sizeBytes, isSilent);
   }
 
   /**
@@ -368,7 +454,7 @@ public final class StreamSession implements FrameHandler {
    * connection is draining.
    */
   void endingBegan() {
-    backpressure.began(0);
+    backpressure.began(0, false);
   }
 
   void requestEnded(int sizeBytes) {
@@ -385,7 +471,8 @@ public final class StreamSession implements FrameHandler {
 
   /** Sets whether the client has to pause, so that the socket is not read. */
   void setPaused(boolean paused) {
-    backpressure.setPaused(paused);
+    isOverQuota = paused;
+    backpressure.setPaused(paused && !takesLateWrites);
   }
 
   private void closeIfDrained() {

@@ -45,6 +45,7 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
   private final ArrayDeque<Object> waiting = new ArrayDeque<>();
   private @Nullable CompositeByteBuf fragments;
   private boolean refused;
+  private boolean isGone;
 
   /**
    * @param vertxContext what the session's calls run in, as if Vert.x had made them
@@ -79,6 +80,9 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
       while (transport.isReading() && !waiting.isEmpty()) {
         read(context, waiting.remove());
       }
+      if (isGone && waiting.isEmpty()) {
+        releaseFragments();
+      }
     } finally {
       vertxContext.endDispatch(before);
     }
@@ -89,6 +93,8 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
       onFrame(context, (WebSocketFrame) message, message instanceof TextWebSocketFrame);
     } else if (message instanceof ContinuationWebSocketFrame frame) {
       onContinuation(frame);
+    } else if (isGone) {
+      ReferenceCountUtil.release(message);
     } else if (message instanceof PingWebSocketFrame ping) {
       onPing(ping);
     } else {
@@ -188,15 +194,18 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    releaseFragments();
-    waiting.forEach(ReferenceCountUtil::release);
-    waiting.clear();
+    isGone = true;
     ContextInternal before = vertxContext.beginDispatch();
     try {
       transport.onGone();
     } finally {
       vertxContext.endDispatch(before);
     }
+    if (!session.takesLateWrites()) {
+      waiting.forEach(ReferenceCountUtil::release);
+      waiting.clear();
+    }
+    readWaiting(context);
     context.fireChannelInactive();
   }
 

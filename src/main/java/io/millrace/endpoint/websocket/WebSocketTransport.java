@@ -167,7 +167,9 @@ final class WebSocketTransport implements SessionTransport {
   public void setReading(boolean wanted) {
     boolean resumed = wanted && !reading;
     reading = wanted;
-    channel.channel().config().setAutoRead(reading && !heldUp);
+    if (channel.channel().isActive()) {
+      channel.channel().config().setAutoRead(reading && !heldUp);
+    }
     if (resumed) {
       channel.executor().execute(whenReadable);
     }
@@ -230,7 +232,7 @@ final class WebSocketTransport implements SessionTransport {
   void onGone() {
     closed = true;
     if (session != null) {
-      session.onClosed();
+      session.onDisconnected();
     }
   }
 

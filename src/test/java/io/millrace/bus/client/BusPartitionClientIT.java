@@ -181,17 +181,24 @@ class BusPartitionClientIT {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void shouldAnswerAtOnceWithoutAcksAndStillGiveBackItsAdmission(int loops) {
+  void shouldAdmitWritesWithoutAcksToAFullShardAndAnswerWithItsResults(int loops) {
     // given
     start(loops);
 
     // when
-    ProduceReply reply = TestLoop.get(produce(Acks.NONE, FAR_MS, List.of(on(0), on(1)), 10));
+    List<CompletableFuture<ProduceReply>> replies =
+        IntStream.range(0, 6)
+            .mapToObj(i -> produce(Acks.NONE, FAR_MS, List.of(on(0)), 400))
+            .toList();
 
     // then
-    assertThat(reply.results()).hasSize(2);
-    answerAppends(0, 1);
-    answerAppends(1, 1);
+    assertThat(replies).noneMatch(CompletableFuture::isDone);
+    assertThat(loop.<Boolean>call(() -> client.isCrowded(on(0)))).isTrue();
+    assertThat(loop.<Boolean>call(() -> client.isCrowded(on(1)))).isFalse();
+    answerAppends(0, 6);
+    assertThat(replies)
+        .map(reply -> TestLoop.get(reply).results().get(0).baseOffset())
+        .containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
     assertNothingPending();
   }
 

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Appends record batches without copying them: the shard gets views of the frame, checks them and
- * writes them. With acks=0 there is no response; an error that shows before the append, such as
- * another leader, then closes the connection, so that the client refreshes its metadata.
+ * writes them. With acks=0 there is no response; an error such as another leader then closes the
+ * connection, so that the client refreshes its metadata.
  */
 final class ProduceHandler extends ApiHandler<ProduceRequestData> {
   /** With a higher version librdkafka assumes a broker without record batches (KAFKA-18659). */
@@ -52,6 +52,9 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
 
   /** With a shorter timeout, batches would be refused whenever the node is busy. */
   private static final int MIN_TIMEOUT_MS = 1_000;
+
+  /** Nobody resends a batch without acks, so it outwaits a stalled disk. */
+  private static final int SILENT_TIMEOUT_MS = 86_400_000;
 
   private final UnacknowledgedBatches unacknowledged = new UnacknowledgedBatches();
 
@@ -77,6 +80,10 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
 
   @Override
   protected void handle(ProduceRequestData request, KafkaCall call) {
+    if (request.acks() != 0 && call.connection().isDisconnected()) {
+      call.answerNothing(Errors.NONE); // The client sends it again, on another connection.
+      return;
+    }
     ProduceResponseBuilder answer =
         new ProduceResponseBuilder(call, request.acks() == 0, unacknowledged);
     Errors whole = refusal(request, call.access());
@@ -110,10 +117,17 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
               sequenced);
         } else {
           answer.refuse(slot, error, reason(error));
+          answer.onDropped(topic == null ? asked.name() : topic.name().value(), reason(error));
         }
       }
     }
     send(request, answer);
+    for (ProduceRequest.Entry entry : answer.entries()) {
+      if (loop.partitions().isCrowded(entry.partition())) {
+        call.connection().pauseUntilAnswered(call);
+        break;
+      }
+    }
   }
 
   private UnacknowledgedBatches.@Nullable Batch note(
@@ -140,9 +154,11 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     }
     Acks acks = Acks.ofWire(request.acks());
     int timeoutMs =
-        acks == Acks.ALL
-            ? Math.max(request.timeoutMs(), MIN_TIMEOUT_MS)
-            : loop.settings().get(ServerSettings.REQUEST_TIMEOUT_MS);
+        switch (acks) {
+          case ALL -> Math.max(request.timeoutMs(), MIN_TIMEOUT_MS);
+          case LEADER -> loop.settings().get(ServerSettings.REQUEST_TIMEOUT_MS);
+          case NONE -> SILENT_TIMEOUT_MS;
+        };
     long deadlineNanos = loop.inMs(timeoutMs);
     loop.partitions()
         .produce(
@@ -207,8 +223,8 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
   }
 
   /**
-   * Without acks, nobody waits for the shard's verdict. A client that is not told of a new leader
-   * would lose all its records until it next refreshes its metadata.
+   * A client without acks that is not told of a new leader would lose all its records until it next
+   * refreshes its metadata.
    */
   private static Errors unlessLed(PartitionId partition, KafkaCall call) {
     return Brokers.of(call).ledElsewhere(partition).isPresent()

@@ -12,11 +12,14 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordError;
+import io.millrace.model.access.Operation;
 import io.millrace.model.config.RequestSizes;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.transaction.ProducerTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
@@ -39,6 +42,17 @@ final class ProduceResponseBuilder {
   /** The highest Produce version of KafkaJS. */
   private static final int KAFKAJS_VERSION = 7;
 
+  /**
+   * The errors that a client without acks finds in new metadata. Only they close its connection,
+   * since that discards its later batches too.
+   */
+  private static final Set<Errors> CLOSING =
+      Set.of(
+          Errors.NOT_LEADER_OR_FOLLOWER,
+          Errors.UNKNOWN_TOPIC_OR_PARTITION,
+          Errors.UNKNOWN_TOPIC_ID,
+          Errors.TOPIC_AUTHORIZATION_FAILED);
+
   private final KafkaCall call;
   private final boolean silent;
   private final ProduceResponseData response = new ProduceResponseData();
@@ -46,6 +60,7 @@ final class ProduceResponseBuilder {
   private final List<Expected> expected = new ArrayList<>(1);
   private final UnacknowledgedBatches unacknowledged;
   private String failure = "";
+  private Errors firstError = Errors.NONE;
 
   private record Expected(
       PartitionProduceResponse slot, UnacknowledgedBatches.@Nullable Batch sequenced) {}
@@ -81,13 +96,15 @@ final class ProduceResponseBuilder {
       String reason = RequestSizes.batchTooLarge(batch.sizeBytes(), loop.maxBatchBytes());
       batch.cancel();
       refuse(slot, Errors.MESSAGE_TOO_LARGE, reason);
-      loop.onRefusedRecords(call, partition, ErrorCode.MESSAGE_TOO_LARGE, reason);
+      report(partition, ErrorCode.MESSAGE_TOO_LARGE, reason);
       return;
     }
     for (ProduceRequest.Entry entry : entries) {
       if (entry.partition().equals(partition)) {
         batch.cancel();
-        refuse(slot, Errors.INVALID_REQUEST, "the request has the partition twice");
+        String reason = "the request has the partition twice";
+        refuse(slot, Errors.INVALID_REQUEST, reason);
+        report(partition, ErrorCode.INVALID_REQUEST, reason);
         return;
       }
     }
@@ -113,12 +130,31 @@ final class ProduceResponseBuilder {
   }
 
   void refuse(PartitionProduceResponse slot, Errors error, String reason) {
-    failure = error + ": " + reason;
+    if (CLOSING.contains(error)) {
+      failure = error + ": " + reason;
+    }
+    firstError = firstError == Errors.NONE ? error : firstError;
     slot.setErrorCode(error.code())
         .setErrorMessage(reason)
         .setBaseOffset(NO_OFFSET)
         .setLogAppendTimeMs(NO_TIMESTAMP)
         .setLogStartOffset(NO_OFFSET);
+  }
+
+  private void report(PartitionId partition, ErrorCode error, String reason) {
+    if (silent) {
+      TopicImage topic = call.access().topic(Operation.WRITE, partition.topicId());
+      onDropped(topic == null ? "" : topic.name().value(), reason);
+    } else {
+      call.connection().loop().onRefusedRecords(call, partition, error, reason);
+    }
+  }
+
+  /** Tells the operator of a refused batch, if the client gets no response. */
+  void onDropped(String topic, String reason) {
+    if (silent) {
+      call.connection().onDropped(topic, reason);
+    }
   }
 
   /** Lists the invalid records, so that the client does not blame the others (KIP-467). */
@@ -150,9 +186,7 @@ final class ProduceResponseBuilder {
       } else {
         Errors error = error(result.error(), isLate);
         refuse(slot, error, result);
-        call.connection()
-            .loop()
-            .onRefusedRecords(call, entries.get(i).partition(), result.error(), result.reason());
+        report(entries.get(i).partition(), result.error(), result.reason());
         if (error == Errors.NOT_LEADER_OR_FOLLOWER && call.version() >= CURRENT_LEADER_VERSION) {
           addCurrentLeader(slot, entries.get(i).partition());
         }
@@ -209,7 +243,7 @@ final class ProduceResponseBuilder {
     if (!silent) {
       call.answer(response);
     } else if (failure.isEmpty()) {
-      call.answerNothing();
+      call.answerNothing(firstError);
     } else {
       call.close("a produce request without acks failed: " + failure);
     }

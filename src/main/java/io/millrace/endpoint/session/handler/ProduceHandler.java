@@ -13,6 +13,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Produce;
@@ -21,15 +22,19 @@ import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.record.BatchHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Appends a batch as the client built it. The server never resends it to the partition: the client
- * decides whether that is safe. The answers for one partition are sent in the order of its
- * requests.
+ * Appends a batch as the client built it. The server never resends one that may have reached the
+ * partition: the client decides whether that is safe. The answers for one partition are sent in the
+ * order of its requests.
  */
 final class ProduceHandler implements MessageHandler<Produce> {
+  private static final long RESEND_MS = 2;
+
   @Override
   public void handle(StreamSession session, Produce message, ByteBuf frame, ClientAccess access) {
     SessionLoop loop = session.loop();
@@ -49,24 +54,62 @@ final class ProduceHandler implements MessageHandler<Produce> {
     PartitionId partition = Topics.requirePartition(topic, message.getPartition());
     long deadline = Request.deadline(loop, message.getTimeoutMs());
     Request request = Request.begin(session, message, frame.readableBytes());
-    // The batch is the last field, so it is at the end of the frame.
-    int size = message.getBatch().remaining();
-    OwnedBuffer batch = new OwnedBuffer(batch(session.format(), message, frame, size));
-    ProduceRequest produce =
-        new ProduceRequest(
-            List.of(new ProduceRequest.Entry(partition, batch)),
-            acks,
-            loop.image().version(),
-            deadline);
-    // A batch from JSON is not a view of the frame, but counts against the same memory.
-    ByteBuf counted = session.format() == WireFormat.JSON ? frame.retain() : Unpooled.EMPTY_BUFFER;
-    loop.partitions()
-        .produce(
-            produce,
-            reply -> {
-              counted.release();
-              answer(request, message, acks, reply.results().get(0));
-            });
+    new Write(session, message, frame.retain(), partition, acks, deadline, request).send();
+  }
+
+  /**
+   * A batch on its way to its partition.
+   *
+   * @param frame kept until the result, since it is what counts as request memory
+   */
+  private record Write(
+      StreamSession session,
+      Produce message,
+      ByteBuf frame,
+      PartitionId partition,
+      Acks acks,
+      long deadlineNanos,
+      Request request) {
+    void send() {
+      SessionLoop loop = session.loop();
+      // The batch is the last field, so it is at the end of the frame.
+      OwnedBuffer batch =
+          new OwnedBuffer(batch(session.format(), message, frame, message.getBatch().remaining()));
+      ProduceRequest produce =
+          new ProduceRequest(
+              List.of(new ProduceRequest.Entry(partition, batch)),
+              acks,
+              loop.image().version(),
+              deadlineNanos);
+      Promise<BatchResult> replied = Promise.promise();
+      loop.partitions().produce(produce, reply -> replied.complete(reply.results().get(0)));
+      Future<BatchResult> result = replied.future();
+      if (result.isComplete() && waitsForLeader(result.result())) {
+        session.pauseUntil(loop.services().later().apply(RESEND_MS).andThen(due -> send()));
+        return;
+      }
+      result.onSuccess(
+          done -> {
+            frame.release();
+            answer(request, message, acks, done);
+          });
+      if (!result.isComplete() && loop.partitions().isCrowded(partition)) {
+        session.pauseUntil(result);
+      }
+    }
+
+    /** Whether a batch that no client would resend found the connection to its leader full. */
+    private boolean waitsForLeader(BatchResult refusal) {
+      return acks == Acks.NONE
+          && refusal.error() == ErrorCode.LEADER_NOT_AVAILABLE
+          && deadlineNanos - session.loop().nowNanos() > 0
+          && session
+              .loop()
+              .image()
+              .partition(partition)
+              .flatMap(PartitionImage::leader)
+              .isPresent();
+    }
   }
 
   private static ByteBuf batch(WireFormat format, Produce message, ByteBuf frame, int size) {

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EndpointProducer {
   private static final int RESEND_MS = 50;
+  private static final long BACKLOG_NANOS = 250_000_000;
   private static final Backoff DEFERRAL = new Backoff(1, RESEND_MS);
 
   /** Temporary errors that mean that nothing was written. */
@@ -83,6 +84,7 @@ final class EndpointProducer {
   }
 
   void add(PlainPart part) {
+    part.queuedNanos = loop.nowNanos();
     queue.add(part);
     producers.opened(part);
     int lingerMs = loop.limits().batchLingerMs();
@@ -93,6 +95,10 @@ final class EndpointProducer {
       lingering = true;
       loop.after(lingerMs, this::onLingered);
     }
+  }
+
+  boolean hasBacklog() {
+    return !queue.isEmpty() && loop.nowNanos() - queue.element().queuedNanos > BACKLOG_NANOS;
   }
 
   private void onLingered() {

@@ -36,6 +36,12 @@ public final class EndpointProducers {
         partition, missing -> new EndpointProducer(loop, this, missing));
   }
 
+  /** Whether a partition is so far behind that further records could time out in its queue. */
+  boolean hasBacklog(PartitionId partition) {
+    EndpointProducer producer = byPartition.get(partition);
+    return producer != null && producer.hasBacklog();
+  }
+
   /**
    * The next partition of a topic for records without a key; requests are distributed round robin.
    */
@@ -50,6 +56,11 @@ public final class EndpointProducers {
    */
   public void reserve(long sizeBytes) {
     node.reserve(sizeBytes);
+  }
+
+  /** Whether records without acks may be queued. They leave half of the space to other writers. */
+  boolean hasRoomWithoutAcks(long sizeBytes) {
+    return node.hasRoomWithoutAcks(sizeBytes);
   }
 
   public void release(long sizeBytes) {

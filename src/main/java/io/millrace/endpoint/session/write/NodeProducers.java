@@ -70,6 +70,12 @@ public final class NodeProducers {
     } while (!waitingBytes.compareAndSet(before, before + sizeBytes));
   }
 
+  /** See {@link EndpointProducers#hasRoomWithoutAcks}. */
+  boolean hasRoomWithoutAcks(long sizeBytes) {
+    long waiting = waitingBytes.get();
+    return waiting == 0 || (waiting < limitBytes / 2 && waiting + sizeBytes <= limitBytes);
+  }
+
   void release(long sizeBytes) {
     waitingBytes.addAndGet(-sizeBytes);
   }

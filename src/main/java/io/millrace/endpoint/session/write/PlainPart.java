@@ -26,6 +26,7 @@ final class PlainPart {
   final Acks acks;
   private long sizeBytes;
   final long deadlineNanos;
+  long queuedNanos;
   private final List<PlainRecord> records = new ArrayList<>();
   private final List<Integer> indexes = new ArrayList<>();
   private final List<ProducedRange> ranges = new ArrayList<>();

@@ -68,15 +68,25 @@ public final class PlainRequest {
     long deadline = Request.deadline(loop, message.getTimeoutMs());
     int size = frame.readableBytes();
     session.requireNotDraining();
+    long costBytes = costBytes(size, message.getRecords().size());
+    boolean isCrowded = acks == Acks.NONE && !producers.hasRoomWithoutAcks(costBytes);
+    if (isCrowded && session.transport().isLasting()) {
+      EndpointProducers shared = producers; // The wait must not hold on to the decoded records.
+      session.postpone(frame, () -> shared.hasRoomWithoutAcks(costBytes));
+      return;
+    }
     Request[] request = new Request[1];
     IntFunction<PlainPart> newPart =
         partition ->
             new PlainPart(
                 partition, acks, deadline, part -> partDone(part, request[0], frame, size));
     parts = split(producers, topic, message.getRecords(), newPart);
-    producers.reserve(costBytes(size, message.getRecords().size()));
+    producers.reserve(costBytes);
     request[0] = Request.begin(session, message, size);
     frame.retain();
+    if (isCrowded || (acks == Acks.NONE && hasBacklog())) {
+      session.pauseUntil(settled.future());
+    }
     KeyedWrites keyed = session.streams().writes;
     if (!keyed.concerns(topic)) {
       passOn();
@@ -92,12 +102,17 @@ public final class PlainRequest {
             cause -> {
               release(frame, size);
               request[0].refuseRecords(topic.name().value(), StreamException.of(cause));
+              settled.tryComplete();
             });
     keyed.add(
         List.of(new KeyPartitions(loop, topic, message.getRecords(), false)),
         deadline,
         settled.future(),
         turn);
+  }
+
+  private boolean hasBacklog() {
+    return parts.keySet().stream().map(topic::partitionId).anyMatch(producers::hasBacklog);
   }
 
   private void passOn() {
