@@ -36,6 +36,11 @@ public class BoundedDecoder extends Decoder {
     in = bytes;
   }
 
+  /** Another decoder of the remaining bytes, with a position of its own. */
+  public BoundedDecoder duplicate() {
+    return new BoundedDecoder(in.duplicate().order(in.order()));
+  }
+
   /** Whether all bytes were read. */
   public boolean isEnd() throws IOException {
     return !in.hasRemaining();

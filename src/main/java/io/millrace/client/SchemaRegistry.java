@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A schema registry, which makes serdes for Avro, Protobuf and JSON Schema in Confluent's wire
  * format. A serde writes with the version that was its subject's latest at its first use, and reads
- * with the version that each record names. It registers nothing.
+ * with the version that each record names. In Avro and Protobuf, it adds the defaults and the new
+ * field names of the latest version. It registers nothing.
  *
  * <p>Threading: immutable. A serde blocks while it fetches a schema for the first time.
  */

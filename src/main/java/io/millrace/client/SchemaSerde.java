@@ -7,13 +7,20 @@ import io.millrace.schema.format.InvalidSchemaException;
 import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.RegisteredSchemas;
+import io.millrace.schema.format.Resolution;
+import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A serde of a {@link SchemaRegistry}. Values go through their JSON form.
@@ -21,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Threading: any; two threads may fetch the same schema.
  */
 final class SchemaSerde<T> implements Serde<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(SchemaSerde.class);
   private static final int MAX_VALUE_BYTES = 64 << 20;
   private static final int MAX_SCHEMAS = 1_000;
 
@@ -28,11 +36,16 @@ final class SchemaSerde<T> implements Serde<T> {
   private final boolean isKey;
   private final Serde<T> json;
   private final Map<String, Version> byPath = new ConcurrentHashMap<>();
+  private final Map<String, Reading> readings = new ConcurrentHashMap<>();
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   /**
    * @param id 0 if it was fetched by its id
    */
   private record Version(int id, ParsedSchema schema) {}
+
+  /** A writer's schema, and its resolution for the subject's latest version. */
+  private record Reading(ParsedSchema written, Optional<Resolution> resolution) {}
 
   SchemaSerde(RegisteredSchemas.Registry registry, boolean isKey, Serde<T> json) {
     this.registry = registry;
@@ -42,8 +55,8 @@ final class SchemaSerde<T> implements Serde<T> {
 
   @Override
   public byte[] serialize(String topic, T value) throws IOException {
-    Version latest =
-        version("/subjects/" + RegisteredSchemas.segment(subject(topic)) + "/versions/latest");
+    String path = latestPath(topic);
+    Version latest = cached(byPath, path, () -> fetch(path));
     JsonValue form = new JsonValue(ByteBuffer.wrap(json.serialize(topic, value)));
     return SchemaPrefix.write(
         latest.id(), latest.schema().fromJsonTruncatingTimes(form, MAX_VALUE_BYTES));
@@ -51,12 +64,37 @@ final class SchemaSerde<T> implements Serde<T> {
 
   @Override
   public T deserialize(String topic, List<RecordHeader> headers, byte[] bytes) throws IOException {
-    SchemaPrefix prefix =
-        SchemaPrefix.of(isKey, headers, ByteBuffer.wrap(bytes))
-            .orElseThrow(() -> new IOException("it names no schema"));
-    ParsedSchema schema = version(RegisteredSchemas.path(prefix, subject(topic))).schema();
-    ByteBuffer form =
-        schema.toJsonWithDefaults(prefix.indexes(), prefix.content(), MAX_VALUE_BYTES).json();
+    SchemaPrefix prefix = prefix(headers, bytes);
+    String path = RegisteredSchemas.path(prefix, subject(topic));
+    Reading reading = cached(readings, topic + path, () -> reading(topic, path));
+    Resolution asWritten = reading.written()::toJsonWithDefaults;
+    if (reading.resolution().isEmpty()) {
+      return read(asWritten, topic, headers, prefix);
+    }
+    try {
+      return read(reading.resolution().get(), topic, headers, prefix);
+    } catch (IOException | RuntimeException e) {
+      // The mapper of an old class may refuse the fields that it does not know.
+      T value = read(asWritten, topic, headers, prefix(headers, bytes));
+      if (!hasWarned.getAndSet(true)) {
+        LOG.warn(
+            "a record cannot be mapped with the defaults and aliases of {}, and is read without them",
+            subject(topic),
+            e);
+      }
+      return value;
+    }
+  }
+
+  private SchemaPrefix prefix(List<RecordHeader> headers, byte[] bytes) throws IOException {
+    return SchemaPrefix.of(isKey, headers, ByteBuffer.wrap(bytes))
+        .orElseThrow(() -> new IOException("it names no schema"));
+  }
+
+  private T read(
+      Resolution resolution, String topic, List<RecordHeader> headers, SchemaPrefix prefix)
+      throws IOException {
+    ByteBuffer form = resolution.toJson(prefix.indexes(), prefix.content(), MAX_VALUE_BYTES).json();
     byte[] text = new byte[form.remaining()];
     form.get(text);
     return json.deserialize(topic, headers, text);
@@ -66,14 +104,38 @@ final class SchemaSerde<T> implements Serde<T> {
     return topic + (isKey ? "-key" : "-value");
   }
 
-  private Version version(String path) {
-    Version known = byPath.get(path);
-    if (known == null) {
-      known = fetch(path);
-      if (byPath.size() >= MAX_SCHEMAS) {
-        byPath.clear();
+  private String latestPath(String topic) {
+    return "/subjects/" + RegisteredSchemas.segment(subject(topic)) + "/versions/latest";
+  }
+
+  private Reading reading(String topic, String path) {
+    ParsedSchema written = fetch(path).schema();
+    if (written.format() == SchemaFormat.JSON) {
+      return new Reading(written, Optional.empty());
+    }
+    try {
+      return new Reading(written, written.resolutionFor(fetch(latestPath(topic)).schema()));
+    } catch (StreamException e) {
+      // A dead-letter topic has no subject, and a reader may lack its permission or its library.
+      if (e.code() != ErrorCode.NOT_FOUND
+          && e.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED
+          && e.code() != ErrorCode.CODEC_UNAVAILABLE) {
+        throw e;
       }
-      byPath.put(path, known);
+      LOG.warn(
+          "records of {} are read without later defaults and aliases: {}", topic, e.getMessage());
+      return new Reading(written, Optional.empty());
+    }
+  }
+
+  private static <V> V cached(Map<String, V> cache, String key, Supplier<V> fetch) {
+    V known = cache.get(key);
+    if (known == null) {
+      known = fetch.get();
+      if (cache.size() >= MAX_SCHEMAS) {
+        cache.clear();
+      }
+      cache.put(key, known);
     }
     return known;
   }

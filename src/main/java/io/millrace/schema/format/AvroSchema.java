@@ -7,6 +7,7 @@ import io.millrace.avro.BoundedDecoder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.Schema;
@@ -110,6 +111,19 @@ final class AvroSchema implements ParsedSchema {
 
   @Override
   public JsonValue toJson(ByteBuffer indexes, ByteBuffer value, int maxBytes) throws IOException {
+    return decode(form(), value, maxBytes);
+  }
+
+  @Override
+  public Optional<Resolution> resolutionFor(ParsedSchema reader) {
+    if (!(reader instanceof AvroSchema other)) {
+      return Optional.empty();
+    }
+    AvroForm resolved = new AvroTypes(false).of(schema, other.schema);
+    return Optional.of((indexes, value, maxBytes) -> decode(resolved, value, maxBytes));
+  }
+
+  private JsonValue decode(AvroForm chosen, ByteBuffer value, int maxBytes) throws IOException {
     BoundedOutput json = new BoundedOutput(maxBytes);
     try (JsonGenerator out = JsonTree.writer(json)) {
       if (isPlainBytes()) {
@@ -118,7 +132,7 @@ final class AvroSchema implements ParsedSchema {
         JsonValues.writeBytes(out, bytes);
       } else {
         BoundedDecoder in = new BoundedDecoder(value);
-        form().toJson(in, out);
+        chosen.toJson(in, out);
         if (!in.isEnd()) {
           throw new IOException(in.remaining() + " bytes follow the value");
         }

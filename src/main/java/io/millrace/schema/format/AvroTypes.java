@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
@@ -31,10 +32,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one thread; the forms that it makes are immutable.
  */
 final class AvroTypes {
-  private final IdentityHashMap<Schema, RecordForm> records = new IdentityHashMap<>();
+  /** The forms of records, by the writer's type and then the reader's. */
+  private final IdentityHashMap<Schema, IdentityHashMap<Schema, RecordForm>> records =
+      new IdentityHashMap<>();
 
   /** Records without their fields: a queue, since a chain of them may be thousands long. */
-  private final Deque<Schema> unfinished = new ArrayDeque<>();
+  private final Deque<Runnable> unfinished = new ArrayDeque<>();
 
   private final boolean truncatesTimes;
 
@@ -43,40 +46,91 @@ final class AvroTypes {
   }
 
   AvroForm of(Schema schema) {
-    AvroForm form = form(schema);
+    return of(schema, schema);
+  }
+
+  /** The form whose JSON also has the reader's defaults and aliases, as in {@link Resolution}. */
+  AvroForm of(Schema schema, Schema reader) {
+    AvroForm form = form(schema, reader);
     while (!unfinished.isEmpty()) {
-      Schema next = unfinished.remove();
-      for (Schema.Field field : next.getFields()) {
-        record(next).fields.add(new FieldForm(field, form(field.schema())));
-      }
+      unfinished.remove().run();
     }
     return form;
   }
 
-  private AvroForm form(Schema schema) {
+  private AvroForm form(Schema schema, Schema reader) {
     return switch (schema.getType()) {
-      case RECORD -> record(schema);
-      case ARRAY -> new ArrayForm(form(schema.getElementType()));
-      case MAP -> new MapForm(form(schema.getValueType()));
-      case UNION -> union(schema);
+      case RECORD -> record(schema, counterpart(schema, reader));
+      case ARRAY ->
+          new ArrayForm(
+              form(schema.getElementType(), counterpart(schema, reader).getElementType()));
+      case MAP ->
+          new MapForm(form(schema.getValueType(), counterpart(schema, reader).getValueType()));
+      case UNION -> union(schema, reader);
       default -> AvroScalars.of(schema, truncatesTimes);
     };
   }
 
-  private RecordForm record(Schema schema) {
-    return records.computeIfAbsent(
-        schema,
-        first -> {
-          unfinished.add(first);
-          return new RecordForm();
-        });
+  /**
+   * The reader's type or branch that matches a record, array or map; without one, the type itself.
+   */
+  private static Schema counterpart(Schema schema, Schema reader) {
+    List<Schema> candidates = List.of(reader);
+    if (reader.isUnion()) {
+      Integer exact = reader.getIndexNamed(schema.getFullName());
+      candidates = exact == null ? reader.getTypes() : List.of(reader.getTypes().get(exact));
+    }
+    for (Schema candidate : candidates) {
+      if (candidate.getType() == schema.getType()
+          && (candidate.getName().equals(schema.getName())
+              || candidate.getAliases().contains(schema.getFullName()))) {
+        return candidate;
+      }
+    }
+    return schema;
   }
 
-  private AvroForm union(Schema schema) {
+  private RecordForm record(Schema schema, Schema reader) {
+    return records
+        .computeIfAbsent(schema, first -> new IdentityHashMap<>(1))
+        .computeIfAbsent(
+            reader,
+            first -> {
+              RecordForm form = new RecordForm();
+              unfinished.add(() -> addFields(form, schema, reader));
+              return form;
+            });
+  }
+
+  private void addFields(RecordForm record, Schema schema, Schema reader) {
+    for (Schema.Field field : schema.getFields()) {
+      Schema.Field read = Objects.requireNonNullElse(reader.getField(field.name()), field);
+      record.fields.add(new FieldForm(field, form(field.schema(), read.schema())));
+    }
+    for (Schema.Field read : reader.getFields()) {
+      if (schema.getField(read.name()) != null) {
+        continue;
+      }
+      Schema.Field written =
+          read.aliases().stream()
+              .map(schema::getField)
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse(null);
+      if (written == null) {
+        record.added.add(new FieldForm(read, form(read.schema(), read.schema())));
+      } else {
+        record.fields.get(written.pos()).renamed =
+            new FieldForm(read, form(written.schema(), read.schema()));
+      }
+    }
+  }
+
+  private AvroForm union(Schema schema, Schema reader) {
     List<AvroForm> branches = new ArrayList<>();
     List<SerializedString> names = new ArrayList<>();
     for (Schema branch : schema.getTypes()) {
-      branches.add(form(branch));
+      branches.add(form(branch, reader));
       names.add(new SerializedString(branch.getFullName()));
     }
     int nullAt = schema.isNullable() ? schema.getIndexNamed("null") : -1;
@@ -89,6 +143,9 @@ final class AvroTypes {
     private final AvroForm type;
     private final Schema.Field field;
     private volatile byte @Nullable [] defaultBytes;
+
+    /** The reader's field that has this one's name as an alias. */
+    private @Nullable FieldForm renamed;
 
     FieldForm(Schema.Field field, AvroForm type) {
       this.name = new SerializedString(field.name());
@@ -128,10 +185,25 @@ final class AvroTypes {
   private static final class RecordForm implements AvroForm {
     private final List<FieldForm> fields = new ArrayList<>();
 
+    /** The reader's fields that the writer lacks. */
+    private final List<FieldForm> added = new ArrayList<>();
+
     @Override
     public void toJson(BoundedDecoder in, JsonGenerator out) throws IOException {
       out.writeStartObject();
+      for (FieldForm field : added) {
+        byte[] bytes = field.defaultBytes();
+        if (bytes != null) {
+          out.writeFieldName(field.name);
+          field.type.toJson(new BoundedDecoder(bytes, 0, bytes.length), out);
+        }
+      }
       for (FieldForm field : fields) {
+        FieldForm renamed = field.renamed;
+        if (renamed != null) {
+          out.writeFieldName(renamed.name);
+          renamed.type.toJson(in.duplicate(), out);
+        }
         out.writeFieldName(field.name);
         field.type.toJson(in, out);
       }

@@ -100,6 +100,11 @@ public interface ParsedSchema {
     return toJson(indexes, value, maxBytes);
   }
 
+  /** The form of this schema's values for a reader; empty if the formats have no rules for that. */
+  default Optional<Resolution> resolutionFor(ParsedSchema reader) {
+    return Optional.empty();
+  }
+
   /**
    * The bytes of a value that is given as JSON, to be written after the schema's id.
    *

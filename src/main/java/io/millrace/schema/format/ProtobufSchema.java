@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@code .proto} file. Some clients send it compiled, as base64 of its descriptor.
@@ -176,28 +177,38 @@ final class ProtobufSchema implements ParsedSchema {
 
   @Override
   public JsonValue toJson(ByteBuffer indexes, ByteBuffer value, int maxBytes) throws IOException {
-    return convert(indexes, value, maxBytes, false);
+    return convert(indexes, value, maxBytes, null);
   }
 
   @Override
   public JsonValue toJsonWithDefaults(ByteBuffer indexes, ByteBuffer value, int maxBytes)
       throws IOException {
-    return convert(indexes, value, maxBytes, true);
+    return convert(indexes, value, maxBytes, types);
+  }
+
+  @Override
+  public Optional<Resolution> resolutionFor(ParsedSchema reader) {
+    if (!(reader instanceof ProtobufSchema other)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        (indexes, value, maxBytes) -> convert(indexes, value, maxBytes, other.types));
   }
 
   private JsonValue convert(
-      ByteBuffer indexes, ByteBuffer value, int maxBytes, boolean withDefaults) throws IOException {
+      ByteBuffer indexes, ByteBuffer value, int maxBytes, @Nullable MessageTypes readerTypes)
+      throws IOException {
     int indexesAt = indexes.position();
     int valueAt = value.position();
     try {
-      return convert(MessageIndexes.read(indexes, file), value, maxBytes, withDefaults);
+      return convert(MessageIndexes.read(indexes, file), value, maxBytes, readerTypes);
     } catch (ValueTooLargeException e) {
       throw e;
     } catch (IOException e) {
       indexes.position(indexesAt);
       value.position(valueAt);
       try {
-        return convert(MessageIndexes.readUnsigned(indexes, file), value, maxBytes, withDefaults);
+        return convert(MessageIndexes.readUnsigned(indexes, file), value, maxBytes, readerTypes);
       } catch (ValueTooLargeException again) {
         throw again;
       } catch (IOException again) {
@@ -208,9 +219,10 @@ final class ProtobufSchema implements ParsedSchema {
   }
 
   private JsonValue convert(
-      Descriptor message, ByteBuffer value, int maxBytes, boolean withDefaults) throws IOException {
+      Descriptor message, ByteBuffer value, int maxBytes, @Nullable MessageTypes readerTypes)
+      throws IOException {
     boolean first = message == file.getMessageTypes().get(0);
-    return new ProtobufToJson(types, withDefaults)
+    return new ProtobufToJson(types, readerTypes)
         .convert(message, value, first ? "" : message.getFullName(), maxBytes);
   }
 

@@ -31,7 +31,10 @@ final class ProtobufToJson {
   private static final char REPLACEMENT = '\uFFFD';
 
   private final MessageTypes types;
-  private final boolean writesDefaults;
+
+  /** The reader's messages, whose defaults are written too; null to write no defaults. */
+  private final @Nullable MessageTypes readerTypes;
+
   private final Map<String, String> unknownFields = new HashMap<>();
   private boolean mayLackBytes;
   private int maxBytes;
@@ -41,8 +44,8 @@ final class ProtobufToJson {
   /** Whether this is within a {@code Struct} or the like that is shown by its fields. */
   private boolean byFields;
 
-  ProtobufToJson(MessageTypes types, boolean writesDefaults) {
-    this.writesDefaults = writesDefaults;
+  ProtobufToJson(MessageTypes types, @Nullable MessageTypes readerTypes) {
+    this.readerTypes = readerTypes;
     this.types = types;
   }
 
@@ -153,7 +156,11 @@ final class ProtobufToJson {
           pointer, Base64.getEncoder().encodeToString(message.getUnknownFields().toByteArray()));
     }
     Map<FieldDescriptor, Object> fields = message.getAllFields();
-    if (writesDefaults) {
+    if (readerTypes != null) {
+      Descriptor read = readerTypes.find(message.getDescriptorForType().getFullName());
+      if (read != null) {
+        writeReaderFields(message, read, pointer, out);
+      }
       fields = new LinkedHashMap<>(fields);
       for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
         if (!field.hasPresence()) {
@@ -162,16 +169,43 @@ final class ProtobufToJson {
       }
     }
     for (Map.Entry<FieldDescriptor, Object> entry : fields.entrySet()) {
-      FieldDescriptor field = entry.getKey();
-      out.writeFieldName(field.getJsonName());
-      String inner = pointer + "/" + field.getJsonName();
-      if (field.isMapField()) {
-        writeMap((List<?>) entry.getValue(), inner, out);
-      } else if (field.isRepeated()) {
-        writeList(field, (List<?>) entry.getValue(), inner, out);
-      } else {
-        writeValue(field, entry.getValue(), inner, out);
+      writeField(entry.getKey().getJsonName(), entry.getKey(), entry.getValue(), pointer, out);
+    }
+  }
+
+  /** Writes the fields that the reader has added or renamed, unless the writer uses their name. */
+  private void writeReaderFields(
+      Message message, Descriptor read, String pointer, JsonGenerator out) throws IOException {
+    Descriptor type = message.getDescriptorForType();
+    for (FieldDescriptor field : read.getFields()) {
+      String name = field.getJsonName();
+      FieldDescriptor written = type.findFieldByNumber(field.getNumber());
+      if ((written != null && written.getJsonName().equals(name))
+          || type.getFields().stream().anyMatch(other -> other.getJsonName().equals(name))) {
+        continue;
       }
+      if (written != null) {
+        if (!written.hasPresence() || message.hasField(written)) {
+          writeField(name, written, message.getField(written), pointer, out);
+        }
+      } else if (!field.hasPresence() && !message.getUnknownFields().hasField(field.getNumber())) {
+        writeField(
+            name, field, field.isRepeated() ? List.of() : field.getDefaultValue(), pointer, out);
+      }
+    }
+  }
+
+  private void writeField(
+      String name, FieldDescriptor field, Object value, String pointer, JsonGenerator out)
+      throws IOException {
+    out.writeFieldName(name);
+    String inner = pointer + "/" + name;
+    if (field.isMapField()) {
+      writeMap((List<?>) value, inner, out);
+    } else if (field.isRepeated()) {
+      writeList(field, (List<?>) value, inner, out);
+    } else {
+      writeValue(field, value, inner, out);
     }
   }
 
