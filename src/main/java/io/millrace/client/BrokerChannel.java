@@ -128,7 +128,7 @@ final class BrokerChannel {
     Wire wire = openWire();
     if (wire != null) {
       onClosed(generation, reason);
-      wire.close();
+      wire.abort();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.model.config.SettingValues;
+import io.millrace.net.CloseDeadline;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -38,8 +39,11 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
   private final ContextInternal context;
   private final NetSocket socket;
   private final Events events;
+  private final int closeTimeoutMs;
 
-  private TcpWire(NetSocketInternal socket, ContextInternal context, Events events) {
+  private TcpWire(
+      NetSocketInternal socket, ContextInternal context, Events events, int closeTimeoutMs) {
+    this.closeTimeoutMs = closeTimeoutMs;
     this.socket = socket;
     this.vertxHandler = socket.channelHandlerContext();
     this.context = context;
@@ -84,7 +88,17 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
 
   @Override
   public void close() {
+    closeWithin(closeTimeoutMs);
+  }
+
+  @Override
+  public void abort() {
+    closeWithin(0);
+  }
+
+  private void closeWithin(int timeoutMs) {
     socket.close();
+    CloseDeadline.set(vertxHandler.channel(), timeoutMs);
   }
 
   /** Takes the frames out of the channel's pipeline before Vert.x sees them. */
@@ -109,7 +123,7 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
   @Override
   public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
     context.dispatch(cause, failure -> events.onClosed(ClientExceptions.reason(failure)));
-    socket.close();
+    abort();
   }
 
   /** Opens TCP connections to brokers. */
@@ -121,6 +135,7 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
 
     private final NetClient client;
     private final int maxFrameBytes;
+    private final int closeTimeoutMs;
 
     TcpOpener(Vertx vertx, SettingValues settings) {
       NetClientOptions options = new NetClientOptions();
@@ -128,6 +143,7 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
       boolean verify = settings.get(ClientSettings.TLS_VERIFY_HOSTNAME);
       options.setHostnameVerificationAlgorithm(verify ? HTTPS : "");
       this.client = vertx.createNetClient(options);
+      this.closeTimeoutMs = settings.get(ClientSettings.REQUEST_TIMEOUT_MS);
       this.maxFrameBytes = settings.get(ClientSettings.FRAME_MAX_BYTES);
     }
 
@@ -147,7 +163,7 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
 
     private void adopt(NetSocket socket, Events events) {
       NetSocketInternal internal = (NetSocketInternal) socket;
-      TcpWire wire = new TcpWire(internal, ContextInternal.current(), events);
+      TcpWire wire = new TcpWire(internal, ContextInternal.current(), events, closeTimeoutMs);
       ChannelHandlerContext handler = internal.channelHandlerContext();
       handler.channel().config().setWriteBufferWaterMark(WATER_MARK);
       handler

@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.model.config.SettingValues;
+import io.millrace.net.CloseDeadline;
 import io.millrace.protocol.stream.WireFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -10,6 +11,7 @@ import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.internal.buffer.BufferInternal;
+import io.vertx.core.internal.http.WebSocketInternal;
 import java.nio.ByteBuffer;
 import org.apache.avro.specific.SpecificRecord;
 
@@ -26,8 +28,10 @@ final class WebSocketWire implements Wire {
   private final MessageFrames frames = new MessageFrames();
   private final WebSocket socket;
   private final Events events;
+  private final int closeTimeoutMs;
 
-  private WebSocketWire(WebSocket socket, Events events) {
+  private WebSocketWire(WebSocket socket, Events events, int closeTimeoutMs) {
+    this.closeTimeoutMs = closeTimeoutMs;
     this.socket = socket;
     this.events = events;
   }
@@ -65,9 +69,19 @@ final class WebSocketWire implements Wire {
 
   @Override
   public void close() {
+    closeWithin(closeTimeoutMs);
+  }
+
+  @Override
+  public void abort() {
+    closeWithin(0);
+  }
+
+  private void closeWithin(int timeoutMs) {
     if (!socket.isClosed()) {
       socket.close();
     }
+    CloseDeadline.set(((WebSocketInternal) socket).channelHandlerContext().channel(), timeoutMs);
   }
 
   private void listen() {
@@ -96,6 +110,7 @@ final class WebSocketWire implements Wire {
   static final class WebSocketOpener implements Wire.Opener {
     private final WebSocketClient client;
     private final boolean tls;
+    private final int closeTimeoutMs;
 
     WebSocketOpener(Vertx vertx, SettingValues settings) {
       int maxFrameBytes = settings.get(ClientSettings.FRAME_MAX_BYTES);
@@ -105,6 +120,7 @@ final class WebSocketWire implements Wire {
               .setMaxMessageSize(maxFrameBytes)
               .setVerifyHost(settings.get(ClientSettings.TLS_VERIFY_HOSTNAME));
       TransportOptions.apply(settings, options);
+      this.closeTimeoutMs = settings.get(ClientSettings.REQUEST_TIMEOUT_MS);
       this.tls = options.isSsl();
       this.client = vertx.createWebSocketClient(options);
     }
@@ -116,7 +132,7 @@ final class WebSocketWire implements Wire {
           .onComplete(
               connected -> {
                 if (connected.succeeded()) {
-                  new WebSocketWire(connected.result(), events).listen();
+                  new WebSocketWire(connected.result(), events, closeTimeoutMs).listen();
                 } else {
                   events.onClosed(ClientExceptions.reason(connected.cause()));
                 }

@@ -29,8 +29,16 @@ interface Wire {
   /** False while the peer takes less than is written; {@link Events#onWritable()} ends that. */
   boolean isWritable();
 
-  /** Closes; {@link Events#onClosed} follows. */
+  /**
+   * Closes after what was written, or after {@code request.timeout.ms}; {@link Events#onClosed}
+   * follows.
+   */
   void close();
+
+  /** Closes at once, and discards what is not sent yet. */
+  default void abort() {
+    close();
+  }
 
   /** The events of a wire; those after the first {@link #onClosed} mean nothing. */
   interface Events {

@@ -2,12 +2,14 @@ package io.millrace.cluster;
 
 import io.millrace.model.PeerTraffic;
 import io.millrace.model.TimeSource;
+import io.millrace.net.CloseDeadline;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +17,7 @@ import java.util.function.Function;
 
 /**
  * The handler of pings on a connection to another node. It measures their round trip, and keeps a
- * connection open that is slow but alive.
+ * connection open that is slow but alive. A dead one is dropped with its queue.
  *
  * <p>Vert.x closes a connection whose ping has no answer after two seconds, even if the ping waits
  * behind records. So this handler asks the other node for receipts ({@link BusArrivals}), and lets
@@ -75,6 +77,7 @@ final class BusPings extends ChannelDuplexHandler {
       ctx.pipeline().remove(this);
       return;
     }
+    ctx.pipeline().addLast(new DropOnClose());
     ctx.write(BusGreeting.frame("-", RECEIPTS_ADDRESS))
         .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     awaitPing(ctx);
@@ -115,5 +118,17 @@ final class BusPings extends ChannelDuplexHandler {
             },
             PING_SENT_MS,
             TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * The last handler, which sees a close before Vert.x delays it behind the pending writes. The bus
+   * would keep sending to the connection meanwhile.
+   */
+  private static final class DropOnClose extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+      ctx.close(promise);
+      CloseDeadline.set(ctx.channel(), 0);
+    }
   }
 }

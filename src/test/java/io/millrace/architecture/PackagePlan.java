@@ -167,11 +167,13 @@ final class PackagePlan {
                   "metadata.file",
                   "metadata.raft",
                   "model.*"),
+          row("net", "closing sockets, for the listeners, the bus and the client")
+              .using(VERTX_CORE),
           row("tls", "the engine of TLS, for the listeners and the bus")
               .importing("model", "model.config")
               .using(VERTX_CORE),
           row("cluster", "joining: discovery, node identity, routes")
-              .importing("tls", "model.*")
+              .importing("net", "tls", "model.*")
               .using(HAZELCAST, VERTX),
           row("bus.request", "the messages on the bus, and their addresses")
               .importing("record", "model.*")
@@ -401,6 +403,7 @@ final class PackagePlan {
               .using(JSON_BINDING, VERTX),
           row("endpoint.websocket", "stream sessions over WebSocket")
               .importing(
+                  "net",
                   "filter",
                   "endpoint",
                   "endpoint.access",
@@ -453,7 +456,7 @@ final class PackagePlan {
               .importing("model")
               .using(MICROMETER),
           row("client", "the Java client")
-              .importing("protocol.stream.*", "record", "schema.format", "model.*")
+              .importing("net", "protocol.stream.*", "record", "schema.format", "model.*")
               .using(AVRO, JSON_BINDING, VERTX_CORE, KAFKA_COMMON),
           row("checker", "checks client histories against the delivery guarantees")
               .importing("model")

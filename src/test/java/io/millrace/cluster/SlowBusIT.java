@@ -60,6 +60,8 @@ class SlowBusIT {
   private final AtomicLong carried = new AtomicLong();
   private final List<PeerHint> hints = new CopyOnWriteArrayList<>();
   private volatile boolean isCut;
+  private volatile boolean isStalled;
+  private volatile ReplicaFetchRequest lastFetch;
   private BusNode leader;
   private BusNode follower;
   private Context context;
@@ -104,6 +106,36 @@ class SlowBusIT {
     // then
     assertThat(BusNode.await(fetched)).isZero();
     BusNode.until(() -> !hints.isEmpty());
+  }
+
+  @Test
+  void shouldDropADeadConnectionWithItsQueue() {
+    // given
+    start(Map.of(), Map.of());
+    fetch();
+
+    // when
+    isStalled = true;
+    leader
+        .vertx()
+        .runOnContext(
+            there -> {
+              for (int more = 0; more < 4; more++) {
+                reply(lastFetch.replyTo(), batch(lastFetch));
+              }
+            });
+    BusNode.until(this::holdsReplies);
+
+    // then
+    BusNode.until(() -> !hints.isEmpty() && !holdsReplies());
+  }
+
+  private boolean holdsReplies() {
+    return leader
+        .meters()
+        .lines()
+        .filter(line -> line.startsWith("millrace_bus_peer_inflight_bytes"))
+        .anyMatch(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))) > 0);
   }
 
   @Test
@@ -164,7 +196,14 @@ class SlowBusIT {
                 2,
                 new HostPort("127.0.0.1", port)));
     leader.node().onHint(hints::add);
-    leader.bus().consume(Addresses.replicas(LEADER), fetch -> reply(fetch.replyTo(), batch(fetch)));
+    leader
+        .bus()
+        .consume(
+            Addresses.replicas(LEADER),
+            fetch -> {
+              lastFetch = fetch;
+              reply(fetch.replyTo(), batch(fetch));
+            });
     leader
         .bus()
         .consume(
@@ -194,6 +233,9 @@ class SlowBusIT {
               to.handler(from::write);
               from.handler(
                   bytes -> {
+                    if (isStalled) {
+                      return;
+                    }
                     if (isCut) {
                       from.resume();
                       return;

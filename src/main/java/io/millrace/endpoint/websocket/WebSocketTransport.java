@@ -4,6 +4,7 @@ import io.millrace.endpoint.OutboundLimit;
 import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.SessionTransport;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.net.CloseDeadline;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
@@ -34,6 +35,12 @@ final class WebSocketTransport implements SessionTransport {
 
   /** RFC 6455: a close frame's payload has 125 bytes, two of them are the code. */
   private static final int MAX_REASON_BYTES = 123;
+
+  /** The time for a silent client to read the close frame, and the messages before it. */
+  private static final long DEAD_CLOSE_MS = 2_000;
+
+  /** The same for any other client, which may only be slow. */
+  private static final long SLOW_CLOSE_MS = 30_000;
 
   private final ServerWebSocket socket;
   private final ChannelHandlerContext channel;
@@ -226,6 +233,8 @@ final class WebSocketTransport implements SessionTransport {
     setReading(true);
     channel.flush();
     socket.close((short) code.code(), fitting(reason));
+    boolean isDead = code == CloseCode.SILENT_PEER || code == CloseCode.IDLE_TIMEOUT;
+    CloseDeadline.set(channel.channel(), isDead ? DEAD_CLOSE_MS : SLOW_CLOSE_MS);
   }
 
   /** The connection was closed. */

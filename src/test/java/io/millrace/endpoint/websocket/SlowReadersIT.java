@@ -67,6 +67,33 @@ final class SlowReadersIT {
     }
   }
 
+  @Test
+  void shouldFreeTheMemoryOfADeadReader() {
+    try (StrictWebSocket dead =
+        StrictWebSocket.open(server.uri("/v1/stream"), "millrace.json.v1", SOCKET_BYTES)) {
+      // given
+      dead.fragment(
+          true,
+          """
+          {"type":"hello","minVersion":1,"maxVersion":1,"clientId":"t","features":["heartbeat"]}
+          """,
+          true);
+
+      // when
+      dead.fragment(
+          true,
+          """
+          {"type":"subscribe","streamId":1,"topics":["t"],"start":"earliest",
+           "creditRecords":"200","creditBytes":"1000000"}
+          """,
+          true);
+      HttpFixture.until(() -> server.outgoing.waitingBytes() > 0);
+
+      // then
+      HttpFixture.until(() -> server.outgoing.waitingBytes() == 0);
+    }
+  }
+
   private static void readToTheEnd(StrictWebSocket reader) {
     String message = "";
     while (!message.contains("\"nextOffset\":\"" + RECORDS + "\"")) {
