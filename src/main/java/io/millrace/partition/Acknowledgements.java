@@ -20,13 +20,14 @@ final class Acknowledgements {
   private final Lease lease;
   private final AckQueue waitingForCommit = new AckQueue();
   private final AckQueue waitingForDisk = new AckQueue();
+  private final AckQueue waitingForBoth = new AckQueue();
 
   Acknowledgements(Lease lease) {
     this.lease = lease;
   }
 
   int size() {
-    return waitingForCommit.size() + waitingForDisk.size();
+    return waitingForCommit.size() + waitingForDisk.size() + waitingForBoth.size();
   }
 
   /** Calls the listener when the acks are satisfied, perhaps at once. */
@@ -44,6 +45,20 @@ final class Acknowledgements {
       listener.onProduced(batchResult);
     } else {
       listener.onProduced(BatchResult.failed(ErrorCode.UNKNOWN_OUTCOME, REPLACED));
+    }
+  }
+
+  /** Calls the listener once the batch is both on the leader's stable storage and committed. */
+  void addSynced(long lastOffset, BatchResult batchResult, BatchResult.Listener listener) {
+    waitingForBoth.add(
+        lastOffset, batchResult, synced -> waitingForCommit.add(lastOffset, batchResult, listener));
+  }
+
+  /** Called when the leader's log may be synced further, for the batches of {@link #addSynced}. */
+  void synced(long durableEndOffset, long highWatermark) {
+    if (waitingForBoth.size() > 0) {
+      waitingForBoth.passed(durableEndOffset);
+      waitingForCommit.passed(highWatermark);
     }
   }
 
@@ -67,6 +82,7 @@ final class Acknowledgements {
   /** Answers all waiting batches with UNKNOWN_OUTCOME. */
   void failAll(String reason) {
     BatchResult unknown = BatchResult.failed(ErrorCode.UNKNOWN_OUTCOME, reason);
+    waitingForBoth.failAll(unknown); // Moves them to the next queue.
     waitingForCommit.failAll(unknown);
     waitingForDisk.failAll(unknown);
   }

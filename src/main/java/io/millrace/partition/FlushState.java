@@ -27,6 +27,7 @@ final class FlushState {
   private boolean isPinned;
   private long longestDelayNanos;
   private long mostRecords;
+  private long awaitedEndOffset;
 
   FlushState(PartitionLog log, SettingValues settings) {
     this.log = log;
@@ -52,6 +53,24 @@ final class FlushState {
 
   boolean isPinned() {
     return isPinned;
+  }
+
+  /** Notes that the records below this offset count only once they are synced, in any mode. */
+  void awaitUpTo(long endOffset) {
+    awaitedEndOffset = endOffset;
+  }
+
+  /**
+   * Whether records of {@link #awaitUpTo} are not synced yet. A truncation may have removed them.
+   */
+  boolean hasAwaitedRecords() {
+    return awaitedEndOffset > 0
+        && log.durableEndOffset() < Math.min(awaitedEndOffset, log.endOffset());
+  }
+
+  /** Whether an acknowledgement may wait for the next fsync. */
+  boolean isAwaited() {
+    return isBeforeAck() || hasAwaitedRecords();
   }
 
   void written(long nowNanos) {
@@ -83,7 +102,7 @@ final class FlushState {
       return dirtySinceNanos + NEVER_NANOS;
     }
     boolean isAtOnce =
-        isUrgent || isBeforeAck() || log.endOffset() - log.durableEndOffset() >= mostRecords;
+        isUrgent || isAwaited() || log.endOffset() - log.durableEndOffset() >= mostRecords;
     long dueNanos = dirtySinceNanos + (isAtOnce ? 0 : longestDelayNanos);
     return hasFailed && retryAtNanos - dueNanos > 0 ? retryAtNanos : dueNanos;
   }
@@ -109,6 +128,7 @@ final class FlushState {
   void ended() {
     inFlight = false;
     hasFailed = false;
+    awaitedEndOffset = hasAwaitedRecords() ? awaitedEndOffset : 0;
     isDirty &= log.needsFlush(); // The log may have fsynced itself, for example in a truncation.
   }
 

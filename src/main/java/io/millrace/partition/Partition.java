@@ -345,6 +345,15 @@ public final class Partition {
     return flush.isBeforeAck();
   }
 
+  /** Whether an acknowledgement may wait for the next fsync, by flush.mode or for a transaction. */
+  public boolean isFlushAwaited() {
+    return flush.isAwaited();
+  }
+
+  FlushState flush() {
+    return flush;
+  }
+
   /**
    * Sets whether only this replica's synced records count, whatever flush.mode is here or on its
    * leader.
@@ -426,6 +435,7 @@ public final class Partition {
       onHighWatermark(current);
     }
     acknowledgements.durable(log.durableEndOffset());
+    acknowledgements.synced(log.durableEndOffset(), current.highWatermark());
   }
 
   void onHighWatermark(LeaderReplica current) {

@@ -110,8 +110,20 @@ final class PartitionAppender {
         gate.onMarker(ended(batch, origin));
       }
       partition.onAppended(appended.lastOffset(), sizeBytes);
-      answer(
-          acks, appended.baseOffset(), appended.lastOffset(), appended.logAppendTimeMs(), listener);
+      if (SyncedBatches.includes(partition, batch, batch.position())) {
+        partition.flush().awaitUpTo(appended.lastOffset() + 1);
+        acknowledgements.addSynced(
+            appended.lastOffset(),
+            success(appended.baseOffset(), appended.logAppendTimeMs()),
+            listener);
+      } else {
+        answer(
+            acks,
+            appended.baseOffset(),
+            appended.lastOffset(),
+            appended.logAppendTimeMs(),
+            listener);
+      }
       partition.onLocalEnd(current);
       partition.replicaWatchers().onCommitted(sizeBytes);
     } else if (outcome instanceof AppendOutcome.Duplicate original) {
@@ -153,13 +165,16 @@ final class PartitionAppender {
       long lastOffset,
       long logAppendTimeMs,
       BatchResult.Listener listener) {
-    BatchResult appended =
-        new BatchResult(
-            ErrorCode.NONE, "", baseOffset, logAppendTimeMs, -1, partition.leaderEpoch());
+    BatchResult appended = success(baseOffset, logAppendTimeMs);
     if (acks != Acks.ALL) {
       partition.role().onAcknowledgedEarly();
     }
     acknowledgements.add(acks, partition.countsDurable(), lastOffset, appended, listener);
+  }
+
+  private BatchResult success(long baseOffset, long logAppendTimeMs) {
+    return new BatchResult(
+        ErrorCode.NONE, "", baseOffset, logAppendTimeMs, -1, partition.leaderEpoch());
   }
 
   /** Why the leader does not append a batch now; null if it does. */

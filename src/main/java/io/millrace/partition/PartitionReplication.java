@@ -158,6 +158,15 @@ public final class PartitionReplication {
         && !partition.repair().isDamaged();
   }
 
+  /** Whether the next fetch may acknowledge one of the {@link SyncedBatches} before its fsync. */
+  public boolean mayConfirmUnsynced() {
+    FollowerRole following = partition.following();
+    return following != null
+        && following.mayBeCaughtUp()
+        && partition.flush().hasAwaitedRecords()
+        && !partition.repair().isDamaged();
+  }
+
   /** The next fetch for the leader; only if there is a leader to fetch from. */
   public ReplicaFetch nextFetch() {
     FollowerRole following = partition.following();
@@ -192,7 +201,9 @@ public final class PartitionReplication {
       truncating = fromStore instanceof FollowerAction.Truncate;
       return fromStore;
     }
-    FollowerRole.Result result = following.onAnswer(answer, batches);
+    long formerEndOffset = partition.log().endOffset();
+    FollowerRole.Result result = following.onAnswer(answer, batches.duplicate());
+    SyncedBatches.onReplicated(partition, batches, formerEndOffset);
     if (result instanceof FollowerRole.Result.Appended appended) {
       return onReplicated(following, answer, appended);
     }

@@ -7,6 +7,7 @@ import io.millrace.model.config.CoordinatorSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.ShareSettings;
+import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TransactionSettings;
 import io.millrace.model.control.ControllerCommand;
@@ -45,6 +46,7 @@ record CoordinatorTopic(
     Map<String, String> ofTopic =
         settings(settings.get(TransactionSettings.TRANSACTION_STATE_LOG_SEGMENT_BYTES));
     ofTopic.put(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE.name(), "false");
+    ofTopic.putAll(StateTopics.SYNCED);
     putMinInSync(ofTopic, settings.get(TransactionSettings.TRANSACTION_STATE_LOG_MIN_ISR));
     return new CoordinatorTopic(
         CoordinatorKind.TRANSACTION,
@@ -85,6 +87,7 @@ record CoordinatorTopic(
         TopicSettings.MAX_MESSAGE_BYTES.name(),
         settings.get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES).toString());
     ofTopic.put(TopicSettings.SCHEMA_REGISTRY.name(), "true");
+    ofTopic.putAll(StateTopics.SYNCED);
     return new CoordinatorTopic(
         CoordinatorKind.SCHEMA, "schema", creation(InternalTopics.SCHEMAS, 1, 0, ofTopic));
   }

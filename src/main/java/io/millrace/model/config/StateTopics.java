@@ -17,6 +17,12 @@ public final class StateTopics {
           TopicSettings.MESSAGE_TIMESTAMP_AFTER_MAX_MS.name(),
           Long.toString(Long.MAX_VALUE));
 
+  /**
+   * The setting of the topics of transactions and schemas. Records of other topics depend on
+   * theirs, and must not outlast them in a power loss.
+   */
+  public static final Map<String, String> SYNCED = Map.of(TopicSettings.FLUSH_MODE.name(), "ack");
+
   private StateTopics() {}
 
   /**

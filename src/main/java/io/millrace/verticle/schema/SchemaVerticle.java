@@ -1,6 +1,7 @@
 package io.millrace.verticle.schema;
 
 import io.millrace.bus.LoopBus;
+import io.millrace.bus.client.BusMetadataClient;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.Caller;
@@ -13,6 +14,7 @@ import io.millrace.model.OffsetResult;
 import io.millrace.model.StateMemory;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.CoordinatorSettings;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
@@ -28,6 +30,7 @@ import io.millrace.verticle.coordinator.CoordinatorHost;
 import io.millrace.verticle.coordinator.CoordinatorRuntime;
 import io.millrace.verticle.coordinator.CoordinatorType;
 import io.millrace.verticle.coordinator.NodeEnvironment;
+import io.millrace.verticle.coordinator.SyncedTopic;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -69,6 +72,9 @@ public final class SchemaVerticle extends VerticleBase {
     CoordinatorHost<SchemaCoordinator, SchemaRecord, SchemaReply> opened =
         new CoordinatorHost<>(vertx, loop, node, type);
     host = opened;
+    int timeoutMs = node.settings().get(ServerSettings.REQUEST_TIMEOUT_MS);
+    SyncedTopic.watch(
+        vertx, new BusMetadataClient(loop, node.latest(), timeoutMs), InternalTopics.SCHEMAS);
     opened.serve(request -> onRequest(opened.runtime(), request));
     worker = vertx.createSharedWorkerExecutor("schema-follower", 1);
     PartitionClient partitions =

@@ -248,7 +248,7 @@ final class FlushScheduler {
   }
 
   private static boolean mayShareTask(HostedPartition hosted) {
-    return !hosted.partition().countsDurable() && hosted.partition().log().hasOnlySmallTail();
+    return !hosted.partition().isFlushAwaited() && hosted.partition().log().hasOnlySmallTail();
   }
 
   private void beginIn(HostedPartition hosted, Workers group, Journal.TailSink sink) {

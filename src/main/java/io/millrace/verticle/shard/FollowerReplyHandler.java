@@ -73,16 +73,20 @@ final class FollowerReplyHandler {
    * would learn of them too late from a fetch that it holds until there are new records.
    */
   static boolean mustFlushFirst(Partition partition) {
-    return partition.countsDurable() && hasUnsynced(partition);
+    return (partition.countsDurable() || partition.replication().mayConfirmUnsynced())
+        && hasUnsynced(partition);
   }
 
   /**
    * Begins the fsync that the next fetch must wait for, if that fetch may complete a move. The
-   * replicas that go then may have the only synced copies.
+   * replicas that go then may have the only synced copies. A fetch that may confirm a transaction
+   * marker waits too.
    */
   boolean flushForMove(HostedPartition hosted) {
     Partition partition = hosted.partition();
-    if (!partition.replication().mayCompleteMove() || !hasUnsynced(partition)) {
+    boolean needsSync =
+        partition.replication().mayCompleteMove() || partition.replication().mayConfirmUnsynced();
+    if (!needsSync || !hasUnsynced(partition)) {
       return false;
     }
     partition.requestFlush();

@@ -53,7 +53,7 @@ final class JointFlushes {
 
   private static boolean fits(HostedPartition hosted) {
     Partition partition = hosted.partition();
-    return partition.countsDurable()
+    return partition.isFlushAwaited()
         && !hosted.isClosing()
         && partition.log().hasOnlySmallTail()
         && partition.isFlushDue();

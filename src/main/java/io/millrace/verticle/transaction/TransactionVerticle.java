@@ -20,6 +20,7 @@ import io.millrace.transaction.codec.TransactionRecordCodec;
 import io.millrace.verticle.coordinator.CoordinatorHost;
 import io.millrace.verticle.coordinator.CoordinatorType;
 import io.millrace.verticle.coordinator.NodeEnvironment;
+import io.millrace.verticle.coordinator.SyncedTopic;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,7 @@ public final class TransactionVerticle extends VerticleBase {
     CoordinatorHost<TransactionCoordinator, TransactionRecord, TransactionReply> opened =
         new CoordinatorHost<>(vertx, loop, node, type(producerIds, markers));
     host = opened;
+    SyncedTopic.watch(vertx, metadata, InternalTopics.TRANSACTIONS);
     opened.serve(new TransactionRequestHandler(opened.runtime(), producerIds)::onRequest);
     return Future.succeededFuture();
   }
