@@ -125,9 +125,12 @@ final class HistoryCommand extends Subcommand implements Callable<Integer> {
     buffered.flush();
     for (ConsumerGap gap : page.gaps()) {
       records.note(
-          "%s-%s could not be searched from offset %s to %s (%s)"
-              .formatted(
-                  gap.topic(), gap.partition(), gap.fromOffset(), gap.toOffset(), gap.cause()));
+          gap.cause().equals("truncation")
+              ? "%s-%s was truncated, and the cursor went back from offset %s to %s"
+                  .formatted(gap.topic(), gap.partition(), gap.fromOffset(), gap.toOffset())
+              : "%s-%s could not be searched from offset %s to %s (%s)"
+                  .formatted(
+                      gap.topic(), gap.partition(), gap.fromOffset(), gap.toOffset(), gap.cause()));
     }
   }
 }

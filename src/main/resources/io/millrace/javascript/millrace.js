@@ -402,6 +402,19 @@ class Reader {
   #retry = null;
   #positions = new Map();
 
+  /**
+   * The logs that the positions are in, by partition, and their cluster. With these the server detects a truncation.
+   * @type {Map<string, {topicId?: string, leaderEpoch: number}>}
+   */
+  #logs = new Map();
+  #clusterId = null;
+
+  /**
+   * A member's newest timestamp among the records that the loop has got, by partition.
+   * @type {Map<string, number>}
+   */
+  #newestMs = new Map();
+
   /** The message whose records the loop gets, and the one that it has now. */
   #current = null;
   #inHand = null;
@@ -445,6 +458,11 @@ class Reader {
     return this.#start && toCursor(this.#start.clusterId, this.#start.positions);
   }
 
+  get resumeToken() {
+    const positions = Array.from(this.#positions, ([key, { partition, offset }]) => ({ ...this.#logs.get(key), partition, nextOffset: offset }));
+    return this.isOutsideGroups && this.#clusterId && positions.every(({ topicId }) => topicId) ? toCursor(this.#clusterId, positions) : null;
+  }
+
   get positions() {
     return Array.from(this.#positions.values(), savable);
   }
@@ -460,7 +478,10 @@ class Reader {
     this.#isRestarting = false;
     if (this.#memberId) Object.assign(message, { memberId: this.#memberId, memberEpoch: this.#memberEpoch });
     else if (!this.#options.group && this.#wasOpen) {
-      Object.assign(message, { start: start === 'table' ? start : 'continue', offsets: [...this.#positions.values()], timestampMs: null, lastRecords: null, resumeToken: null });
+      // Another cluster, as after a failover, has the same offsets but other epochs.
+      const resumeToken = this.#clusterId === this.#stream.clusterId() ? this.resumeToken : null;
+      const from = resumeToken ? { start: 'resume', offsets: [] } : { start: 'continue', offsets: [...this.#positions.values()] };
+      Object.assign(message, from, start === 'table' && { start }, { timestampMs: null, lastRecords: null, resumeToken });
     }
     this.#stream.open(message);
   }
@@ -496,7 +517,8 @@ class Reader {
       case 'subscribed':
         if (!this.#wasOpen && !this.#options.group) this.#start = { clusterId: this.#stream.clusterId(), positions: message.positions };
         this.#isOpen = this.#wasOpen = true;
-        for (const position of message.positions) this.#move(position, position.nextOffset);
+        this.#clusterId = this.#stream.clusterId();
+        for (const position of message.positions) this.#begin(position);
         break;
       case 'assigned':
         this.#assigned(message);
@@ -624,8 +646,33 @@ class Reader {
   /** Whether the loop has got past this offset already, before a connection was lost. */
   #isBehind = (message, offset) => BigInt(offset) < this.#positions.get(keyOf(message))?.offset;
 
-  #move({ topic, partition }, offset) {
-    this.#positions.set(keyOf({ topic, partition }), { topic, partition, offset: BigInt(offset) });
+  #move({ topic, partition, topicId, leaderEpoch }, offset) {
+    const key = keyOf({ topic, partition });
+    this.#positions.set(key, { topic, partition, offset: BigInt(offset) });
+    if (leaderEpoch !== undefined) this.#logs.set(key, { topicId: topicId ?? this.#logs.get(key)?.topicId, leaderEpoch });
+  }
+
+  /**
+   * Takes a stream's first position. A topic that was created again is read from its beginning, which the loop reports as a gap.
+   * @param {{topic: string, topicId: string, partition: number, nextOffset: string, leaderEpoch: number}} position
+   */
+  #begin(position) {
+    const { topic, partition, nextOffset } = position;
+    const fromOffset = this.#positions.get(keyOf(position))?.offset;
+    this.#move(position, nextOffset);
+    if (fromOffset > BigInt(nextOffset)) this.receive({ type: 'gap', topic, partition, fromOffset, toOffset: nextOffset, cause: 'truncation' });
+  }
+
+  /**
+   * Takes a member back if a record before its position is newer than all that it has got, since the offset was then used again.
+   * @type {(position: {topic: string, partition: number, offset: bigint}, timestampMs: number) => void}
+   */
+  #noticeReuse({ topic, partition, offset }, timestampMs) {
+    const key = keyOf({ topic, partition });
+    if (timestampMs <= this.#newestMs.get(key)) return;
+    this.#newestMs.set(key, timestampMs);
+    const fromOffset = this.#positions.get(key)?.offset;
+    if (offset < fromOffset) this.#skip({ type: 'gap', topic, partition, fromOffset, toOffset: offset, cause: 'truncation' });
   }
 
   /** Lets other members have the partitions when the page is closed; should the browser show it again, it joins again. */
@@ -684,6 +731,7 @@ class Reader {
     for (const fields of message.records) {
       if (message.isDropped) break;
       const position = { topic, partition, offset: BigInt(fields.offset) };
+      if (this.#options.group) this.#noticeReuse(position, Number(fields.timestampMs));
       if (this.#isBehind(message, position.offset)) continue;
       this.#move(message, position.offset + 1n);
       this.#inHand = position;

@@ -375,7 +375,10 @@ public final class GroupAdmin {
                 long offset = found.offset() < 0 ? found.highWatermark() : found.offset();
                 offsets.add(
                     new OffsetCommit(
-                        new TopicPartition(topic.name(), offsets.size()), offset, -1, ""));
+                        new TopicPartition(topic.name(), offsets.size()),
+                        offset,
+                        found.leaderEpoch(),
+                        ""));
               }
               return offsets;
             });

@@ -118,6 +118,13 @@ final class PartitionSearch {
     }
   }
 
+  /** Notes that the log has lost records before the position that the client gave. */
+  void onTruncated(long position, long commonEndOffset) {
+    problem =
+        "the log was truncated; the search went back from offset %s to %s"
+            .formatted(position, commonEndOffset);
+  }
+
   /** Ends the search in this partition for now. */
   void onBroken(String why) {
     isReading = false;

@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * One piece of a search for records in all partitions of a topic, by time. It reads on in the
@@ -63,6 +64,7 @@ final class RecordSearch {
   private final List<PartitionSearch> partitions = new ArrayList<>();
   private final List<ResumeToken.Position> begunAt = new ArrayList<>();
   private final Promise<Buffer> answer = Promise.promise();
+  private final Map<PartitionId, Integer> leaderEpochs = new HashMap<>();
   private int reading;
   private long scannedRecords;
   private long scannedBytes;
@@ -96,14 +98,22 @@ final class RecordSearch {
     Isolation isolation = sessions.readIsolation(Isolation.COMMITTED);
     List<OffsetsRequest.Entry> ends = new ArrayList<>();
     List<OffsetsRequest.Entry> starts = new ArrayList<>();
+    List<OffsetsRequest.Entry> commonEnds = new ArrayList<>();
     for (PartitionId id : query.partitions()) {
+      ResumeToken.Position saved = query.positions().get(id);
+      int epoch = saved == null ? -1 : saved.leaderEpoch();
+      leaderEpochs.put(id, epoch);
+      commonEnds.add(
+          new OffsetsRequest.Entry(
+              id, epoch < 0 ? OffsetsRequest.LATEST : OffsetsRequest.END_OF_EPOCH, epoch));
       ends.add(new OffsetsRequest.Entry(id, OffsetsRequest.LATEST, -1, isolation));
       starts.add(new OffsetsRequest.Entry(id, query.fromTimestampMs(), -1, isolation));
     }
     Future<OffsetsReply> end = offsets(ends);
     Future<OffsetsReply> start = offsets(starts);
+    Future<OffsetsReply> commonEnd = query.positions().isEmpty() ? end : offsets(commonEnds);
     // The schemas are read once the ends are known, so that no record names a newer one.
-    Future.all(end, start)
+    Future.all(end, start, commonEnd)
         .compose(
             known ->
                 query.filter().isEverything() ? Future.succeededFuture() : sessions.readSchemas())
@@ -114,7 +124,8 @@ final class RecordSearch {
                     partition(
                         query.partitions().get(i),
                         start.result().results().get(i),
-                        end.result().results().get(i)));
+                        end.result().results().get(i),
+                        commonEnd.result().results().get(i)));
               }
               partitions.forEach(each -> addPosition(each, 0, begunAt));
               readOn();
@@ -129,18 +140,31 @@ final class RecordSearch {
     return client.offsets(new OffsetsRequest(entries, image.version(), deadlineNanos - halfNanos));
   }
 
-  private PartitionSearch partition(PartitionId id, OffsetResult start, OffsetResult end) {
-    long position = query.positions().getOrDefault(id, -1L);
-    OffsetResult failed = start.error() == ErrorCode.NONE ? end : start;
-    if (failed.error() != ErrorCode.NONE) {
+  private PartitionSearch partition(
+      PartitionId id, OffsetResult start, OffsetResult end, OffsetResult commonEnd) {
+    ResumeToken.Position saved = query.positions().get(id);
+    long position = saved == null ? -1 : saved.nextOffset();
+    OffsetResult failed =
+        Stream.of(start, end, commonEnd)
+            .filter(each -> each.error() != ErrorCode.NONE)
+            .findFirst()
+            .orElse(null);
+    if (failed != null) {
       PartitionSearch broken = new PartitionSearch(id, query, position, position);
       broken.onBroken(failed.reason());
       return broken;
     }
+    leaderEpochs.put(id, end.leaderEpoch());
+    long kept = Math.min(position, commonEnd.offset());
     long first = start.offset() < 0 ? end.offset() : Math.max(start.offset(), query.fromOffset());
-    return query.isBackward() && position >= 0
-        ? new PartitionSearch(id, query, first, Math.min(position, end.offset()))
-        : new PartitionSearch(id, query, Math.max(position, first), end.offset());
+    PartitionSearch search =
+        query.isBackward() && position >= 0
+            ? new PartitionSearch(id, query, first, Math.min(kept, end.offset()))
+            : new PartitionSearch(id, query, Math.max(kept, first), end.offset());
+    if (kept < position) {
+      search.onTruncated(position, kept);
+    }
+    return search;
   }
 
   private void readOn() {
@@ -290,10 +314,14 @@ final class RecordSearch {
   }
 
   /** A position lies between two records, so a search in either direction can go on from it. */
-  private static void addPosition(
+  private void addPosition(
       PartitionSearch partition, int returned, List<ResumeToken.Position> positions) {
     if (partition.position(returned) >= 0) {
-      positions.add(new ResumeToken.Position(partition.id(), partition.position(returned), -1));
+      positions.add(
+          new ResumeToken.Position(
+              partition.id(),
+              partition.position(returned),
+              leaderEpochs.getOrDefault(partition.id(), -1)));
     }
   }
 

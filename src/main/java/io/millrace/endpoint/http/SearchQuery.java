@@ -34,7 +34,7 @@ record SearchQuery(
     long fromOffset,
     SearchText match,
     int limit,
-    Map<PartitionId, Long> positions,
+    Map<PartitionId, ResumeToken.Position> positions,
     boolean decodesSchemas,
     Query filter) {
   private static final int DEFAULT_LIMIT = 50;
@@ -101,12 +101,10 @@ record SearchQuery(
                 topic, ReadQuery.number(request, "partition", 0, Integer.MAX_VALUE)));
   }
 
-  private static Map<PartitionId, Long> positions(String next) {
-    Map<PartitionId, Long> positions = new HashMap<>();
+  private static Map<PartitionId, ResumeToken.Position> positions(String next) {
+    Map<PartitionId, ResumeToken.Position> positions = new HashMap<>();
     if (!next.isEmpty()) {
-      ResumeToken.parse(next)
-          .positions()
-          .forEach(each -> positions.put(each.partition(), each.nextOffset()));
+      ResumeToken.parse(next).positions().forEach(each -> positions.put(each.partition(), each));
     }
     return positions;
   }

@@ -317,7 +317,7 @@ public final class GroupStream implements StreamMember {
 
   @Override
   public void onMoved(StreamCursor cursor) {
-    acknowledgements.moved(cursor.partition, cursor.position);
+    acknowledgements.moved(cursor.partition, cursor.position, cursor.leaderEpoch);
   }
 
   private boolean isActivityExpected() {

@@ -38,6 +38,7 @@ final class MemberPositions {
     private long acknowledged;
     private long committed;
     private int leaderEpoch;
+    private int deliveredEpoch;
 
     PartitionState(TopicPartition name, long offset, long committed, int leaderEpoch) {
       this.name = name;
@@ -45,6 +46,12 @@ final class MemberPositions {
       this.acknowledged = offset;
       this.committed = committed;
       this.leaderEpoch = leaderEpoch;
+      this.deliveredEpoch = leaderEpoch;
+    }
+
+    /** A leader epoch in which the log reached this offset; -1 if none is known. */
+    int epochOf(long offset) {
+      return offset <= delivered ? deliveredEpoch : -1;
     }
   }
 
@@ -83,10 +90,10 @@ final class MemberPositions {
   }
 
   /** The position moved, by a seek or because the stream was reset. */
-  void moved(PartitionId partition, long offset) {
+  void moved(PartitionId partition, long offset, int leaderEpoch) {
     PartitionState state = partitions.get(partition);
     if (state != null) {
-      begin(partition, state.name, offset, state.committed, -1);
+      begin(partition, state.name, offset, state.committed, leaderEpoch);
     }
   }
 
@@ -106,6 +113,7 @@ final class MemberPositions {
     deliveredSinceSign |= records > 0;
     if (state != null) {
       state.delivered = nextOffset;
+      state.deliveredEpoch = leaderEpoch;
     }
     if (!byCredit) {
       return;
@@ -162,6 +170,7 @@ final class MemberPositions {
     PartitionState state = partitions.get(partition);
     if (state != null) {
       state.acknowledged = offset;
+      state.leaderEpoch = state.epochOf(offset);
     }
   }
 
@@ -196,8 +205,20 @@ final class MemberPositions {
   /** The positions after everything that was delivered. */
   List<OffsetCommit> delivered() {
     return partitions.values().stream()
-        .map(state -> new OffsetCommit(state.name, state.delivered, state.leaderEpoch, ""))
+        .map(state -> new OffsetCommit(state.name, state.delivered, state.deliveredEpoch, ""))
         .toList();
+  }
+
+  /**
+   * Adds the leader epoch that a client left out, by which the next reader notices a truncation.
+   */
+  OffsetCommit withEpoch(OffsetCommit commit) {
+    PartitionId id = commit.leaderEpoch() < 0 ? find(commit.partition()) : null;
+    PartitionState state = id == null ? null : partitions.get(id);
+    return state == null
+        ? commit
+        : new OffsetCommit(
+            state.name, commit.offset(), state.epochOf(commit.offset()), commit.metadata());
   }
 
   /** The id of the partition with this name; null if the stream does not read it. */

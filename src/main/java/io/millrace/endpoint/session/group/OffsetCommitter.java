@@ -100,7 +100,7 @@ public final class OffsetCommitter {
                 + offset.partition()
                 + ", or no longer");
       }
-      offsets.add(offset);
+      offsets.add(acknowledgements.withEpoch(offset));
     }
     return offsets;
   }

@@ -176,6 +176,8 @@ final class FilteredTailer {
   private void onResult(ReadResult result) {
     if (result.error() != ErrorCode.NONE) {
       dismiss(follower -> true, !result.error().retriable());
+    } else if (result.leaderEpoch() != leaderEpoch) {
+      dismiss(follower -> follower.cursor.precedes(result.leaderEpoch()), false);
     }
     result.slice().ifPresent(slice -> take(result, slice));
     goOn();

@@ -41,7 +41,8 @@ public sealed interface Finding {
   /**
    * Offsets that may have had matches.
    *
-   * @param cause {@code retention} or {@code damaged}
+   * @param cause {@code retention}, {@code damaged}, or {@code truncation}, for which the next
+   *     offset is the lower one
    */
   record Missing(int partition, long offset, long nextOffset, String cause) implements Finding {
     @Override

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * known, so the order does not depend on where pages end. A long scan ends the page early.
  *
  * <p>A cursor is a {@link ResumeToken}. It lies between two records, and serves both directions.
+ * Its leader epochs show whether records before it were truncated (KIP-320).
  *
  * <p>Threading: its loop's event loop.
  */
@@ -52,7 +53,7 @@ public final class HistoryRead {
   private final TopicImage topic;
   private final Options options;
   private final long deadlineNanos;
-  private final Map<PartitionId, Long> cursor = new HashMap<>();
+  private final Map<PartitionId, ResumeToken.Position> cursor = new HashMap<>();
   private final List<SearchedPartition> partitions = new ArrayList<>();
 
   /** The timestamp of the next match, in partitions that have released it for lack of memory. */
@@ -62,6 +63,7 @@ public final class HistoryRead {
   private final List<Finding.Missing> gaps = new ArrayList<>();
   private final Promise<Page> page = Promise.promise();
   private List<ResumeToken.Position> start = List.of();
+  private List<OffsetResult> ends = List.of();
   private long sizeBytes;
 
   /**
@@ -118,7 +120,7 @@ public final class HistoryRead {
     }
     for (ResumeToken.Position position : token.positions()) {
       if (position.partition().topicId().equals(topic.id())) {
-        cursor.put(position.partition(), position.nextOffset());
+        cursor.put(position.partition(), position);
       }
     }
     if (cursor.isEmpty() || !token.clusterId().equals(loop.image().clusterId())) {
@@ -149,7 +151,13 @@ public final class HistoryRead {
             deadlineNanos);
     return search
         .ends(topic)
-        .compose(ends -> loop.scans().historyPages().run(() -> begin(search, ends)))
+        .compose(
+            found -> {
+              ends = found;
+              return search.commonEnds(
+                  cursor.values().stream().filter(this::isOfOtherLeader).toList());
+            })
+        .compose(commonEnds -> loop.scans().historyPages().run(() -> begin(search, commonEnds)))
         .map(
             found -> {
               access.requireStill(Operation.READ, ResourceType.TOPIC, topic.name().value());
@@ -158,23 +166,44 @@ public final class HistoryRead {
             });
   }
 
-  private Future<Page> begin(MatchSearch search, List<OffsetResult> ends) {
+  /** Cursors of earlier releases have no epochs. */
+  private boolean isOfOtherLeader(ResumeToken.Position position) {
+    return position.leaderEpoch() >= 0
+        && position.leaderEpoch() != leaderEpoch(position.partition());
+  }
+
+  /**
+   * The epoch from before the first read, so that the next page notices a truncation during this
+   * one.
+   */
+  private int leaderEpoch(PartitionId id) {
+    return ends.get(id.partition()).leaderEpoch();
+  }
+
+  private Future<Page> begin(MatchSearch search, Map<PartitionId, Long> commonEnds) {
     for (int i = 0; i < ends.size(); i++) {
-      partitions.add(open(topic.partitionId(i), ends.get(i)));
+      PartitionId id = topic.partitionId(i);
+      partitions.add(open(id, ends.get(i), commonEnds.getOrDefault(id, Long.MAX_VALUE)));
     }
     start = positions();
     proceed(search);
     return page.future();
   }
 
-  private SearchedPartition open(PartitionId id, OffsetResult end) {
+  private SearchedPartition open(PartitionId id, OffsetResult end, long commonEndOffset) {
     boolean isBackward = options.isBackward();
+    ResumeToken.Position saved = cursor.get(id);
     // A partition that the cursor lacks was added later, so all its records come after the cursor.
     long position =
         cursor.isEmpty() && isBackward
             ? end.offset()
-            : cursor.getOrDefault(id, end.logStartOffset());
-    if (position > end.offset()) {
+            : saved == null ? end.logStartOffset() : saved.nextOffset();
+    if (position > commonEndOffset) {
+      gaps.add(new Finding.Missing(id.partition(), position, commonEndOffset, "truncation"));
+      position = commonEndOffset;
+    }
+    // A transaction whose marker a power loss took is open again until its coordinator repeats it.
+    if (position > (isBackward ? end.offset() : end.highWatermark())) {
       throw new StreamException(
           ErrorCode.OFFSET_OUT_OF_RANGE,
           "the cursor is at offset %s of partition %s, which ends at %s; begin without a cursor"
@@ -278,7 +307,7 @@ public final class HistoryRead {
 
   private List<ResumeToken.Position> positions() {
     return partitions.stream()
-        .map(each -> new ResumeToken.Position(each.id, each.position(), -1))
+        .map(each -> new ResumeToken.Position(each.id, each.position(), leaderEpoch(each.id)))
         .toList();
   }
 

@@ -15,6 +15,7 @@ import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
@@ -22,7 +23,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -71,8 +74,37 @@ final class MatchSearch {
           new OffsetsRequest.Entry(
               topic.partitionId(i), OffsetsRequest.LATEST, -1, loop.readIsolation(isolation)));
     }
+    return offsets(entries);
+  }
+
+  /**
+   * Finds the offsets up to which the logs are unchanged since the leader epochs of these
+   * positions.
+   */
+  Future<Map<PartitionId, Long>> commonEnds(List<ResumeToken.Position> positions) {
+    if (positions.isEmpty()) {
+      return Future.succeededFuture(Map.of());
+    }
+    return offsets(
+            positions.stream()
+                .map(
+                    each ->
+                        new OffsetsRequest.Entry(
+                            each.partition(), OffsetsRequest.END_OF_EPOCH, each.leaderEpoch()))
+                .toList())
+        .map(
+            results -> {
+              Map<PartitionId, Long> ends = new HashMap<>();
+              for (int i = 0; i < positions.size(); i++) {
+                ends.put(positions.get(i).partition(), results.get(i).offset());
+              }
+              return ends;
+            });
+  }
+
+  private Future<List<OffsetResult>> offsets(List<OffsetsRequest.Entry> entries) {
     return retrying(
-        topic.partitionId(0),
+        entries.get(0).partition(),
         () ->
             loop.clients()
                 .offsets(entries, loop.inMs(ATTEMPT_MS))

@@ -72,6 +72,10 @@ public final class StartResolver {
       return new StartPosition(offset, -1, false, Long.MAX_VALUE);
     }
 
+    private StartPosition inEpoch(int epoch) {
+      return new StartPosition(offset, epoch, proven, commonEndOffset, unsearchedOffset);
+    }
+
     private static StartPosition had(ResumeToken.Position position, long commonEndOffset) {
       return new StartPosition(
           position.nextOffset(), position.leaderEpoch(), true, commonEndOffset);
@@ -163,8 +167,20 @@ public final class StartResolver {
               }
               return start instanceof StartSpec.Last last
                   ? moveBack(last.records(), open, reply.results(), positions)
+                      .map(moved -> withEpochs(moved, open, reply.results()))
                   : Future.succeededFuture(positions);
             });
+  }
+
+  private static Map<PartitionId, StartPosition> withEpochs(
+      Map<PartitionId, StartPosition> positions,
+      List<PartitionQuery> open,
+      List<OffsetResult> ends) {
+    for (int i = 0; i < open.size(); i++) {
+      int epoch = ends.get(i).leaderEpoch();
+      positions.computeIfPresent(open.get(i).cursor.partition, (id, start) -> start.inEpoch(epoch));
+    }
+    return positions;
   }
 
   /** Moves from the end of each partition back by a number of records. */
@@ -205,6 +221,7 @@ public final class StartResolver {
       }
     }
     // No record is that new: start with the next one.
-    return StartPosition.at(result.offset() >= 0 ? result.offset() : result.highWatermark());
+    return StartPosition.at(result.offset() >= 0 ? result.offset() : result.highWatermark())
+        .inEpoch(result.leaderEpoch());
   }
 }

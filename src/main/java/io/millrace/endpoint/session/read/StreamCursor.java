@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *   TAILING -- cannot take a delivery, is paused or moved --> BEHIND
  *   BEHIND -- a block is filtered --> SCANNING --> BEHIND
  *   BEHIND -- read failed, retriable --> RETRYING -- after a delay --> BEHIND
+ *   BEHIND -- another leader answers --> RETRYING -- its log is compared --> BEHIND
  *   any -- topic deleted, or reading failed permanently --> ENDED
  * </pre>
  */
@@ -79,6 +80,11 @@ public final class StreamCursor {
   /** Whether it is in the first pass of a table. */
   boolean isInFirstPass() {
     return table != null && position < table.endOffset();
+  }
+
+  /** Whether this leader came after the position's, and so may lack records before it. */
+  boolean precedes(int epoch) {
+    return leaderEpoch >= 0 && epoch > leaderEpoch;
   }
 
   /** Whether new records are delivered to it at once. */

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.read;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
+import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.session.Pump;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
@@ -185,11 +186,18 @@ final class StreamReader {
   }
 
   private void take(StreamCursor cursor, ReadResult result, boolean anySlice, boolean isCrowded) {
+    if (cursor.precedes(result.leaderEpoch())
+        && (result.error() == ErrorCode.NONE || result.error() == ErrorCode.OFFSET_OUT_OF_RANGE)) {
+      result.releaseRecords();
+      compare(cursor, result.leaderEpoch());
+      return;
+    }
     if (result.error() != ErrorCode.NONE) {
       result.slice().ifPresent(RecordSlice::release);
       new ReadFailureHandler(stream, cursor).handle(result, this::retryLater);
       return;
     }
+    cursor.leaderEpoch = Math.max(cursor.leaderEpoch, result.leaderEpoch());
     StreamFilter filter = stream.filter();
     if (filter != null) {
       cursor.endOffset = result.lastStableOffset();
@@ -205,6 +213,42 @@ final class StreamReader {
     } else if (!anySlice) {
       // There should be records, but no cursor got any: wait, to avoid a busy loop.
       retryLater(cursor);
+    }
+  }
+
+  /**
+   * Asks a new leader whether it has all records before the cursor, and then reads on (KIP-320).
+   */
+  private void compare(StreamCursor cursor, int newEpoch) {
+    long position = cursor.position;
+    int epoch = cursor.leaderEpoch;
+    cursor.state = StreamCursor.State.RETRYING;
+    loop.offsets(
+            List.of(new OffsetsRequest.Entry(cursor.partition, OffsetsRequest.END_OF_EPOCH, epoch)))
+        .map(reply -> reply.results().get(0))
+        .onComplete(
+            end -> {
+              if (!stream.isOpen() || cursor.state != StreamCursor.State.RETRYING) {
+                return;
+              }
+              if (end.failed()
+                  || end.result().error() != ErrorCode.NONE
+                  || cursor.position != position
+                  || cursor.leaderEpoch != epoch) {
+                retryLater(cursor);
+              } else {
+                onCompared(cursor, end.result().offset(), newEpoch);
+              }
+            });
+  }
+
+  private void onCompared(StreamCursor cursor, long commonEndOffset, int newEpoch) {
+    if (commonEndOffset < cursor.position) {
+      new ReadFailureHandler(stream, cursor).truncated(commonEndOffset);
+    }
+    if (cursor.state == StreamCursor.State.RETRYING) {
+      cursor.leaderEpoch = newEpoch;
+      retry(cursor);
     }
   }
 

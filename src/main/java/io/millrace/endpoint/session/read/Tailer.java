@@ -202,6 +202,9 @@ final class Tailer {
     try (SharedRecords records = new SharedRecords(loop, slice, from, leaderEpoch)) {
       for (Follower follower : some) {
         StreamCursor cursor = follower.cursor;
+        if (cursor.precedes(leaderEpoch)) {
+          dismiss(follower);
+        }
         if (follower.hasLeft || cursor.position >= slice.nextOffset()) {
           continue;
         }

@@ -99,7 +99,7 @@ final class MemberPositionsTest {
     begin(P0, 0);
     acknowledgements.credited(10);
     acknowledgements.delivered(P0, 5, 0, 5);
-    acknowledgements.moved(P0, 2);
+    acknowledgements.moved(P0, 2, 0);
 
     // when
     acknowledgements.credited(5);
