@@ -66,6 +66,8 @@ public record Problem(
         "a partition has too few replicas for acks=all",
         "partitions have too few replicas for acks=all"),
     NODE_AWAY("a node is down", "nodes are down"),
+    SINGLE_LOG_ELECTION(
+        "a leader was elected from a single log", "leaders were elected from a single log"),
     DISK_FAILED("a node has offline replicas", "nodes have offline replicas"),
     DISK_FULL("a disk is filling up", "disks are filling up"),
     RESTORE_UNFINISHED("a restore is unfinished", "nodes report an unfinished restore"),

@@ -10,6 +10,7 @@ import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.control.IsrChange;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.ReplicaPosition;
+import io.millrace.model.control.SingleLogElection;
 import io.millrace.model.control.VerifiedReplica;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
@@ -70,6 +71,17 @@ public final class BrokerDecisions {
    */
   public Decision<NodeId> allocateNodeId(String directoryId, int wanted) {
     return controller.decide(BrokerRules.allocateNodeId(controller.latest(), directoryId, wanted));
+  }
+
+  /**
+   * The elections that this node has held from one log after a power loss; callable on any thread.
+   */
+  public List<SingleLogElection> singleLogElections() {
+    return recovery.singleLogElections();
+  }
+
+  void onCommitted(ClusterImage image) {
+    recovery.onCommitted(image);
   }
 
   /** Allocates a node id for a directory without a configured one; see {@link Succession}. */

@@ -82,6 +82,7 @@ public final class Controller {
   /** The committed state of the log changed. */
   public void onCommitted(MetadataState state) {
     committed = state;
+    brokers.onCommitted(state.cluster());
     if (!leading || latest.lastProposal() <= state.lastProposal()) {
       latest = state;
     }

@@ -4,6 +4,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.control.DecisionFailure;
+import io.millrace.model.control.SingleLogElection;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.QuorumImage;
@@ -195,6 +196,11 @@ public final class ControllerDriver implements MetadataLog.Listener {
   /** The decisions whose last {@link #attempt} failed; callable on any thread. */
   public List<DecisionFailure> failures() {
     return failed.current();
+  }
+
+  /** See {@link BrokerDecisions#singleLogElections}. */
+  public List<SingleLogElection> singleLogElections() {
+    return controller.brokers().singleLogElections();
   }
 
   /** Passes on the monotonic time. */

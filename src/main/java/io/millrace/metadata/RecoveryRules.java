@@ -8,6 +8,7 @@ import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ReplicaPosition;
+import io.millrace.model.control.SingleLogElection;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -39,6 +41,7 @@ final class RecoveryRules {
   private final Map<NodeId, Long> runsUntilNanos = new HashMap<>();
   private final LeaderlessPartitions leaderless = new LeaderlessPartitions();
   private final Set<NodeId> syncedAfterPowerLoss = new LinkedHashSet<>();
+  private final Map<PartitionId, SingleLogElection> singleLogs = new ConcurrentHashMap<>();
   private long nowNanos;
 
   /** The reports on one partition in one leader epoch. */
@@ -227,6 +230,9 @@ final class RecoveryRules {
         PartitionDraft draft = draftForElection(image, topic, partition);
         ReplicaComparison comparison = new ReplicaComparison(draft, election, known(image, id));
         comparison.elect();
+        singleLog(image, id, election)
+            .filter(single -> draft.leader().equals(Optional.of(single.leader())))
+            .ifPresentOrElse(single -> singleLogs.put(id, single), () -> singleLogs.remove(id));
         if (draft.leader().isEmpty() && mayLeadUncleanly(topic)) {
           comparison.electUncleanly();
         }
@@ -242,6 +248,22 @@ final class RecoveryRules {
    */
   private boolean awaitsSecondLog(ClusterImage image, PartitionId id, LeaderElection election) {
     PartitionImage partition = image.partition(id).orElseThrow();
+    return singleLog(image, id, election).isPresent()
+        && nowNanos - round(id, partition).orElseThrow().changedNanos < startNanos;
+  }
+
+  /** This node's elections that did not get a second log; callable on any thread. */
+  List<SingleLogElection> singleLogElections() {
+    return List.copyOf(singleLogs.values());
+  }
+
+  void onCommitted(ClusterImage image) {
+    singleLogs.values().removeIf(single -> single.isOverIn(image));
+  }
+
+  private Optional<SingleLogElection> singleLog(
+      ClusterImage image, PartitionId id, LeaderElection election) {
+    PartitionImage partition = image.partition(id).orElseThrow();
     List<NodeId> candidates = partition.replicas().stream().filter(partition::mayLead).toList();
     List<NodeId> reported =
         candidates.stream()
@@ -249,9 +271,15 @@ final class RecoveryRules {
             .filter(known(image, id)::containsKey)
             .toList();
     return candidates.size() > 1
-        && reported.size() == 1
-        && syncedAfterPowerLoss.contains(reported.get(0))
-        && nowNanos - round(id, partition).orElseThrow().changedNanos < startNanos;
+            && reported.size() == 1
+            && syncedAfterPowerLoss.contains(reported.get(0))
+        ? Optional.of(
+            new SingleLogElection(
+                id,
+                partition.leaderEpoch(),
+                reported.get(0),
+                candidates.stream().filter(node -> !reported.contains(node)).toList()))
+        : Optional.empty();
   }
 
   /** The draft that a comparison begins with. */

@@ -23,6 +23,7 @@ import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.Readers;
 import io.millrace.diagnosis.RebalanceLog;
 import io.millrace.diagnosis.RetentionProblems;
+import io.millrace.diagnosis.SingleLogProblems;
 import io.millrace.diagnosis.SlowNetwork;
 import io.millrace.diagnosis.StateNearBudget;
 import io.millrace.diagnosis.StoreProblems;
@@ -439,6 +440,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(new MissingReplicas());
     sources.add(new UnleasedLeader(metadataLog.self(), replication().lease()));
     sources.add(new ControllerProblems(metadataLog.self(), metadata::decisionFailures));
+    sources.add(new SingleLogProblems(metadata::singleLogElections));
     sources.add(new SlowNetwork(metadataLog.self(), loops::replicationFrom));
     sources.add(new RetentionProblems());
     sources.add(new ListenerProblems(metadataLog.self()));

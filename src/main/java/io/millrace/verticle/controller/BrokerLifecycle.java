@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -68,6 +69,7 @@ final class BrokerLifecycle {
   private boolean wantsToStop;
   private boolean isHeld;
   private long lastAnsweredNanos;
+  private long sessionNanos;
   private Map<PartitionId, ReplicaPosition> positionsToReport = Map.of();
   private Map<String, String> retention = Map.of();
   private StateMemory state = new StateMemory(0);
@@ -216,8 +218,8 @@ final class BrokerLifecycle {
   }
 
   /**
-   * Hands over this node's leaderships; completes when that is done, or when no controller can be
-   * reached.
+   * Hands over this node's leaderships; completes when that is done, or when the lease has lapsed
+   * because no controller answers.
    */
   Future<Void> beginControlledShutdown() {
     wantsToStop = true;
@@ -227,6 +229,9 @@ final class BrokerLifecycle {
 
   /** Registers or sends a heartbeat; called at each heartbeat interval. */
   void onHeartbeatDue() {
+    if (wantsToStop && time.monotonicNanos() - lastAnsweredNanos > sessionNanos) {
+      stopped.tryComplete();
+    }
     if (incarnation == NOT_REGISTERED) {
       register();
     } else {
@@ -345,6 +350,7 @@ final class BrokerLifecycle {
       return; // A later heartbeat was answered first.
     }
     lastAnsweredNanos = sentAtNanos;
+    sessionNanos = TimeUnit.MILLISECONDS.toNanos(answer.sessionTimeoutMs());
     if (answer.isFenced()) {
       lease.end();
     } else {

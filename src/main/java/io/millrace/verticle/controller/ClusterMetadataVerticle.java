@@ -15,6 +15,7 @@ import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.control.DecisionFailure;
+import io.millrace.model.control.SingleLogElection;
 import io.millrace.model.control.VerifiedReplica;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
@@ -65,6 +66,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   private volatile @Nullable BrokerLifecycle lifecycle;
   private volatile @Nullable IsrProposals proposals;
   private volatile Supplier<List<DecisionFailure>> failures = List::of;
+  private volatile Supplier<List<SingleLogElection>> singleLogs = List::of;
   private long maintenanceDueNanos;
   private volatile boolean holdsLeadership;
 
@@ -84,6 +86,11 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   /** The decisions that this node cannot commit as the controller; callable on any thread. */
   public List<DecisionFailure> decisionFailures() {
     return failures.get();
+  }
+
+  /** The elections that this node has held from one log; callable on any thread. */
+  public List<SingleLogElection> singleLogElections() {
+    return singleLogs.get();
   }
 
   private void confirm(List<VerifiedReplica> replicas) {
@@ -134,6 +141,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     BrokerSupervisor supervisor = createSupervisor(driver);
     brokerSupervisor = supervisor;
     failures = driver::failures;
+    singleLogs = driver::singleLogElections;
     driver.setLeadershipListener(leadership(driver, supervisor));
     ControllerService service =
         new ControllerService(
