@@ -486,7 +486,7 @@
 # Rate at which old segments are checked for corruption in the background; 0 to disable. [long, bytes/s, 0 or more; live]
 #log.scrub.bytes.per.second: 4194304
 
-# Interval at which segments are checked for retention. [long, ms, 1 or more; live]
+# Interval at which segments are checked for retention. Compaction of an idle topic waits for this check too. [long, ms, 1 or more; live]
 #log.retention.check.interval.ms: 300000
 
 # Interval at which recovery points and high watermarks are stored; only records below them are compacted. [long, ms, 1 or more]

@@ -34,6 +34,7 @@ public final class TestServer {
           "tcp.port", "0",
           "http.port", "0",
           "event.loops", "1",
+          "log.write.journal.bytes", "4194304",
           "offsets.topic.num.partitions", "1",
           "transaction.state.log.num.partitions", "1",
           "share.coordinator.state.topic.num.partitions", "1",

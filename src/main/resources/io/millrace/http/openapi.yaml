@@ -1940,7 +1940,7 @@ components:
         partition: {type: integer}
         fromOffset: {$ref: '#/components/schemas/Long'}
         toOffset: {$ref: '#/components/schemas/Long', description: Exclusive.}
-        cause: {type: string, enum: [retention, damaged]}
+        cause: {type: string, enum: [retention, damaged, truncation]}
     GivenLong:
       type: [string, integer]
       pattern: ^-?[0-9]+$

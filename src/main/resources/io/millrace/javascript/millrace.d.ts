@@ -123,8 +123,10 @@ export interface Subscription {
    * continue goes on at the offsets, and reads other partitions from their beginning. With table, the latest record of
    * each key comes first, then onCaughtUp, then every change; the topics need key.index.enable.
    */
-  start?: 'earliest' | 'latest' | 'continue' | 'offsets' | 'timestamp' | 'last' | 'table';
+  start?: 'earliest' | 'latest' | 'continue' | 'resume' | 'offsets' | 'timestamp' | 'last' | 'table';
   offsets?: (Position | SavedPosition)[];
+  /** That of an earlier subscription. */
+  resumeToken?: string | null;
   timestampMs?: bigint | number;
   /** So many of the records that this reader gets, in each partition. If the search for them ends early, onGap gets the cause incomplete. */
   lastRecords?: bigint | number;
@@ -201,6 +203,8 @@ export type Condition = { ifKeyOffset: bigint | number } | { ifEndOffset: bigint
 export interface Reader<Item = ReceivedRecord> extends AsyncIterable<Item> {
   /** Behind the records that the loop got: store them with its results to go on there with start continue. */
   readonly positions: Position[];
+  /** The positions as text that also detects a truncated log. It is null before the subscription has begun, and in a group. */
+  readonly resumeToken: string | null;
   /** The cursor at which the subscription began, for history. It is set before the first record or onCaughtUp. In a group it stays null. */
   readonly startCursor: string | null;
   /** How many records had no fields for where or select, being neither JSON nor of a known schema. */

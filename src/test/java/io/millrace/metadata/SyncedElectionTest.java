@@ -2,10 +2,13 @@ package io.millrace.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.diagnosis.Problem;
+import io.millrace.diagnosis.SingleLogProblems;
 import io.millrace.model.NodeId;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ReplicaPosition;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +32,32 @@ class SyncedElectionTest {
   }
 
   @Test
+  void shouldReportAnElectionFromASingleLogUntilAnotherIsInSync() {
+    // given
+    var source = new SingleLogProblems(rules.controller.brokers()::singleLogElections);
+    electAt(20);
+    assertThat(source.problems(rules.controller.committed().cluster())).isEmpty();
+
+    // when
+    electAt(30);
+
+    // then
+    assertThat(source.problems(rules.controller.committed().cluster()))
+        .extracting(Problem::text)
+        .containsExactly("Node 1 was elected for 1 partition from its own log alone.");
+    returnWith(TWO, 10);
+    long life = rules.broker(ONE).incarnation();
+    rules.alter(
+        ONE,
+        life,
+        rules.change(
+            rules.partition().leaderEpoch(),
+            rules.partition().partitionEpoch(),
+            Map.of(ONE, life, TWO, rules.broker(TWO).incarnation())));
+    assertThat(rules.controller.brokers().singleLogElections()).isEmpty();
+  }
+
+  @Test
   void shouldNotElectAVolumeSnapshotIfAnotherReplicaReturnsSecondsLater() {
     // given
     electAt(20);
@@ -39,6 +68,7 @@ class SyncedElectionTest {
 
     // then
     assertThat(rules.partition().leader()).contains(TWO);
+    assertThat(rules.controller.brokers().singleLogElections()).isEmpty();
   }
 
   @Test

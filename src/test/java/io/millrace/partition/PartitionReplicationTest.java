@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.Journal;
 import io.millrace.log.ManualTime;
 import io.millrace.log.ReadOutcome;
 import io.millrace.model.Acks;
@@ -21,6 +22,7 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.ReadResult;
+import io.millrace.record.TransactionMarker;
 import io.millrace.replication.IsrProposal;
 import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
@@ -62,6 +64,67 @@ class PartitionReplicationTest {
             TransactionVerifier.NOBODY),
         new PartitionLogs.OpenedLog(itsLog, 0),
         TopicSettings.of(Map.of()));
+  }
+
+  @Test
+  void shouldAcknowledgeAMarkerOnlyOnceItIsSynced() throws IOException {
+    // given
+    follow(SELF, 1);
+    partition.append(marker(), Acks.ALL, AppendOrigin.MARKER, Optional.empty(), answers::add);
+    fetch(3, 1, 1, 1);
+    assertThat(answers).isEmpty();
+    assertThat(partition.isFlushDue()).isTrue();
+
+    // when
+    sync();
+
+    // then
+    assertThat(answers).extracting(BatchResult::error).containsExactly(ErrorCode.NONE);
+    assertThat(partition.isFlushAwaited()).isFalse();
+  }
+
+  @Test
+  void shouldFailMarkersThatAreNotCommittedWhenTheLeaderChanges() throws IOException {
+    // given
+    follow(SELF, 1);
+    partition.append(marker(), Acks.ALL, AppendOrigin.MARKER, Optional.empty(), answers::add);
+    sync();
+    partition.append(marker(), Acks.ALL, AppendOrigin.MARKER, Optional.empty(), answers::add);
+
+    // when
+    follow(OTHER, 2);
+
+    // then
+    assertThat(answers)
+        .extracting(BatchResult::error)
+        .containsExactly(ErrorCode.UNKNOWN_OUTCOME, ErrorCode.UNKNOWN_OUTCOME);
+  }
+
+  @Test
+  void shouldSyncAMarkerButNoRecordBeforeItFetchesAgain() throws IOException {
+    // given
+    follow(OTHER, 2);
+    partition.replication().onReplicaAnswer(answer(2, 0, 0), batchOf(2, 2));
+    assertThat(partition.replication().mayConfirmUnsynced()).isFalse();
+    ByteBuffer marker = marker();
+    BatchHeader.setBaseOffset(marker, 0, 2);
+    BatchHeader.setLeaderEpoch(marker, 0, 2);
+
+    // when
+    partition.replication().onReplicaAnswer(answer(2, 2, 2), marker);
+
+    // then
+    assertThat(partition.replication().mayConfirmUnsynced()).isTrue();
+    sync();
+    assertThat(partition.replication().mayConfirmUnsynced()).isFalse();
+  }
+
+  private static ByteBuffer marker() {
+    return new TransactionMarker(9, (short) 1, true, 3).toBatch(1);
+  }
+
+  private void sync() throws IOException {
+    partition.onFlushed(partition.beginFlush(Journal.TailSink.NONE).run());
   }
 
   @Test

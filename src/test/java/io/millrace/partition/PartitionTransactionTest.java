@@ -59,12 +59,14 @@ class PartitionTransactionTest {
   }
 
   private ErrorCode end(Acks acks, boolean isCommit) {
+
     partition.append(
         new TransactionMarker(PRODUCER, (short) 1, isCommit, 3).toBatch(1),
         acks,
         AppendOrigin.MARKER,
         Optional.empty(),
         answers::add);
+    partition.onFlushed(partition.log().endOffset());
     return answers.get(answers.size() - 1).error();
   }
 

@@ -44,6 +44,8 @@ public final class SettingPairs {
             "0",
             "event.loops",
             LOOPS,
+            "log.write.journal.bytes",
+            "4194304",
             "offsets.topic.num.partitions",
             INTERNAL_PARTITIONS,
             "transaction.state.log.num.partitions",

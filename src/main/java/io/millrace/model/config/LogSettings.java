@@ -49,7 +49,8 @@ public final class LogSettings {
   public static final Setting<Long> LOG_RETENTION_CHECK_INTERVAL_MS =
       Setting.longInteger("log.retention.check.interval.ms", 300_000, 1, Long.MAX_VALUE)
           .live(SettingScope.NODE)
-          .doc("Interval at which segments are checked for retention.");
+          .doc(
+              "Interval at which segments are checked for retention. Compaction of an idle topic waits for this check too.");
   public static final Setting<Long> LOG_CHECKPOINT_INTERVAL_MS =
       Setting.longInteger("log.checkpoint.interval.ms", 5_000, 1, Long.MAX_VALUE)
           .doc(

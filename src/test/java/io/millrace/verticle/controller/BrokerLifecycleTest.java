@@ -64,6 +64,26 @@ class BrokerLifecycleTest {
   }
 
   @Test
+  void shouldStopWithoutAHandoverOnceItsLeaseHasLapsed() {
+    // given
+    registered(1);
+    Future<Void> stopped = life.beginControlledShutdown();
+    answer(
+        new ControllerResult.BrokerHeartbeat(
+            new HeartbeatReply(3_000, false, 5, false, List.of())));
+    nowMs += 2_900;
+    life.onHeartbeatDue();
+    assertThat(stopped.isComplete()).isFalse();
+
+    // when
+    nowMs += 200;
+    life.onHeartbeatDue();
+
+    // then
+    assertThat(stopped.succeeded()).isTrue();
+  }
+
+  @Test
   void shouldNameItsListenersOnceAllBrokersCanReadThemAndLeadOnlyThen() {
     // given
     List<BrokerEndpoint> named =

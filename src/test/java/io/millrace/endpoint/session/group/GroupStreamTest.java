@@ -151,7 +151,7 @@ final class GroupStreamTest {
     // then
     assertThat(only(answers, Committed.class))
         .containsExactly(
-            new Committed(7L, 1, List.of(new CommittedPosition("t", 0, 2L, -1, "note", 0, ""))));
+            new Committed(7L, 1, List.of(new CommittedPosition("t", 0, 2L, 3, "note", 0, ""))));
     assertThat(SessionFixture.values(only(fixture.transport.take(), Records.class)))
         .containsExactly("c");
   }

@@ -6,6 +6,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.group.GroupRequest.OffsetCommit;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -27,6 +28,25 @@ final class MemberPositionsTest {
     return acknowledgements.uncommitted(partition -> true).stream()
         .collect(
             Collectors.toMap(offset -> offset.partition().partition(), offset -> offset.offset()));
+  }
+
+  @Test
+  void shouldCommitWithTheEpochOfTheLastDelivery() {
+    // given
+    begin(P0, 0);
+
+    // when
+    acknowledgements.delivered(P0, 5, 7, 5);
+
+    // then
+    OffsetCommit all = acknowledgements.delivered().get(0);
+    assertThat(all.leaderEpoch()).isEqualTo(7);
+    assertThat(
+            acknowledgements.withEpoch(new OffsetCommit(all.partition(), 3, -1, "")).leaderEpoch())
+        .isEqualTo(7);
+    assertThat(
+            acknowledgements.withEpoch(new OffsetCommit(all.partition(), 6, -1, "")).leaderEpoch())
+        .isEqualTo(-1);
   }
 
   @Test

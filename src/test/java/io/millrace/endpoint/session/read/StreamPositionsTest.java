@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where a stream stands when the client says several things about it at once. */
 final class StreamPositionsTest {
@@ -34,6 +35,31 @@ final class StreamPositionsTest {
   @AutoClose private final SessionFixture fixture = SessionFixture.greeted(WireFormat.AVRO);
   private final FakeBroker broker = fixture.broker;
   private final TopicImage topic = broker.topic("t", 1);
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void shouldCompareAnOpenStreamWithTheLogOfANewLeader(long keptOffsets) {
+    // given
+    broker.append(topic, 0, "a");
+    broker.append(topic, 0, "b");
+    fixture.send(SessionFixture.subscribe(1, "t", "earliest"));
+    fixture.send(new Credit(1, 2L, MUCH));
+    assertThat(SessionFixture.values(take())).containsExactly("a", "b");
+
+    // when
+    broker.log(topic, 0).truncate(keptOffsets);
+    broker.append(topic, 0, "x", "y", "z");
+    broker.publishEpochs();
+    credit();
+
+    // then
+    var messages = take();
+    assertThat(SessionFixture.values(messages)).containsExactly("x", "y", "z");
+    assertThat(messages)
+        .filteredOn(Gap.class::isInstance)
+        .isEqualTo(
+            keptOffsets == 2 ? List.of() : List.of(new Gap(1, "t", 0, 2L, 1L, "truncation")));
+  }
 
   @Test
   void shouldReadWhatCameIntoPartitionsThatWereAddedSinceItWasThere() {

@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Cuts the power under transactions, a group, a queue, a history cursor and a schema registry, on one node and on three. Needs root.
+#
+# Environment: POWER_CUTS (10) for each size; POWER_SEED (a hundred times the day of the year), the first seed.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+
+if ((EUID != 0)) || ! command -v mkfs.ext4 >/dev/null || ! losetup --find >/dev/null; then
+  echo 'not run: power cuts under applications (needs root, mkfs.ext4 and loop devices)'
+  exit 0
+fi
+read -ra flags <<<"--batch-mode --no-transfer-progress ${MAVEN_FLAGS:-}"
+[[ -f target/millrace.jar ]] || mvn "${flags[@]}" --quiet package -Pquick
+cuts=${POWER_CUTS:-10}
+seed=${POWER_SEED:-$((100 * $(date +%-j)))}
+for nodes in 1 3; do
+  mvn "${flags[@]}" test-compile failsafe:integration-test@process failsafe:verify -Dit.test=PowerCutIT \
+    -Dmillrace.power.nodes="$nodes" -Dmillrace.power.cuts="$cuts" -Dmillrace.power.seed="$seed"
+  seed=$((seed + cuts))
+done

@@ -1,0 +1,99 @@
+package io.millrace.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.millrace.testing.Await;
+import io.millrace.testing.Http;
+import io.millrace.testing.Seeds;
+import io.millrace.testing.TestNodes;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Power cuts under whole applications: {@link Tellers}, {@link EventReaders} and a schema registry.
+ * A seed decides what they do before a cut. The properties millrace.power.nodes, cuts and seed make
+ * a longer run.
+ */
+class PowerCutIT {
+  private static final int NODES = Integer.getInteger("millrace.power.nodes", 1);
+  private static final int CUTS = Integer.getInteger("millrace.power.cuts", 1);
+  private static final long FIRST_SEED = Long.getLong("millrace.power.seed", 1);
+
+  /**
+   * With one partition of offsets, the tellers sync the group's commits, which so outlast its
+   * events.
+   */
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          "offsets.topic.num.partitions",
+          "1",
+          "transaction.state.log.num.partitions",
+          "3",
+          "share.coordinator.state.topic.num.partitions",
+          "1",
+          "log.write.journal.bytes",
+          "16777216");
+
+  @TempDir private Path folder;
+
+  @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void shouldKeepApplicationsWhole() throws Exception {
+
+    TestNodes plan = new TestNodes(folder, NODES, node -> SETTINGS);
+    try (PoweredNodes nodes = new PoweredNodes(plan)) {
+      assumeTrue(nodes.format(), "needs root, mkfs.ext4 and loop devices");
+      nodes.start();
+      try (Tellers tellers = new Tellers(plan)) {
+        // given
+        EventReaders readers = new EventReaders(plan);
+        tellers.start(FIRST_SEED);
+        readers.writeAndRead(40);
+        plan.http(1)
+            .call(
+                "PATCH",
+                "/v1/topics/__share_group_state",
+                JsonObject.of("settings", JsonObject.of("flush.mode", "ack")));
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + CUTS; seed++) {
+          cut(seed, nodes, plan.http(1), tellers, readers);
+        }
+        assertThat(readers.truncations()).as("cuts that took events").isPositive();
+      }
+    }
+  }
+
+  private static void cut(
+      long seed, PoweredNodes nodes, Http http, Tellers tellers, EventReaders readers)
+      throws Exception {
+    Random random = Seeds.random(seed);
+    String versions = "/registry/subjects/s" + seed + "/versions";
+    JsonObject schema =
+        JsonObject.of(
+            "schema", JsonObject.of("type", "fixed", "name", "F" + seed, "size", 1).encode());
+    readers.writeAndRead(1 + random.nextInt(10));
+    tellers.awaitCommits(2 + random.nextInt(20));
+    tellers.abandon(seed);
+    int schemaId = Await.until(() -> http.post(versions, schema)).getInteger("id");
+
+    // when
+    System.out.printf(
+        "power cut: seed=%s nodes=%s transfers=%s earlierTruncations=%s%n",
+        seed, NODES, tellers.acknowledged(), readers.truncations());
+    nodes.cutPower();
+    tellers.kill();
+    nodes.start();
+
+    // then
+    tellers.start(seed + 1);
+    tellers.awaitCommits(1);
+    readers.writeAndRead(11 + random.nextInt(40));
+    assertThat(Await.until(() -> http.get(versions + "/1")).getInteger("id")).isEqualTo(schemaId);
+  }
+}

@@ -1,0 +1,120 @@
+package io.millrace.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testing.TestNodes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Nodes in processes, each with an ext4 volume on a loop device. A power cut leaves what has
+ * reached the device.
+ */
+final class PoweredNodes implements AutoCloseable {
+  private final TestNodes plan;
+  private final List<BrokerProcess> running = new ArrayList<>();
+  private final Set<Integer> mounted = new HashSet<>();
+
+  PoweredNodes(TestNodes plan) {
+    this.plan = plan;
+  }
+
+  /** Creates the volumes; false if this user cannot mount them. */
+  boolean format() throws IOException {
+    for (int node : plan.ids()) {
+      Files.createDirectories(plan.data(node));
+      if (!succeeds("truncate", "-s", "1G", image(node))
+          || !succeeds("mkfs.ext4", "-q", image(node))
+          || !mount(node)) {
+        return false;
+      }
+      Files.delete(plan.data(node).resolve("lost+found"));
+    }
+    return true;
+  }
+
+  void start() throws IOException, InterruptedException {
+    for (int node : plan.ids()) {
+      running.add(
+          BrokerProcess.launch(
+              plan.data(node),
+              plan.settings(node).entrySet().stream()
+                  .map(each -> each.getKey() + "=" + each.getValue())
+                  .toArray(String[]::new)));
+    }
+    for (BrokerProcess node : running) {
+      node.awaitReady();
+    }
+  }
+
+  /**
+   * Cuts the power of all nodes. An unmount writes the cache, so each device is copied before it.
+   */
+  void cutPower() throws IOException {
+    kill();
+    for (int node : plan.ids()) {
+      assertThat(succeeds("cp", image(node), image(node) + ".left")).isTrue();
+    }
+    for (int node : plan.ids()) {
+      unmount(node);
+      Files.move(
+          Path.of(image(node) + ".left"),
+          Path.of(image(node)),
+          StandardCopyOption.REPLACE_EXISTING);
+      assertThat(mount(node)).isTrue();
+      markRebooted(plan.data(node));
+    }
+  }
+
+  /** Lets the next start find the id of another boot. */
+  static void markRebooted(Path data) throws IOException {
+    Files.writeString(data.resolve("running"), "another boot\n\n");
+  }
+
+  private void kill() {
+    running.forEach(node -> ProcessHandle.of(node.pid()).ifPresent(ProcessHandle::destroyForcibly));
+    running.forEach(BrokerProcess::close);
+    running.clear();
+  }
+
+  private String image(int node) {
+    return plan.data(node) + ".img";
+  }
+
+  private boolean mount(int node) throws IOException {
+    return succeeds(
+            "mount", "-o", "loop,commit=600,noinit_itable", image(node), plan.data(node).toString())
+        && mounted.add(node);
+  }
+
+  private void unmount(int node) throws IOException {
+    assertThat(succeeds("umount", plan.data(node).toString())).isTrue();
+    mounted.remove(node);
+  }
+
+  private static boolean succeeds(String... command) throws IOException {
+    // Through env, a missing program is an exit code.
+    return new ProcessBuilder(Stream.concat(Stream.of("env"), Stream.of(command)).toList())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start()
+            .onExit()
+            .join()
+            .exitValue()
+        == 0;
+  }
+
+  @Override
+  public void close() throws IOException {
+    kill();
+    for (int node : List.copyOf(mounted)) {
+      unmount(node);
+    }
+  }
+}
