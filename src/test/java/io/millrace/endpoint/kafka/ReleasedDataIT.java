@@ -161,6 +161,9 @@ class ReleasedDataIT {
     Set<String> known = new TreeSet<>(Released.lines(commit, sample + ".facts.gz"));
     // Transactional ids expire.
     known.removeIf(fact -> fact.startsWith("transaction "));
+    if (known.contains("config _schemas schema.registry=true")) {
+      known.add("config _schemas flush.mode=ack"); // The upgrade sets it.
+    }
     if (!commit.equals("190c16c")) {
       seen.addAll(UserFacts.seenBy(client));
       seen.addAll(registryFacts(known, httpPort));

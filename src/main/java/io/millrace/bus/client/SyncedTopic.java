@@ -1,6 +1,5 @@
-package io.millrace.verticle.coordinator;
+package io.millrace.bus.client;
 
-import io.millrace.bus.client.MetadataClient;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
