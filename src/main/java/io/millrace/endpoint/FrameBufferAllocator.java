@@ -3,6 +3,7 @@ package io.millrace.endpoint;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 import java.util.function.Supplier;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its channel's event loop.
  */
 final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
+  /** After so many bytes the loop turns to its other sockets, and then reads on. */
+  static final int TURN_BYTES = 256 * 1024;
+
   private final Supplier<@Nullable ByteBuf> frame;
 
   /**
@@ -37,6 +41,7 @@ final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
   private final class IntoFrame extends RecvByteBufAllocator.DelegatingHandle
       implements RecvByteBufAllocator.ExtendedHandle {
     private final RecvByteBufAllocator.ExtendedHandle adaptive;
+    private long turnBytes;
 
     IntoFrame(RecvByteBufAllocator.ExtendedHandle adaptive) {
       super(adaptive);
@@ -51,7 +56,24 @@ final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
 
     @Override
     public boolean continueReading(UncheckedBooleanSupplier maybeMore) {
-      return adaptive.continueReading(maybeMore);
+      return turnBytes < TURN_BYTES && adaptive.continueReading(maybeMore);
+    }
+
+    @Override
+    public boolean continueReading() {
+      return turnBytes < TURN_BYTES && adaptive.continueReading();
+    }
+
+    @Override
+    public void lastBytesRead(int bytes) {
+      turnBytes += bytes;
+      adaptive.lastBytesRead(bytes);
+    }
+
+    @Override
+    public void reset(ChannelConfig config) {
+      turnBytes = 0;
+      adaptive.reset(config);
     }
   }
 }

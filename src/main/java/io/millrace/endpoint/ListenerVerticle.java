@@ -46,6 +46,9 @@ public abstract class ListenerVerticle extends VerticleBase {
     }
     BindPolicy.check(settings, listener.host(), listener.tlsEnable());
     ListenerTls.apply(settings, listener.tlsEnable(), options);
+    if (options.isSsl()) {
+      new HandshakeTurns().applyTo(options);
+    }
     return options;
   }
 

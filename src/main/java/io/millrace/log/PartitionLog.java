@@ -56,9 +56,24 @@ public interface PartitionLog {
   AppendOutcome append(
       ByteBuffer batch, int leaderEpoch, AppendOrigin origin, Precondition precondition);
 
+  /** Appends as above, without the work that this batch's preparation has done. */
+  default AppendOutcome append(
+      ByteBuffer batch,
+      int leaderEpoch,
+      AppendOrigin origin,
+      Precondition precondition,
+      @Nullable Preparation prepared) {
+    return append(batch, leaderEpoch, origin, precondition);
+  }
+
   /** Appends a client's batch. */
   default AppendOutcome append(ByteBuffer batch, int leaderEpoch) {
     return append(batch, leaderEpoch, AppendOrigin.CLIENT);
+  }
+
+  /** The work on the records of a client's batch, not yet done; null if its append reads none. */
+  default @Nullable Preparation preparationOf(ByteBuffer batch) {
+    return null;
   }
 
   /**

@@ -3,6 +3,7 @@ package io.millrace.partition;
 import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.Preparation;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
 import io.millrace.model.AppendOrigin;
@@ -404,13 +405,33 @@ public final class Partition {
       AppendOrigin origin,
       Optional<AppendCondition> condition,
       BatchResult.Listener listener) {
-    return appender.append(batch, acks, origin, condition, listener);
+    return append(batch, acks, origin, condition, null, listener);
+  }
+
+  /** Appends as above, with the batch's {@link PartitionLog#preparationOf preparation}. */
+  public boolean append(
+      ByteBuffer batch,
+      Acks acks,
+      AppendOrigin origin,
+      Optional<AppendCondition> condition,
+      @Nullable Preparation prepared,
+      BatchResult.Listener listener) {
+    return appender.append(batch, acks, origin, condition, prepared, listener);
   }
 
   /** Appends a client's batch with acks=all if its condition holds; otherwise as above. */
   public boolean append(
       ByteBuffer batch, ClientCondition condition, BatchResult.Listener listener) {
-    return appender.append(batch, condition, listener);
+    return append(batch, condition, null, listener);
+  }
+
+  /** Appends under a client's condition, with the batch's preparation. */
+  public boolean append(
+      ByteBuffer batch,
+      ClientCondition condition,
+      @Nullable Preparation prepared,
+      BatchResult.Listener listener) {
+    return appender.append(batch, condition, prepared, listener);
   }
 
   /**

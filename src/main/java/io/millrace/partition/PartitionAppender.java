@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import io.millrace.log.AppendOutcome;
 import io.millrace.log.PartitionLog.Precondition;
+import io.millrace.log.Preparation;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
 import io.millrace.model.AppendOrigin;
@@ -69,14 +70,20 @@ final class PartitionAppender {
       Acks acks,
       AppendOrigin origin,
       Optional<AppendCondition> condition,
+      @Nullable Preparation prepared,
       BatchResult.Listener listener) {
-    return append(batch, acks, origin, condition, Precondition.NONE, listener);
+    return append(batch, acks, origin, condition, Precondition.NONE, prepared, listener);
   }
 
   /** Appends a client's batch with acks=all if its condition holds; returns as above. */
-  boolean append(ByteBuffer batch, ClientCondition condition, BatchResult.Listener listener) {
+  boolean append(
+      ByteBuffer batch,
+      ClientCondition condition,
+      @Nullable Preparation prepared,
+      BatchResult.Listener listener) {
     Precondition check = new ConditionCheck(partition, condition);
-    return append(batch, Acks.ALL, AppendOrigin.CLIENT, Optional.empty(), check, listener);
+    return append(
+        batch, Acks.ALL, AppendOrigin.CLIENT, Optional.empty(), check, prepared, listener);
   }
 
   private boolean append(
@@ -85,6 +92,7 @@ final class PartitionAppender {
       AppendOrigin origin,
       Optional<AppendCondition> condition,
       Precondition precondition,
+      @Nullable Preparation prepared,
       BatchResult.Listener listener) {
     LeaderRole leading = partition.leading();
     if (refusesAll || leading == null || (acks != Acks.ALL && !partition.hasLease())) {
@@ -100,7 +108,9 @@ final class PartitionAppender {
     }
     int sizeBytes = batch.remaining();
     AppendOutcome outcome =
-        partition.log().append(batch, partition.leaderEpoch(), originInLog(origin), precondition);
+        partition
+            .log()
+            .append(batch, partition.leaderEpoch(), originInLog(origin), precondition, prepared);
     if (outcome instanceof AppendOutcome.Appended appended) {
       KeyIndex keys = partition.keyIndex();
       if (keys != null) {

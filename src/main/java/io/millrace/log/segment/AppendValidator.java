@@ -59,6 +59,13 @@ final class AppendValidator {
     return null;
   }
 
+  /** Whether the header fits the buffer and names a known compression; the CRC is not checked. */
+  static boolean isFramed(ByteBuffer batch) {
+    return batch.remaining() >= BatchHeader.SIZE_BYTES
+        && BatchHeader.sizeBytes(batch, batch.position()) == batch.remaining()
+        && BatchHeader.compressionId(batch, batch.position()) <= HIGHEST_COMPRESSION_ID;
+  }
+
   /** Checks that the buffer has exactly one undamaged batch; null if so. */
   static @Nullable Refused whole(ByteBuffer batch) {
     int at = batch.position();

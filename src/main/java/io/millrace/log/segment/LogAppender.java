@@ -5,13 +5,12 @@ import io.millrace.log.AppendOutcome.Appended;
 import io.millrace.log.AppendOutcome.Refused;
 import io.millrace.log.DiskFullException;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.Preparation;
 import io.millrace.log.TransientDiskException;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.model.config.RequestSizes;
 import io.millrace.record.BatchHeader;
-import io.millrace.record.BatchRewriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,8 @@ final class LogAppender {
       ByteBuffer batch,
       int leaderEpoch,
       AppendOrigin origin,
-      PartitionLog.Precondition precondition) {
+      PartitionLog.Precondition precondition,
+      @Nullable Preparation prepared) {
     if (leaderEpoch < Math.max(0, state.epochs().latest())) {
       return new Refused(
           ErrorCode.FENCED_LEADER_EPOCH,
@@ -42,12 +42,17 @@ final class LogAppender {
     }
     int position = batch.position();
     AppendOutcome wrong = origin.isMarker() ? checkMarker(batch, origin) : check(batch, origin);
+    RecordPreparation records =
+        wrong != null || origin.isMarker() ? null : current(prepared, batch);
+    if (records != null) {
+      wrong = records.finish();
+    }
     AppendOutcome notToWrite = wrong != null ? wrong : precondition.check(batch);
     if (notToWrite != null) {
       return notToWrite;
     }
     try {
-      return write(origin.isMarker() ? batch : inTopicCompression(batch), leaderEpoch);
+      return write(records == null ? batch : records.toStore(), leaderEpoch);
     } catch (StreamException e) {
       return new Refused(e.code(), String.valueOf(e.getMessage()));
     } catch (TransientDiskException e) {
@@ -77,10 +82,7 @@ final class LogAppender {
         wrong = null;
       }
     }
-    long nowMs = state.time().wallClockMs();
-    if (wrong == null && RecordValidator.isNeeded(batch, config, nowMs)) {
-      wrong = RecordValidator.check(batch, config, nowMs, state.limits().decompressionBytes());
-    }
+
     return wrong;
   }
 
@@ -96,28 +98,11 @@ final class LogAppender {
     return new TransactionCheck(state.producers(), state.limits().maxProducerIds());
   }
 
-  private ByteBuffer inTopicCompression(ByteBuffer batch) {
-    LogConfig config = state.config();
-    if (!AppendValidator.mustRewrite(batch, config)) {
-      return batch;
-    }
-    ByteBuffer rewritten =
-        BatchRewriter.compressed(
-            batch,
-            batch.position(),
-            config.compression().orElseThrow(),
-            state.limits().decompressionBytes());
-    if (rewritten.remaining() > config.maxMessageBytes()) {
-      Refused tooLarge = AppendValidator.tooLarge(rewritten.remaining(), config);
-      throw new StreamException(tooLarge.error(), tooLarge.reason());
-    }
-    int limitBytes = state.limits().batchBytes();
-    if (rewritten.remaining() > Math.max(limitBytes, batch.remaining())) {
-      throw new StreamException(
-          ErrorCode.MESSAGE_TOO_LARGE,
-          RequestSizes.batchTooLarge(rewritten.remaining(), limitBytes));
-    }
-    return rewritten;
+  /** A preparation counts only if the topic's settings have not changed since. */
+  private @Nullable RecordPreparation current(@Nullable Preparation prepared, ByteBuffer batch) {
+    return prepared instanceof RecordPreparation records && records.isFor(state.config())
+        ? records
+        : RecordPreparation.of(batch, state);
   }
 
   private AppendOutcome write(ByteBuffer batch, int leaderEpoch) throws IOException {

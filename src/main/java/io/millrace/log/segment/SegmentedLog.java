@@ -4,6 +4,7 @@ import io.millrace.log.AppendOutcome;
 import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.Preparation;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.TransientDiskException;
 import io.millrace.model.AppendOrigin;
@@ -137,8 +138,25 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public AppendOutcome append(
       ByteBuffer batch, int leaderEpoch, AppendOrigin origin, Precondition precondition) {
+    return append(batch, leaderEpoch, origin, precondition, null);
+  }
+
+  @Override
+  public AppendOutcome append(
+      ByteBuffer batch,
+      int leaderEpoch,
+      AppendOrigin origin,
+      Precondition precondition,
+      @Nullable Preparation prepared) {
     AppendOutcome.Refused refused = refusal();
-    return refused != null ? refused : appender.append(batch, leaderEpoch, origin, precondition);
+    return refused != null
+        ? refused
+        : appender.append(batch, leaderEpoch, origin, precondition, prepared);
+  }
+
+  @Override
+  public @Nullable Preparation preparationOf(ByteBuffer batch) {
+    return RecordPreparation.of(batch, state);
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.millrace.verticle.shard;
 
-import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
+import io.millrace.log.Preparation;
 import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
@@ -11,12 +11,14 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionVersion;
 import io.millrace.partition.Partition;
 import io.millrace.partition.TransactionalAppend;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.CompressionType;
 import io.millrace.verticle.Outbox;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,6 +37,16 @@ import org.slf4j.LoggerFactory;
 final class AppendHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(AppendHandler.class);
 
+  /** A request up to this size does not wait for a turn. */
+  private static final int SMALL_REQUEST_BYTES = 64 * 1024;
+
+  /** Rough times for a byte of a batch, with the slowest codec. */
+  private static final long READ_NANOS = 1;
+
+  private static final long DECOMPRESS_NANOS = 8;
+  private static final long COMPRESS_NANOS = 32;
+
+  private final AppendTurns turns;
   private final ShardPartitions partitions;
   private final FlushScheduler flushes;
   private final Outbox outbox;
@@ -51,7 +63,9 @@ final class AppendHandler {
       ShardPartitions partitions,
       FlushScheduler flushes,
       Outbox outbox,
+      AppendTurns turns,
       LongConsumer onWrite) {
+    this.turns = turns;
     this.partitions = partitions;
     this.flushes = flushes;
     this.outbox = outbox;
@@ -64,42 +78,159 @@ final class AppendHandler {
   void handle(ShardRequest.Append request) {
     PendingResults gather = new PendingResults(request);
     List<ProduceRequest.Entry> entries = request.entries();
+    long sizeBytes = 0;
+    for (ProduceRequest.Entry entry : entries) {
+      sizeBytes += entry.batch().sizeBytes();
+    }
     for (int i = 0; i < entries.size(); i++) {
-      append(entries.get(i), request, gather, i);
+      turns.add(entries.get(i).partition(), new Write(gather, i, sizeBytes > SMALL_REQUEST_BYTES));
     }
   }
 
-  private void append(
-      ProduceRequest.Entry entry, ShardRequest.Append request, PendingResults gather, int index) {
-    OwnedBuffer batch = entry.batch();
-    if (!batch.take()) {
-      gather.failed(index, ErrorCode.REQUEST_TIMED_OUT, "the sender cancelled the request");
-      return;
+  /** A batch of a request. It owns the batch's memory from {@link #begin} on. */
+  private final class Write implements AppendTurns.Write {
+    private final PendingResults gather;
+    private final int index;
+    private final ProduceRequest.Entry entry;
+    private final boolean isBulk;
+    private boolean isOwned;
+    private @Nullable Preparation preparation;
+    private @Nullable EarlyCheck earlyCheck;
+
+    Write(PendingResults gather, int index, boolean isBulk) {
+      this.gather = gather;
+      this.index = index;
+      this.entry = gather.request.entries().get(index);
+      this.isBulk = isBulk;
     }
-    HostedPartition hosted = partitions.get(entry.partition()).orElse(null);
-    BatchResult refused = hosted == null ? null : refuse(hosted, entry, request);
-    if (hosted != null && refused == null && entry.transaction().isPresent()) {
-      hosted
-          .partition()
-          .append(new InTransaction(hosted, entry, request.deadlineNanos(), gather, index));
-      return; // Its memory is released once it is appended, which may be later.
+
+    @Override
+    public int bulkBytes() {
+      return isBulk ? entry.batch().sizeBytes() : 0;
     }
-    try {
+
+    @Override
+    public long begin() {
+      isOwned = entry.batch().take();
+      HostedPartition hosted = partitions.get(entry.partition()).orElse(null);
+      if (!isOwned || hosted == null || isOfServer(hosted, entry)) {
+        return 0;
+      }
+      try {
+        return plan(hosted.partition(), entry.batch().bytes());
+      } catch (RuntimeException e) {
+        fail(e);
+        return 0;
+      }
+    }
+
+    private long plan(Partition partition, ByteBuffer bytes) {
+      preparation = partition.log().preparationOf(bytes);
+      if (BatchCheck.readsRecords(partition.settings())
+          && bytes.remaining() >= BatchHeader.SIZE_BYTES) {
+        earlyCheck = new EarlyCheck(partition);
+      }
+      if (preparation == null && earlyCheck == null) {
+        return 0;
+      } else if (preparation != null && preparation.recompresses()) {
+        return bytes.remaining() * COMPRESS_NANOS;
+      }
+      boolean isPlain =
+          BatchHeader.compressionId(bytes, bytes.position()) == CompressionType.NONE.id();
+      return bytes.remaining() * (isPlain ? READ_NANOS : DECOMPRESS_NANOS);
+    }
+
+    @Override
+    public void prepare() {
+      if (isOwned && earlyCheck != null) {
+        earlyCheck.run(entry.batch().bytes());
+      }
+      if (isOwned && preparation != null) {
+        preparation.run();
+      }
+    }
+
+    @Override
+    public void append() {
+      if (!isOwned) {
+        gather.failed(index, ErrorCode.REQUEST_TIMED_OUT, "the sender cancelled the request");
+        return;
+      }
+      try {
+        passOn();
+        release();
+      } catch (RuntimeException e) {
+        fail(e);
+      }
+    }
+
+    private void passOn() {
+      HostedPartition hosted = partitions.get(entry.partition()).orElse(null);
       if (hosted == null) {
         MissingPartitionError error = MissingPartitionError.of(partitions, entry.partition());
         gather.failed(index, error.error(), error.reason());
-      } else if (refused != null) {
+        return;
+      }
+      BatchResult refused =
+          refuse(hosted, entry, gather.request, earlyCheck == null ? check : earlyCheck);
+      if (refused != null) {
         gather.done(index, hosted.partition(), refused);
-      } else if (!append(hosted, entry, originInLog(entry), request.acks(), gather, index)) {
+      } else if (entry.transaction().isPresent()) {
+        isOwned = false; // Its memory is released once it is appended, which may be later.
+        hosted.partition().append(new InTransaction(hosted, this));
+      } else if (!AppendHandler.this.append(hosted, this, originInLog(entry))) {
         gather.failed(
             index,
             hosted.partition(),
             ErrorCode.INVALID_RECORD,
             "the batch begins a transaction, but the request has no transactional id");
       }
-    } finally {
-      batch.release();
     }
+
+    @Override
+    public void fail(Exception cause) {
+      LOGGER.error("unexpected error in an append to {}", entry.partition(), cause);
+      release();
+      gather.failed(index, ErrorCode.UNKNOWN_OUTCOME, ErrorCode.UNKNOWN_OUTCOME.sentence());
+    }
+
+    private void release() {
+      if (isOwned) {
+        isOwned = false;
+        entry.batch().release();
+      }
+    }
+  }
+
+  /** The check of one batch on a worker, whose verdict holds while the topic keeps its settings. */
+  private final class EarlyCheck implements BatchCheck {
+    private final TopicName checkedTopic;
+    private final SettingValues checkedSettings;
+    private boolean hasRun;
+    private @Nullable BatchResult verdict;
+
+    EarlyCheck(Partition partition) {
+      this.checkedTopic = partition.name().topic();
+      this.checkedSettings = partition.settings();
+    }
+
+    void run(ByteBuffer batch) {
+      verdict = check.refuse(checkedTopic, checkedSettings, batch);
+      hasRun = true;
+    }
+
+    @Override
+    public @Nullable BatchResult refuse(TopicName topic, SettingValues settings, ByteBuffer batch) {
+      return hasRun && settings.equals(checkedSettings)
+          ? verdict
+          : check.refuse(topic, settings, batch);
+    }
+  }
+
+  /** Whatever the topic demands by now, the transactions that it has taken must end. */
+  private static boolean isOfServer(HostedPartition hosted, ProduceRequest.Entry entry) {
+    return entry.condition().isPresent()
+        || (entry.origin().isMarker() && !hosted.partition().name().topic().isInternal());
   }
 
   /** To the log, dead letters are the records of a client. */
@@ -109,11 +240,12 @@ final class AppendHandler {
 
   /** Why a batch does not go to its partition; null if it does. */
   private @Nullable BatchResult refuse(
-      HostedPartition hosted, ProduceRequest.Entry entry, ShardRequest.Append request) {
+      HostedPartition hosted,
+      ProduceRequest.Entry entry,
+      ShardRequest.Append request,
+      BatchCheck ofRecords) {
     TopicName topic = hosted.partition().name().topic();
-    // Whatever the topic demands by now, the transactions that it has taken must end.
-    boolean isOfServer =
-        entry.condition().isPresent() || (entry.origin().isMarker() && !topic.isInternal());
+    boolean isOfServer = isOfServer(hosted, entry);
     if (!isOfServer && hosted.partition().isWrittenByServer()) {
       return BatchResult.failed(
           ErrorCode.INVALID_TOPIC,
@@ -129,17 +261,14 @@ final class AppendHandler {
     }
     return isOfServer || entry.origin() == AppendOrigin.DEAD_LETTERS
         ? null
-        : check.refuse(topic, hosted.partition().settings(), entry.batch().bytes());
+        : ofRecords.refuse(topic, hosted.partition().settings(), entry.batch().bytes());
   }
 
   /** Appends a batch; false if it would begin a transaction that is not verified. */
-  private boolean append(
-      HostedPartition hosted,
-      ProduceRequest.Entry entry,
-      AppendOrigin origin,
-      Acks acks,
-      PendingResults gather,
-      int index) {
+  private boolean append(HostedPartition hosted, Write write, AppendOrigin origin) {
+    ProduceRequest.Entry entry = write.entry;
+    PendingResults gather = write.gather;
+    int index = write.index;
     ByteBuffer bytes = entry.batch().bytes();
     int sizeBytes = bytes.remaining();
     Partition partition = hosted.partition();
@@ -150,8 +279,18 @@ final class AppendHandler {
       BatchResult.Listener listener = batchResult -> gather.done(index, partition, batchResult);
       isDone =
           entry.clientCondition().isPresent()
-              ? partition.append(bytes, entry.clientCondition().get(), countingConflicts(listener))
-              : partition.append(bytes, acks, origin, entry.condition(), listener);
+              ? partition.append(
+                  bytes,
+                  entry.clientCondition().get(),
+                  write.preparation,
+                  countingConflicts(listener))
+              : partition.append(
+                  bytes,
+                  gather.request.acks(),
+                  origin,
+                  entry.condition(),
+                  write.preparation,
+                  listener);
     } catch (RuntimeException e) {
       // An invariant is broken, so the partition's state is no longer reliable.
       LOGGER.error("taking partition offline after an unexpected error: {}", partition.name(), e);
@@ -181,22 +320,13 @@ final class AppendHandler {
   private final class InTransaction implements TransactionalAppend {
     private final HostedPartition hosted;
     private final ProduceRequest.Entry entry;
-    private final long deadlineNanos;
-    private final PendingResults gather;
-    private final int index;
+    private final Write write;
     private final ProducerIdAndEpoch producer;
 
-    InTransaction(
-        HostedPartition hosted,
-        ProduceRequest.Entry entry,
-        long deadlineNanos,
-        PendingResults gather,
-        int index) {
+    InTransaction(HostedPartition hosted, Write write) {
       this.hosted = hosted;
-      this.entry = entry;
-      this.deadlineNanos = deadlineNanos;
-      this.gather = gather;
-      this.index = index;
+      this.entry = write.entry;
+      this.write = write;
       this.producer = producerOf(entry.batch().bytes());
     }
 
@@ -221,7 +351,7 @@ final class AppendHandler {
 
     @Override
     public long deadlineNanos() {
-      return deadlineNanos;
+      return write.gather.request.deadlineNanos();
     }
 
     @Override
@@ -231,7 +361,7 @@ final class AppendHandler {
               ? AppendOrigin.VERIFIED_OLD_CLIENT
               : AppendOrigin.VERIFIED_CLIENT;
       AppendOrigin origin = isVerified ? verified : AppendOrigin.CLIENT;
-      boolean isDone = AppendHandler.this.append(hosted, entry, origin, Acks.ALL, gather, index);
+      boolean isDone = AppendHandler.this.append(hosted, write, origin);
       if (isDone) {
         entry.batch().release();
       }
@@ -241,7 +371,7 @@ final class AppendHandler {
     @Override
     public void refuse(ErrorCode error, String reason) {
       entry.batch().release();
-      gather.failed(index, hosted.partition(), error, reason);
+      write.gather.failed(write.index, hosted.partition(), error, reason);
     }
   }
 

@@ -96,7 +96,8 @@ public final class LogVerticle extends VerticleBase {
             this::askCoordinator,
             new BusSharePeers(
                 environment, task -> context.runOnContext(v -> task.run()), this::run),
-            event -> context.runOnContext(v -> run(event)));
+            event -> context.runOnContext(v -> run(event)),
+            this::runAfterOthers);
     int number = environment.shard();
     if (!environment.isAlone()) {
       registrations.add(
@@ -179,6 +180,13 @@ public final class LogVerticle extends VerticleBase {
   /** Runs an event that an idle shard has too, and that therefore leaves its ticks slow. */
   private void runRoutine(Runnable event) {
     thread.execute(() -> shard.run(event));
+  }
+
+  /** Called on the shard's thread; runs an event after those that wait. */
+  private void runAfterOthers(Runnable event) {
+    if (!thread.tryQueueOnWorker(() -> shard.run(event))) {
+      context.runOnContext(v -> run(event));
+    }
   }
 
   private void onTaskDone(Runnable callback) {

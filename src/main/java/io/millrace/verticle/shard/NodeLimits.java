@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Threading: thread-safe.
  */
 public final class NodeLimits {
+  private final int shards;
   private final ByteRateLimit moveThrottle;
   private final FetchWindows fetchWindows;
   private final AppendFiles appendFiles;
@@ -24,6 +25,7 @@ public final class NodeLimits {
       Map.of(Tasks.Pool.READ, new AtomicInteger(), Tasks.Pool.DOWNLOAD, new AtomicInteger());
 
   public NodeLimits(SettingValues broker, int shards, TimeSource time) {
+    this.shards = shards;
     long nowNanos = time.monotonicNanos();
     this.moveThrottle =
         new ByteRateLimit(
@@ -35,6 +37,10 @@ public final class NodeLimits {
   /** The rate at which partitions are copied that are being added to the node. */
   ByteRateLimit moveThrottle() {
     return moveThrottle;
+  }
+
+  int shards() {
+    return shards;
   }
 
   FetchWindows fetchWindows() {

@@ -2,8 +2,10 @@ package io.millrace.verticle.shard;
 
 import io.millrace.bus.request.ImageUpdate;
 import io.millrace.bus.request.MetadataReply;
+import io.millrace.bus.request.ProduceRequest;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ShardRequest;
+import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ServerSettings;
@@ -17,7 +19,9 @@ import io.millrace.verticle.FailedRequest;
 import io.millrace.verticle.Outbox;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -41,6 +45,7 @@ final class Shard {
   private final ShardPartitions partitions;
   private final FlushScheduler flushes;
   private final AppendHandler appends;
+  private final AppendTurns turns;
   private final ReadHandler reads;
   private final WatchedSessions sessions;
   private final ShareHandler shares;
@@ -54,6 +59,8 @@ final class Shard {
   private final ArrayDeque<Runnable> afterwards = new ArrayDeque<>();
   private List<ShardRequest> parked = new ArrayList<>();
   private List<ReplicaFetchRequest> parkedFetches = new ArrayList<>();
+  private final Set<PartitionId> withParkedAppends = new HashSet<>();
+  private long appliedVersion;
   private boolean stopping;
 
   /**
@@ -64,6 +71,7 @@ final class Shard {
    * @param transactions the connection to the coordinators of transactions
    * @param sharePeers the connection of queues to the rest of the cluster
    * @param handBack runs a task on the shard's thread, through {@link #run}
+   * @param afterOthers the same for calls on that thread; the task follows the waiting events
    */
   Shard(
       ShardEnvironment environment,
@@ -73,7 +81,8 @@ final class Shard {
       ReplicaPeers peers,
       TransactionCoordinators transactions,
       SharePeers sharePeers,
-      Consumer<Runnable> handBack) {
+      Consumer<Runnable> handBack,
+      Consumer<Runnable> afterOthers) {
     this.tasks = tasks;
     this.logs = environment.logs();
     this.outbox = outbox;
@@ -85,7 +94,8 @@ final class Shard {
         new KeyIndexScheduler(environment.keyIndexes(), tasks, time, upkeep::isCompacting);
     FollowerReplyHandler replies = new FollowerReplyHandler(logs, flushes, upkeep);
     this.fetcher = new ReplicaFetcher(environment, peers, replies, partitions::imageVersion);
-    this.appends = new AppendHandler(environment, partitions, flushes, outbox, onWrite);
+    this.turns = new AppendTurns(tasks.on(Tasks.Pool.PREPARE), afterOthers, time);
+    this.appends = new AppendHandler(environment, partitions, flushes, outbox, turns, onWrite);
     this.reads =
         new ReadHandler(
             partitions,
@@ -190,8 +200,11 @@ final class Shard {
   }
 
   void onRequest(ShardRequest request) {
-    if (request.imageVersion() > partitions.imageVersion() && !isOverdue(request)) {
+    if (mustPark(request) && !isOverdue(request)) {
       parked.add(request);
+      if (request instanceof ShardRequest.Append append) {
+        append.entries().forEach(entry -> withParkedAppends.add(entry.partition()));
+      }
       return;
     }
     try {
@@ -201,6 +214,21 @@ final class Shard {
       LOGGER.error("unexpected error in a request to a log shard", e);
       FailedRequest.reply(request).ifPresent(reply -> outbox.reply(request.replyTo(), reply));
     }
+  }
+
+  /** An append also waits while its image is opening its log, and behind an earlier one. */
+  private boolean mustPark(ShardRequest request) {
+    if (request.imageVersion() > partitions.imageVersion()) {
+      return true;
+    }
+    boolean isApplying = request.imageVersion() > appliedVersion;
+    return (isApplying || !withParkedAppends.isEmpty())
+        && request instanceof ShardRequest.Append append
+        && append.entries().stream()
+            .map(ProduceRequest.Entry::partition)
+            .anyMatch(
+                id ->
+                    withParkedAppends.contains(id) || (isApplying && partitions.get(id).isEmpty()));
   }
 
   private boolean isOverdue(ShardRequest request) {
@@ -255,6 +283,7 @@ final class Shard {
         () -> {
           outbox.reply(update.replyTo(), new MetadataReply.ImageApplied(update.correlationId()));
           parts.forEach(ShardListener::onImage);
+          appliedVersion = partitions.imageVersion();
           unpark();
         });
   }
@@ -263,6 +292,7 @@ final class Shard {
   private void unpark() {
     List<ShardRequest> waiting = parked;
     parked = new ArrayList<>();
+    withParkedAppends.clear();
     waiting.forEach(this::onRequest);
     List<ReplicaFetchRequest> fetches = parkedFetches;
     parkedFetches = new ArrayList<>();
@@ -291,9 +321,16 @@ final class Shard {
     parts.forEach(ShardListener::onUpkeepTick);
   }
 
-  /** Closes every partition and stores its progress; calls back with the failures. */
+  /**
+   * Appends the waiting batches, closes every partition and stores its progress; calls back with
+   * the failures.
+   */
   void stop(Consumer<List<String>> whenStopped) {
     stopping = true;
+    turns.whenIdle(() -> close(whenStopped));
+  }
+
+  private void close(Consumer<List<String>> whenStopped) {
     partitions.closeAll(
         (progress, failures) ->
             tasks.run(

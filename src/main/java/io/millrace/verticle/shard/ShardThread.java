@@ -22,8 +22,9 @@ import org.slf4j.LoggerFactory;
  *      +----------------- RETURNING   (new events wait, in order)
  * </pre>
  *
- * <p>Threading: {@link #execute} and {@link #tick} on the event loop; {@link #onWrite} on the
- * thread that runs the shard. The worker's queue and the two transitions keep all events in order.
+ * <p>Threading: {@link #execute} and {@link #tick} on the event loop; {@link #onWrite} and {@link
+ * #tryQueueOnWorker} on the thread that runs the shard. The worker's queue and the two transitions
+ * keep all events in order.
  */
 final class ShardThread {
   private static final Logger LOG = LoggerFactory.getLogger(ShardThread.class);
@@ -81,6 +82,19 @@ final class ShardThread {
     }
   }
 
+  /**
+   * Queues an event from within another, without a detour over the event loop.
+   *
+   * @return false if the shard is not staying on its worker; nothing is queued then
+   */
+  synchronized boolean tryQueueOnWorker(Runnable event) {
+    boolean stays = state == State.ON_WORKER;
+    if (stays) {
+      submit(event);
+    }
+    return stays;
+  }
+
   private void submit(Runnable event) {
     worker.executeBlocking(
         () -> {
@@ -122,7 +136,9 @@ final class ShardThread {
         || nowNanos - lastStallNanos.get() < quietNanos) {
       return;
     }
-    state = State.RETURNING;
+    synchronized (this) {
+      state = State.RETURNING;
+    }
     stalled = false;
     // The last task in the worker's queue: once it is done, nothing of this shard runs there any
     // more.

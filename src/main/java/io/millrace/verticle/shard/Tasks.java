@@ -13,6 +13,8 @@ interface Tasks {
   /** The thread pools by purpose, so that a slow fsync does not delay reads. */
   enum Pool {
     READ,
+    /** Validation and compression of records before their append. */
+    PREPARE,
     FLUSH,
     MAINTENANCE,
     RECOVERY,

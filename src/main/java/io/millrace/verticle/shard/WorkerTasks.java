@@ -45,6 +45,7 @@ final class WorkerTasks implements Tasks, AutoCloseable {
     this.maxWaitingReads = settings.get(LogSettings.LOG_READ_QUEUE_MAX);
     int background = settings.get(ServerSettings.BACKGROUND_THREADS);
     executors.put(Pool.READ, pool(vertx, "log-read", settings.get(LogSettings.LOG_READ_THREADS)));
+    executors.put(Pool.PREPARE, pool(vertx, "log-prepare", limits.shards() + 1));
     executors.put(Pool.FLUSH, pool(vertx, "log-flush", background));
     executors.put(Pool.MAINTENANCE, pool(vertx, "log-maintenance", background));
     executors.put(

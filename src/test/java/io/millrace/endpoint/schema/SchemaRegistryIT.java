@@ -158,10 +158,15 @@ class SchemaRegistryIT {
             port, "POST /v1/topics/rows/records?schemaId=" + id + " {\"valueJson\":{\"a\":\"x\"}}");
     String read = answer(port, "GET /v1/topics/rows/records?decode=schema");
     String plain = answer(port, "GET /v1/topics/rows/records");
+    String many =
+        "POST /v1/topics/rows/records?encode=schema ["
+            + "{\"valueJson\":{\"a\":\"1234567890123456\"}},".repeat(6_000);
+    String refusedInALaterTurn = answer(port, many + "{\"valueJson\":{\"a\":\"x\"}}]");
 
     // then
     assertThat(written).startsWith("200");
     assertThat(refused).startsWith("400").contains("record 0: 'a' must be a 64-bit integer");
+    assertThat(refusedInALaterTurn).startsWith("400").contains("record 6000: ");
     assertThat(read).contains("\"valueJson\":{\"a\":\"5\"},\"schemaId\":" + id);
     assertThat(plain).contains("\"value\":\"\\u0000");
     assertThat(

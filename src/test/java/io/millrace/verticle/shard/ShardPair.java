@@ -76,6 +76,7 @@ final class ShardPair implements AutoCloseable {
   private final Map<Long, ReplicaClient.Listener> unanswered = new LinkedHashMap<>();
   private final ArrayDeque<Runnable> followerEvents = new ArrayDeque<>();
   private final ArrivedReplies arrived = new ArrivedReplies(followerEvents::add, () -> {});
+  private final ArrayDeque<Runnable> appendTurns = new ArrayDeque<>();
   private final Shard leader;
   private final Shard follower;
 
@@ -145,7 +146,8 @@ final class ShardPair implements AutoCloseable {
         (node, question, listener) -> sendFetch(question, listener),
         (request, deadlineNanos, whenAnswered) -> {},
         new BusSharePeers(environment, messages::add, messages::add),
-        messages::add);
+        messages::add,
+        appendTurns::add);
   }
 
   private static ClusterImage image(
@@ -228,6 +230,9 @@ final class ShardPair implements AutoCloseable {
         new ShardRequest.Append(
             0, Addresses.loop(0), Acks.LEADER, List.of(entry), 1, time.monotonicNanos());
     leader.run(() -> leader.onRequest(append));
+    while (!appendTurns.isEmpty()) {
+      leader.run(appendTurns.remove());
+    }
   }
 
   /** Tells the leader of one partition that its follower is out of sync, but may be elected. */

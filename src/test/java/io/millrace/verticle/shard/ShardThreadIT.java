@@ -3,6 +3,7 @@ package io.millrace.verticle.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.config.LogSettings.LogThreading;
+import io.millrace.testing.TestLoop;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
@@ -85,6 +86,31 @@ class ShardThreadIT {
     // then
     assertThat(after100).doesNotContain("shard-under-test");
     assertThat(runsOn(thread)).contains("shard-under-test");
+  }
+
+  @Test
+  void shouldQueueOnTheWorkerOnlyUntilTheReturnBegins() {
+    // given
+    ShardThread thread = thread(LogThreading.AUTO);
+    onLoop(() -> stall(thread, 0));
+    CountDownLatch queued = new CountDownLatch(1);
+    CountDownLatch returning = new CountDownLatch(1);
+    CompletableFuture<Boolean> isQueuedLate = new CompletableFuture<>();
+    Runnable second =
+        () -> {
+          queued.countDown();
+          await(returning);
+          isQueuedLate.complete(thread.tryQueueOnWorker(() -> {}));
+        };
+    onLoop(() -> execute(thread, () -> thread.tryQueueOnWorker(second)));
+    await(queued);
+
+    // when
+    onLoop(() -> tick(thread, QUIET_MS * MS));
+    returning.countDown();
+
+    // then
+    assertThat(TestLoop.get(isQueuedLate)).isFalse();
   }
 
   @Test

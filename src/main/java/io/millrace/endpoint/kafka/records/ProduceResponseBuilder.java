@@ -17,6 +17,7 @@ import io.millrace.model.config.RequestSizes;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.transaction.ProducerTransaction;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -59,6 +60,7 @@ final class ProduceResponseBuilder {
   private final List<ProduceRequest.Entry> entries = new ArrayList<>(1);
   private final List<Expected> expected = new ArrayList<>(1);
   private final UnacknowledgedBatches unacknowledged;
+  private @Nullable Set<PartitionId> partitions;
   private String failure = "";
   private Errors firstError = Errors.NONE;
 
@@ -99,14 +101,12 @@ final class ProduceResponseBuilder {
       report(partition, ErrorCode.MESSAGE_TOO_LARGE, reason);
       return;
     }
-    for (ProduceRequest.Entry entry : entries) {
-      if (entry.partition().equals(partition)) {
-        batch.cancel();
-        String reason = "the request has the partition twice";
-        refuse(slot, Errors.INVALID_REQUEST, reason);
-        report(partition, ErrorCode.INVALID_REQUEST, reason);
-        return;
-      }
+    if (isRepeated(partition)) {
+      batch.cancel();
+      String reason = "the request has the partition twice";
+      refuse(slot, Errors.INVALID_REQUEST, reason);
+      report(partition, ErrorCode.INVALID_REQUEST, reason);
+      return;
     }
     entries.add(
         new ProduceRequest.Entry(
@@ -116,6 +116,17 @@ final class ProduceResponseBuilder {
             sequenced == null ? AppendOrigin.CLIENT : origin(sequenced),
             transaction));
     expected.add(new Expected(slot, sequenced));
+  }
+
+  /** Notes a partition. A request with only one needs no set. */
+  private boolean isRepeated(PartitionId partition) {
+    if (entries.isEmpty()) {
+      return false;
+    }
+    if (partitions == null) {
+      partitions = new HashSet<>(List.of(entries.get(0).partition()));
+    }
+    return !partitions.add(partition);
   }
 
   /**

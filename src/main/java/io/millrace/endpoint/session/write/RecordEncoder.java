@@ -19,6 +19,7 @@ import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.record.RecordReader;
 import io.millrace.schema.format.SchemaPrefix;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -51,6 +52,9 @@ public final class RecordEncoder {
   private static final int MAX_REORDERED_FORMS = 100_000;
 
   private static final int READS_AT_ONCE = 16;
+
+  /** The loop serves its other clients after each such part of a request. */
+  private static final int TURN_BYTES = 64 * 1024;
 
   private final SessionLoop loop;
   private final RecordSchemas schemas;
@@ -141,7 +145,7 @@ public final class RecordEncoder {
         records.stream()
             .anyMatch(one -> one.getKey() != null && (!hasSchema || one.getValue() == null));
     return (needsAllSchemas ? loop.readSchemas() : Future.<Void>succeededFuture())
-        .compose(read -> UnparsedSchemaException.onceParsed(() -> encodeNow(records, schemaId)))
+        .compose(read -> new Encoding(records, schemaId).run())
         .compose(all -> storedForms(all, deadlineNanos).map(stored -> withStoredKeys(all, stored)));
   }
 
@@ -189,38 +193,75 @@ public final class RecordEncoder {
     return StandardCharsets.US_ASCII.decode(Base64.getEncoder().encode(bytes.duplicate()));
   }
 
-  private List<Encoded> encodeNow(List<PlainRecord> records, int schemaId) {
-    RecordSchemas.View view = schemas.view(access);
-    KeyEncoder keys = new KeyEncoder(schemas, view, topic);
-    List<Encoded> all = new ArrayList<>();
-    long growthBytes = 0;
-    int reorderedForms = 0;
-    for (PlainRecord record : records) {
-      ByteBuffer key = record.getKey();
-      ByteBuffer value = record.getValue();
-      try {
-        KeyForms forms = key == null ? KeyForms.NONE : keys.forms(key, PlainBatch.headers(record));
-        Encoded one =
-            new Encoded(
-                record, forms, value == null ? null : schemas.encode(view, name, schemaId, value));
-        growthBytes += one.growthBytes(keys.versionCount());
-        reorderedForms += Math.max(0, forms.usable().size() - keys.versionCount() - 1);
-        if (reorderedForms > MAX_REORDERED_FORMS) {
-          throw new StreamException(
-              ErrorCode.MESSAGE_TOO_LARGE,
-              "the members of the keys have too many orders to look up; send fewer records at a time");
-        } else if (growthBytes > schemas.maxGrowthBytes()) {
-          throw new StreamException(
-              ErrorCode.MESSAGE_TOO_LARGE,
-              "the values grow by more than %s bytes when they are encoded; send fewer at a time"
-                  .formatted(schemas.maxGrowthBytes()));
-        }
-        all.add(one);
-      } catch (StreamException e) {
-        throw new StreamException(e.code(), "record " + all.size() + ": " + e.getMessage(), e);
-      }
+  /** The encoding of a request's records, in turns. */
+  private final class Encoding {
+    private final List<PlainRecord> records;
+    private final int schemaId;
+    private final List<Encoded> all = new ArrayList<>();
+    private final Promise<List<Encoded>> done = Promise.promise();
+    private long growthBytes;
+    private int reorderedForms;
+
+    Encoding(List<PlainRecord> records, int schemaId) {
+      this.records = records;
+      this.schemaId = schemaId;
     }
-    return all;
+
+    Future<List<Encoded>> run() {
+      takeTurn();
+      return done.future();
+    }
+
+    private void takeTurn() {
+      UnparsedSchemaException.onceParsed(this::encodeSome)
+          .onComplete(
+              isDone -> {
+                if (isDone) {
+                  done.complete(all);
+                } else {
+                  loop.tasks().afterReading(0, this::takeTurn);
+                }
+              },
+              done::fail);
+    }
+
+    /** Returns whether all records are encoded. */
+    private boolean encodeSome() {
+      RecordSchemas.View view = schemas.view(access);
+      KeyEncoder keys = new KeyEncoder(schemas, view, topic);
+      long turnBytes = 0;
+      while (all.size() < records.size() && turnBytes < TURN_BYTES) {
+        PlainRecord record = records.get(all.size());
+        ByteBuffer key = record.getKey();
+        ByteBuffer value = record.getValue();
+        turnBytes += Encoded.size(key) + Encoded.size(value);
+        try {
+          KeyForms forms =
+              key == null ? KeyForms.NONE : keys.forms(key, PlainBatch.headers(record));
+          Encoded one =
+              new Encoded(
+                  record,
+                  forms,
+                  value == null ? null : schemas.encode(view, name, schemaId, value));
+          growthBytes += one.growthBytes(keys.versionCount());
+          reorderedForms += Math.max(0, forms.usable().size() - keys.versionCount() - 1);
+          if (reorderedForms > MAX_REORDERED_FORMS) {
+            throw new StreamException(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "the members of the keys have too many orders to look up; send fewer records at a time");
+          } else if (growthBytes > schemas.maxGrowthBytes()) {
+            throw new StreamException(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "the values grow by more than %s bytes when they are encoded; send fewer at a time"
+                    .formatted(schemas.maxGrowthBytes()));
+          }
+          all.add(one);
+        } catch (StreamException e) {
+          throw new StreamException(e.code(), "record " + all.size() + ": " + e.getMessage(), e);
+        }
+      }
+      return all.size() == records.size();
+    }
   }
 
   private Future<Stored> storedForms(List<Encoded> records, long deadlineNanos) {

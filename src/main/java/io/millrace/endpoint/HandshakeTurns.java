@@ -1,0 +1,136 @@
+package io.millrace.endpoint;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.DelegatingSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.internal.ThreadExecutorMap;
+import io.vertx.core.net.JdkSSLEngineOptions;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.OpenSSLEngineOptions;
+import io.vertx.core.net.SSLEngineOptions;
+import io.vertx.core.spi.tls.DefaultSslContextFactory;
+import io.vertx.core.spi.tls.SslContextFactory;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+
+/**
+ * The turns of a listener's TLS handshakes, which keep them from delaying established clients.
+ *
+ * <p>The engine's delegated tasks run on a worker. With the JDK's engine, that is the key exchange
+ * and the signature. BoringSSL signs on the event loop once its task is done. So each loop has one
+ * task at a time, and reads its sockets before the next. A connection has at most one waiting task.
+ *
+ * <p>Threading: thread-safe; each line belongs to its event loop.
+ */
+final class HandshakeTurns {
+  private final Map<EventExecutor, Line> lines = new ConcurrentHashMap<>();
+
+  /** Makes the engine that the options have chosen take turns. */
+  void applyTo(NetServerOptions options) {
+    SSLEngineOptions engine =
+        options.getSslEngineOptions() instanceof OpenSSLEngineOptions ? new BoringSsl() : new Jdk();
+    options.setSslEngineOptions(engine.setUseWorkerThread(true));
+  }
+
+  /** The executor for the tasks of a loop's handshakes; to be used on that loop. */
+  Executor of(EventExecutor loop, Executor workers) {
+    return lines.computeIfAbsent(loop, first -> new Line(loop, workers));
+  }
+
+  private static final class Line implements Executor {
+    private final EventExecutor loop;
+    private final Executor workers;
+    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+
+    Line(EventExecutor loop, Executor workers) {
+      this.loop = loop;
+      this.workers = workers;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      tasks.add(task);
+      if (tasks.size() == 1) {
+        start(task);
+      }
+    }
+
+    private void start(Runnable task) {
+      workers.execute(
+          () -> {
+            try {
+              task.run();
+            } finally {
+              // Netty runs tasks before it reads again; timers wait for that.
+              var unused = loop.schedule(this::next, 1, TimeUnit.NANOSECONDS);
+            }
+          });
+    }
+
+    private void next() {
+      tasks.remove();
+      if (!tasks.isEmpty()) {
+        start(tasks.element());
+      }
+    }
+  }
+
+  private final class BoringSsl extends OpenSSLEngineOptions {
+    @Override
+    public SslContextFactory sslContextFactory() {
+      return factory(SslProvider.OPENSSL, isSessionCacheEnabled());
+    }
+  }
+
+  private final class Jdk extends JdkSSLEngineOptions {
+    @Override
+    public SslContextFactory sslContextFactory() {
+      return factory(SslProvider.JDK, false);
+    }
+  }
+
+  private SslContextFactory factory(SslProvider provider, boolean cachesSessions) {
+    return new DefaultSslContextFactory(provider, cachesSessions) {
+      @Override
+      public SslContext create() throws SSLException {
+        return new TakingTurns(super.create());
+      }
+    };
+  }
+
+  /**
+   * A context whose handlers use the line of their loop. Vert.x has no option for their executor.
+   */
+  private final class TakingTurns extends DelegatingSslContext {
+    TakingTurns(SslContext context) {
+      super(context);
+    }
+
+    @Override
+    protected void initEngine(SSLEngine engine) {}
+
+    @Override
+    protected SslHandler newHandler(
+        ByteBufAllocator allocator, boolean startTls, Executor workers) {
+      return super.newHandler(allocator, startTls, inTurn(workers));
+    }
+
+    @Override
+    protected SslHandler newHandler(
+        ByteBufAllocator allocator, String host, int port, boolean startTls, Executor workers) {
+      return super.newHandler(allocator, host, port, startTls, inTurn(workers));
+    }
+
+    private Executor inTurn(Executor workers) {
+      return task -> of(ThreadExecutorMap.currentExecutor(), workers).execute(task);
+    }
+  }
+}

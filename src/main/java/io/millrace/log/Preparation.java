@@ -1,0 +1,15 @@
+package io.millrace.log;
+
+/**
+ * The part of an append that reads a batch's records: their validation, and their compression as
+ * the topic demands. It uses no state of the log, so a worker can do it before the append.
+ *
+ * <p>Threading: one thread at a time.
+ */
+public interface Preparation {
+  /** Whether the batch gets another compression. */
+  boolean recompresses();
+
+  /** Does the work, and keeps its result or refusal for the append. */
+  void run();
+}

@@ -1,0 +1,97 @@
+package io.millrace.log.segment;
+
+import io.millrace.log.AppendOutcome.Refused;
+import io.millrace.log.Preparation;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.RequestSizes;
+import io.millrace.record.BatchRewriter;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The validation and recompression of one batch, by the topic's settings at one moment.
+ *
+ * <p>Threading: made on the log's owner thread, then one thread at a time.
+ */
+final class RecordPreparation implements Preparation {
+  private final ByteBuffer batch;
+  private final LogConfig config;
+  private final LogLimits limits;
+  private final long nowMs;
+  private boolean isDone;
+  private @Nullable Refused refusal;
+  private @Nullable ByteBuffer recompressed;
+
+  private RecordPreparation(ByteBuffer batch, LogState state, long nowMs) {
+    this.batch = batch;
+    this.config = state.config();
+    this.limits = state.limits();
+    this.nowMs = nowMs;
+  }
+
+  /** Null if the batch's records need not be read, or cannot be found. */
+  static @Nullable RecordPreparation of(ByteBuffer batch, LogState state) {
+    long nowMs = state.time().wallClockMs();
+    return AppendValidator.isFramed(batch) && RecordValidator.isNeeded(batch, state.config(), nowMs)
+        ? new RecordPreparation(batch, state, nowMs)
+        : null;
+  }
+
+  boolean isFor(LogConfig present) {
+    return config.equals(present);
+  }
+
+  @Override
+  public boolean recompresses() {
+    return AppendValidator.mustRewrite(batch, config);
+  }
+
+  @Override
+  public void run() {
+    // A corrected timestamp comes with a new CRC, which would hide a corruption.
+    if (AppendValidator.structure(batch, config) == null) {
+      finish();
+    }
+  }
+
+  /** Does the work for a batch of valid structure, unless it is done; null if the batch passes. */
+  @Nullable Refused finish() {
+    if (!isDone) {
+      refusal = RecordValidator.check(batch, config, nowMs, limits.decompressionBytes());
+      if (refusal == null && recompresses()) {
+        refusal = recompress();
+      }
+      isDone = true;
+    }
+    return refusal;
+  }
+
+  /** The batch in the topic's compression, once it has passed. */
+  ByteBuffer toStore() {
+    return recompressed == null ? batch : recompressed;
+  }
+
+  private @Nullable Refused recompress() {
+    ByteBuffer result;
+    try {
+      result =
+          BatchRewriter.compressed(
+              batch,
+              batch.position(),
+              config.compression().orElseThrow(),
+              limits.decompressionBytes());
+    } catch (StreamException e) {
+      return new Refused(e.code(), String.valueOf(e.getMessage()));
+    }
+    if (result.remaining() > config.maxMessageBytes()) {
+      return AppendValidator.tooLarge(result.remaining(), config);
+    } else if (result.remaining() > Math.max(limits.batchBytes(), batch.remaining())) {
+      return new Refused(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          RequestSizes.batchTooLarge(result.remaining(), limits.batchBytes()));
+    }
+    recompressed = result;
+    return null;
+  }
+}

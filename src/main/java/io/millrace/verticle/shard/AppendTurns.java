@@ -1,0 +1,196 @@
+package io.millrace.verticle.shard;
+
+import io.millrace.log.Workers;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TimeSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The order in which a shard appends batches. Within a partition it is the order of arrival. Most
+ * batches are appended at once, but two kinds let the shard's other events pass:
+ *
+ * <ul>
+ *   <li>A batch whose records take long to validate or compress goes to a worker first. A partition
+ *       has one task at a time, so partitions take turns in the pool.
+ *   <li>Large requests get {@link #TURN_BYTES} at a time. Then the events that have arrived
+ *       meanwhile run, and the next partition continues.
+ * </ul>
+ *
+ * <p>Waiting batches keep their admission, which limits their number and size.
+ *
+ * <p>Threading: the shard's thread.
+ */
+final class AppendTurns {
+  static final int TURN_BYTES = 512 * 1024;
+
+  /** Work up to this costs about as much as the way to a worker and back. */
+  static final long CHEAP_NANOS = 250_000;
+
+  /** Cheap work adds up too, so it gets a quarter of each such period. */
+  private static final long PERIOD_NANOS = 4_000_000;
+
+  /** A task takes further batches of its partition up to these limits. */
+  private static final long TASK_NANOS = 2_000_000;
+
+  private static final int TASK_BATCHES = 32;
+
+  private final Workers workers;
+  private final Consumer<Runnable> later;
+  private final TimeSource time;
+  private final Map<PartitionId, Line> lines = new HashMap<>();
+  private final ArrayDeque<Line> awaitingTurn = new ArrayDeque<>();
+  private long turnBytes;
+  private long periodStartNanos;
+  private long spentNanos;
+  private @Nullable Runnable whenIdle;
+
+  /** One batch. Exactly one of {@link #append} and {@link #fail} is called; neither throws. */
+  interface Write {
+    /** The batch's size if it belongs to a large request; otherwise 0. */
+    int bulkBytes();
+
+    /**
+     * Makes the batch ready for the calls below; returns the estimated time of {@link #prepare} in
+     * nanoseconds.
+     */
+    long begin();
+
+    /** Does the work on the records, on a worker. Without this call, {@link #append} does it. */
+    void prepare();
+
+    void append();
+
+    void fail(Exception cause);
+  }
+
+  /** The waiting batches of a partition, which either has a task or is in {@link #awaitingTurn}. */
+  private record Line(PartitionId partition, ArrayDeque<Write> writes) {}
+
+  /**
+   * @param later runs a task on the shard's thread, after the events that wait for it
+   */
+  AppendTurns(Workers workers, Consumer<Runnable> later, TimeSource time) {
+    this.workers = workers;
+    this.later = later;
+    this.time = time;
+    this.periodStartNanos = time.monotonicNanos();
+  }
+
+  void add(PartitionId partition, Write write) {
+    Line line = lines.isEmpty() ? null : lines.get(partition);
+    if (line != null) {
+      line.writes().add(write);
+    } else if (!hasTurn(write)) {
+      line = open(partition);
+      line.writes().add(write);
+      awaitingTurn.add(line);
+    } else {
+      long costNanos = write.begin();
+      if (trySpend(costNanos)) {
+        append(write);
+      } else {
+        prepare(open(partition), write, costNanos);
+      }
+    }
+  }
+
+  /** Runs the action as soon as no batch waits. */
+  void whenIdle(Runnable action) {
+    whenIdle = lines.isEmpty() ? null : action;
+    if (lines.isEmpty()) {
+      action.run();
+    }
+  }
+
+  private Line open(PartitionId partition) {
+    Line line = new Line(partition, new ArrayDeque<>(2));
+    lines.put(partition, line);
+    return line;
+  }
+
+  private boolean hasTurn(Write write) {
+    return write.bulkBytes() == 0 || turnBytes < TURN_BYTES;
+  }
+
+  private boolean trySpend(long costNanos) {
+    if (costNanos == 0) {
+      return true;
+    }
+    long nowNanos = time.monotonicNanos();
+    if (nowNanos - periodStartNanos >= PERIOD_NANOS) {
+      periodStartNanos = nowNanos;
+      spentNanos = 0;
+    }
+    if (costNanos > CHEAP_NANOS || spentNanos >= PERIOD_NANOS / 4) {
+      return false;
+    }
+    spentNanos += costNanos;
+    return true;
+  }
+
+  private void append(Write write) {
+    boolean wasOver = turnBytes >= TURN_BYTES;
+    turnBytes += write.bulkBytes();
+    write.append();
+    if (!wasOver && turnBytes >= TURN_BYTES) {
+      later.accept(this::nextTurn);
+    }
+  }
+
+  private void nextTurn() {
+    turnBytes = 0;
+    while (turnBytes < TURN_BYTES && !awaitingTurn.isEmpty()) {
+      advance(awaitingTurn.remove());
+    }
+  }
+
+  private void advance(Line line) {
+    while (!line.writes().isEmpty()) {
+      if (!hasTurn(line.writes().element())) {
+        awaitingTurn.add(line);
+        return;
+      }
+      Write write = line.writes().remove();
+      long costNanos = write.begin();
+      if (!trySpend(costNanos)) {
+        prepare(line, write, costNanos);
+        return;
+      }
+      append(write);
+    }
+    lines.remove(line.partition());
+    if (whenIdle != null) {
+      whenIdle(whenIdle);
+    }
+  }
+
+  private void prepare(Line line, Write first, long firstNanos) {
+    List<Write> writes = new ArrayList<>(List.of(first));
+    long costNanos = firstNanos;
+    while (costNanos < TASK_NANOS && writes.size() < TASK_BATCHES && !line.writes().isEmpty()) {
+      Write next = line.writes().remove();
+      // Their appends follow in one event, at about a nanosecond for each byte.
+      costNanos += next.begin() + next.bulkBytes();
+      writes.add(next);
+    }
+    workers.run(
+        () -> {
+          writes.forEach(Write::prepare);
+          return true;
+        },
+        done -> {
+          writes.forEach(this::append);
+          advance(line);
+        },
+        failure -> {
+          writes.forEach(write -> write.fail(failure));
+          advance(line);
+        });
+  }
+}
