@@ -25,7 +25,7 @@ public sealed interface ReadOutcome {
    * The data is not known to be intact and in memory: run the task on the read pool; it returns one
    * of the other outcomes.
    */
-  record Cold(LogTask<ReadOutcome> task) implements ReadOutcome {}
+  record Cold(ColdRead task) implements ReadOutcome {}
 
   /** The records are in the object store, and have not arrived; the reason says why. */
   record Pending(String reason) implements ReadOutcome {}

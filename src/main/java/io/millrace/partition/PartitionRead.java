@@ -1,7 +1,6 @@
 package io.millrace.partition;
 
-import io.millrace.log.LogTask;
-import io.millrace.log.ReadOutcome;
+import io.millrace.log.ColdRead;
 import io.millrace.record.ReadResult;
 
 /** The result of a fetch from one partition. */
@@ -12,5 +11,5 @@ public sealed interface PartitionRead {
    * The records must be read from disk: run the task, and pass its result to {@link
    * PartitionReader#finishRead} or {@link PartitionReader#finishCommitted}.
    */
-  record Cold(LogTask<ReadOutcome> task) implements PartitionRead {}
+  record Cold(ColdRead task) implements PartitionRead {}
 }

@@ -19,8 +19,11 @@ final class BatchScanner {
   static final int MAX_STEP_BYTES = 1 << 20;
 
   private static final int CRC_STEP_BYTES = 256 * 1024;
-  private static final int SMALL_CRC_STEP_BYTES = 32 * 1024;
+  private static final int FETCH_STEP_BYTES = 64 * 1024;
   private static final int HEADER_STEP_BYTES = 4 * 1024;
+
+  /** A scan of headers reads through batches up to this size, and jumps over larger ones. */
+  private static final int SMALL_BATCH_BYTES = 1024;
 
   /** The result of {@link #next()}. */
   enum Step {
@@ -37,6 +40,13 @@ final class BatchScanner {
   private final CRC32C crc = new CRC32C();
   private EpochTable epochs = EpochTable.EMPTY;
   private boolean checkEpochs;
+
+  /** The position up to which the caller will probably scan. */
+  private long wantedEnd;
+
+  /** The position up to which a read may fill the window with bytes that are not needed yet. */
+  private long readAheadEnd;
+
   private long windowStart;
   private long position;
   private int sizeBytes;
@@ -49,6 +59,7 @@ final class BatchScanner {
     this.file = file;
     this.position = from;
     this.end = end;
+    this.wantedEnd = end;
     this.expectedOffset = expectedOffset;
     this.checkCrc = checkCrc;
     this.window =
@@ -58,14 +69,16 @@ final class BatchScanner {
 
   /** Creates a scan that verifies the CRC of every batch. */
   static BatchScanner checking(DiskFile file, long from, long end, long expectedOffset) {
-    return checking(file, from, end, expectedOffset, CRC_STEP_BYTES);
+    return new BatchScanner(file, from, end, expectedOffset, true, CRC_STEP_BYTES);
   }
 
-  /** The same for a reader of only about so many bytes, who is spared a large buffer. */
+  /** The same for a reader of only about so many bytes, which bound its read-ahead. */
   static BatchScanner checking(
       DiskFile file, long from, long end, long expectedOffset, int wantedBytes) {
-    int step = Math.max(SMALL_CRC_STEP_BYTES, Math.min(wantedBytes, CRC_STEP_BYTES));
-    return new BatchScanner(file, from, end, expectedOffset, true, step);
+    BatchScanner scanner =
+        new BatchScanner(file, from, end, expectedOffset, true, FETCH_STEP_BYTES);
+    scanner.wantedEnd = Math.min(end, from + wantedBytes);
+    return scanner;
   }
 
   /** Creates a scan that reads headers only; its results are hints until the CRC is verified. */
@@ -82,6 +95,11 @@ final class BatchScanner {
 
   /** Moves to the next batch. After END or DAMAGE the position is where the scan stopped. */
   Step next() throws IOException {
+    return nextWithin(Long.MAX_VALUE);
+  }
+
+  /** The same, but ends before a batch above this size, of which it reads only the header. */
+  Step nextWithin(long maxBytes) throws IOException {
     position += sizeBytes;
     sizeBytes = 0;
     if (position >= end) {
@@ -99,6 +117,10 @@ final class BatchScanner {
       return damaged(wrong);
     }
     int size = BatchHeader.sizeBytes(header, 0);
+    if (size > maxBytes) {
+      return Step.END;
+    }
+    planReadAhead(size);
     if (checkCrc && !crcMatches(size)) {
       return damaged("CRC-32C mismatch");
     }
@@ -109,6 +131,17 @@ final class BatchScanner {
     sizeBytes = size;
     expectedOffset = BatchHeader.nextOffset(header, 0);
     return Step.BATCH;
+  }
+
+  /** Expects more batches of this size, as many as the caller wants, and then a header. */
+  private void planReadAhead(int size) {
+    if (checkCrc) {
+      // A caller that has passed its estimate may go much further.
+      long batches = Math.max(1, ((position > wantedEnd ? end : wantedEnd) - position) / size);
+      readAheadEnd = position + batches * size + BatchHeader.SIZE_BYTES;
+    } else {
+      readAheadEnd = size <= SMALL_BATCH_BYTES ? end : 0;
+    }
   }
 
   private String headerError() {
@@ -158,7 +191,8 @@ final class BatchScanner {
     if (from >= windowStart && from + count <= windowStart + window.limit()) {
       return;
     }
-    window.clear().limit((int) Math.min(window.capacity(), end - from));
+    long until = Math.min(end, Math.max(from + count, readAheadEnd));
+    window.clear().limit((int) Math.min(window.capacity(), until - from));
     int read = file.read(window, from);
     window.flip();
     windowStart = from;

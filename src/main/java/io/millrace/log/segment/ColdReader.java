@@ -1,7 +1,7 @@
 package io.millrace.log.segment;
 
+import io.millrace.log.ColdRead;
 import io.millrace.log.DiskFile;
-import io.millrace.log.LogTask;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.segment.BatchScanner.Step;
 import io.millrace.record.BatchHeader;
@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The read of data that may not be in the page cache: verifies the batches' CRCs, which also loads
- * them into the page cache, and then serves them from the file. At most 1 MiB at a time, or one
- * batch.
+ * them into the page cache, and then serves them from the file. At most 16 MiB at a time, or one
+ * batch. It reads only the header of a batch that it does not return.
  *
  * <p>Empty batches, which compaction leaves, are skipped, also into the next segments, since some
  * clients repeat a fetch forever if they get an empty batch. They are served only if there is
@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: made on the owner thread, run once on a pool thread.
  */
-final class ColdReader implements LogTask<ReadOutcome> {
+final class ColdReader implements ColdRead {
+  /** The most that one task reads, so that other readers get their turn on the pool. */
+  private static final int MAX_BYTES = 16 << 20;
+
   private final List<SegmentView> views;
   private final long offset;
   private final int maxBytes;
@@ -30,6 +33,8 @@ final class ColdReader implements LogTask<ReadOutcome> {
   private final long logEndOffset;
   private final boolean skipEmpty;
   private final Consumer<LogDamage> onDamage;
+  private int roomBytes = Integer.MAX_VALUE;
+  private long lastOffset = Long.MAX_VALUE;
 
   /**
    * @param views the segment with the offset, and some that follow it
@@ -45,11 +50,18 @@ final class ColdReader implements LogTask<ReadOutcome> {
       Consumer<LogDamage> onDamage) {
     this.views = views;
     this.offset = offset;
-    this.maxBytes = Math.min(maxBytes, BatchScanner.MAX_STEP_BYTES);
+    this.maxBytes = Math.min(maxBytes, MAX_BYTES);
     this.limitOffset = limitOffset;
     this.logEndOffset = logEndOffset;
     this.skipEmpty = skipEmpty;
     this.onDamage = onDamage;
+  }
+
+  @Override
+  public ColdRead within(int roomBytes, long lastOffset) {
+    this.roomBytes = roomBytes;
+    this.lastOffset = lastOffset;
+    return this;
   }
 
   @Override
@@ -108,28 +120,29 @@ final class ColdReader implements LogTask<ReadOutcome> {
     BatchScanner scanner =
         BatchScanner.checking(file, start.position(), view.sizeBytes(), start.offset(), maxBytes)
             .withEpochs(view.epochs());
-    Step step = scanner.next();
+    Step step = scanner.nextWithin(roomBytes);
     boolean passed = false;
     while (skipping
         && step == Step.BATCH
         && BatchHeader.recordCount(scanner.header(), 0) == 0
         && scanner.expectedOffset() <= limitOffset) {
       start = new BatchPosition(scanner.expectedOffset(), (int) scanner.endPosition());
-      step = scanner.next();
+      step = scanner.nextWithin(roomBytes);
       passed = true;
     }
     long nextOffset = start.offset();
     long end = start.position();
     boolean hasMarkers = false;
     boolean hasEmpty = false;
-    while (step == Step.BATCH
-        && scanner.expectedOffset() <= limitOffset
-        && (end == start.position() || scanner.endPosition() - start.position() <= maxBytes)) {
+    while (step == Step.BATCH && scanner.expectedOffset() <= limitOffset) {
       nextOffset = scanner.expectedOffset();
       end = scanner.endPosition();
       hasEmpty |= BatchHeader.recordCount(scanner.header(), 0) == 0;
       hasMarkers |= BatchHeader.isControl(scanner.header(), 0);
-      step = scanner.next();
+      step =
+          nextOffset > lastOffset || nextOffset == limitOffset
+              ? Step.END
+              : scanner.nextWithin(maxBytes - (end - start.position()));
     }
     if (end > start.position()) {
       int size = (int) (end - start.position());
@@ -141,7 +154,8 @@ final class ColdReader implements LogTask<ReadOutcome> {
     if (step == Step.DAMAGE) {
       return damaged(view, scanner.damage());
     }
-    return passed ? null : new ReadOutcome.Nothing();
+    boolean hasNoRoom = step == Step.END && scanner.position() < view.sizeBytes();
+    return passed && !hasNoRoom ? null : new ReadOutcome.Nothing();
   }
 
   private ReadOutcome damaged(SegmentView view, String what) {

@@ -7,15 +7,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An append-only file of index entries of equal size. New entries are buffered and written some
- * hundred at a time: an index can be rebuilt from its log, so no data is lost with them, and a
- * search that does not see them only scans a little more. It is synced when its segment is closed:
- * after that it is not rebuilt, and retention relies on its newest timestamp.
+ * hundred at a time: an index can be rebuilt from its log, so no data is lost with them. It is
+ * synced when its segment is closed: after that it is not rebuilt, and retention relies on its
+ * newest timestamp.
  *
- * <p>Threading: written by one thread at a time; readers on any thread see what is in the file.
+ * <p>Threading: written by one thread at a time; readers on any thread also see the buffered
+ * entries. The buffer changes only under the lock of this object.
  */
 final class IndexFile {
   private static final int PENDING_BYTES = 2_400; // Whole entries of 8 and of 12 bytes.
@@ -64,15 +66,18 @@ final class IndexFile {
     }
   }
 
-  /** The buffer for the next entry; the caller must put exactly one. */
-  ByteBuffer nextEntry() throws IOException {
+  /** Appends an entry, whose key takes all but the last four of its bytes. */
+  void append(long key, int value) throws IOException {
     if (pending.remaining() < entryBytes) {
       writePending();
+    }
+    synchronized (this) {
       if (pending.capacity() == 0) {
         pending = ByteBuffer.allocate(PENDING_BYTES);
       }
+      (entryBytes == 2 * Integer.BYTES ? pending.putInt((int) key) : pending.putLong(key))
+          .putInt(value);
     }
-    return pending;
   }
 
   boolean hasPending() {
@@ -89,8 +94,10 @@ final class IndexFile {
     try (DiskFile file = disk.open(path, true)) {
       file.write(source, (long) written() * entryBytes);
     }
-    writtenEntries = written() + count;
-    pending.clear();
+    synchronized (this) {
+      writtenEntries = written() + count;
+      pending.clear();
+    }
   }
 
   /**
@@ -131,7 +138,7 @@ final class IndexFile {
    * Starts a new, empty index beside the present file: until {@link #completeReplacement}, a crash
    * leaves the old file or none.
    */
-  void beginReplacement() throws IOException {
+  synchronized void beginReplacement() throws IOException {
     pending = ByteBuffer.allocate(0);
     path = name.resolveSibling(name.getFileName() + CheckedFile.TEMPORARY_SUFFIX);
     disk.delete(path);
@@ -149,36 +156,42 @@ final class IndexFile {
   }
 
   /** Frees the buffer of written entries. */
-  void freeMemory() {
+  synchronized void freeMemory() {
     if (pending.position() == 0) {
       pending = ByteBuffer.allocate(0);
     }
   }
 
-  Reader read() throws IOException {
-    return new Reader(written());
+  synchronized Reader read() throws IOException {
+    return new Reader(
+        written(), ByteBuffer.wrap(Arrays.copyOf(pending.array(), pending.position())));
   }
 
-  /** A reader of the file's entries, a page at a time. One thread; close it. */
+  /** A reader of the entries, a page at a time. One thread; close it. */
   final class Reader implements Closeable {
     private static final int PAGE_BYTES = 4_080; // Whole entries of 8 and of 12 bytes.
 
     private final ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
-    private final int entries;
+    private final int written;
+    private final ByteBuffer buffered;
     private int pageFirst;
     private int pageEntries;
     private @Nullable DiskFile file;
 
-    private Reader(int entries) {
-      this.entries = entries;
+    private Reader(int written, ByteBuffer buffered) {
+      this.written = written;
+      this.buffered = buffered;
     }
 
     int entries() {
-      return entries;
+      return written + buffered.capacity() / entryBytes;
     }
 
     /** The buffer with this entry, which begins at {@link #positionOf}. */
     ByteBuffer page(int entry) throws IOException {
+      if (entry >= written) {
+        return buffered;
+      }
       if (entry < pageFirst || entry >= pageFirst + pageEntries) {
         int perPage = PAGE_BYTES / entryBytes;
         pageFirst = entry - entry % perPage;
@@ -198,7 +211,7 @@ final class IndexFile {
     }
 
     int positionOf(int entry) {
-      return (entry - pageFirst) * entryBytes;
+      return (entry - (entry >= written ? written : pageFirst)) * entryBytes;
     }
 
     @Override

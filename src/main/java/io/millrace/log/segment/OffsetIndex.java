@@ -37,10 +37,10 @@ final class OffsetIndex {
   }
 
   void append(long offset, int position) throws IOException {
-    file.nextEntry().putInt((int) (offset - baseOffset)).putInt(position);
+    file.append(offset - baseOffset, position);
   }
 
-  /** The last entry in the file whose offset is not above this one. */
+  /** The last entry whose offset is not above this one. */
   Optional<BatchPosition> floorOffset(long offset) throws IOException {
     try (IndexFile.Reader reader = file.read()) {
       int count = countUpTo(reader, 0, offset - baseOffset);

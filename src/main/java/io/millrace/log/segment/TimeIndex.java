@@ -47,12 +47,12 @@ final class TimeIndex {
       knowsLast = true;
     }
     if (timestampMs > lastTimestampMs) {
-      file.nextEntry().putLong(timestampMs).putInt((int) (offset - baseOffset));
+      file.append(timestampMs, (int) (offset - baseOffset));
       lastTimestampMs = timestampMs;
     }
   }
 
-  /** The last entry in the file: the segment's newest timestamp, if the segment is closed. */
+  /** The last entry: the segment's newest timestamp, if the segment is closed. */
   Optional<Entry> last() throws IOException {
     try (IndexFile.Reader reader = file.read()) {
       int count = reader.entries();

@@ -19,6 +19,9 @@ import java.util.Optional;
  * <p>Threading: made on the owner thread, run once on a pool thread.
  */
 final class TimestampSearch implements LogTask<Optional<TimestampOffset>> {
+  /** The usual distance from an entry of the time index to the batch with the record. */
+  private static final int EXPECTED_BYTES = 16 * 1024;
+
   private final List<SegmentView> segments;
   private final long timestampMs;
   private final long startOffset;
@@ -120,7 +123,8 @@ final class TimestampSearch implements LogTask<Optional<TimestampOffset>> {
   private Optional<TimestampOffset> searchFrom(
       SegmentView segment, DiskFile file, BatchPosition place) throws IOException {
     BatchScanner scanner =
-        BatchScanner.checking(file, place.position(), segment.sizeBytes(), place.offset())
+        BatchScanner.checking(
+                file, place.position(), segment.sizeBytes(), place.offset(), EXPECTED_BYTES)
             .withEpochs(segment.epochs());
     Step step = scanner.next();
     for (; step == Step.BATCH; step = scanner.next()) {
