@@ -134,7 +134,11 @@ final class FetchWindows {
         waiting.values().removeIf(askedNanos -> nowNanos - askedNanos > TURN_KEPT_NANOS);
         long spanNanos = spanNanos(roundTripNanos);
         long limitBytes = memoryBytes - memoryBytes / 4;
-        int bytes = sized(bytesIn(spanNanos), limitBytes);
+        // A fetch also costs a disk seek, and time for each partition. On a short link, that alone
+        // would shrink the window to its minimum.
+        long shareBytes =
+            Math.min(limitBytes, bytesIn(MIN_CATCH_UP_NANOS)) / Math.max(1, wakers.size());
+        int bytes = sized(Math.max(shareBytes, bytesIn(spanNanos)), limitBytes);
         // A reply has a whole batch, however little was asked for.
         long expectedBytes = Math.max(bytes, lastCatchUpReplyBytes);
         boolean hasRoom =

@@ -32,10 +32,16 @@ import java.util.concurrent.Executor;
  * load, a reply of its own would double the round trips. Only if consumers read from followers is
  * it sent at once.
  *
+ * <p>A reply may exceed its limit by one large batch. Partitions whose batches did not fit come
+ * first in it, which is the order of the follower's next fetch.
+ *
  * <p>Threading: the shard's thread.
  */
 final class ReplicaFetchHandler {
   private static final long HIGH_WATERMARK_WAIT_NANOS = 20_000_000;
+
+  /** The time after which a reply leaves with the records so far, before its follower gives up. */
+  private static final long MAX_DISK_NANOS = 500_000_000;
 
   private final ShardPartitions partitions;
   private final PendingDeletions deletions;
@@ -100,6 +106,8 @@ final class ReplicaFetchHandler {
     private Optional<FetchWatch> watch = Optional.empty();
     private long sizeBytes;
     private long limitBytes;
+    private int withheld;
+    private boolean isFull;
     private boolean hasNews;
     private boolean readNewHighWatermark;
 
@@ -180,14 +188,15 @@ final class ReplicaFetchHandler {
             .replication()
             .onFetchArrived(request.replica(), request.brokerEpoch(), entry.highWatermark());
       }
-      int most = (int) Math.max(sizeBytes == 0 ? 1 : 0, limitBytes - sizeBytes);
+      // No write waits for records that are committed, so those can wait for their turn.
+      boolean canWait = isFull && entry.fetchOffset() < hosted.partition().highWatermark();
+      int most = canWait ? 0 : (int) Math.max(sizeBytes == 0 ? 1 : 0, limitBytes - sizeBytes);
       ReplicaRead read =
           hosted
               .partition()
               .replication()
               .onReplicaFetch(request.replica(), request.brokerEpoch(), fetch, most);
-      // Behind a large batch, a read from disk would mostly find more than fits.
-      if (read.batches() instanceof ReadOutcome.Cold cold && limitBytes == request.maxBytes()) {
+      if (read.batches() instanceof ReadOutcome.Cold cold && !isFull) {
         readCold(hosted, entry, read.answer(), cold);
         return false;
       }
@@ -211,8 +220,12 @@ final class ReplicaFetchHandler {
       }
       tasks.run(
           Tasks.Pool.READ,
-          cold.task(),
+          cold.task().within(roomBytes(), Long.MAX_VALUE),
           outcome -> {
+            if (outcome instanceof ReadOutcome.Nothing
+                || (sizeBytes > 0 && time.monotonicNanos() - begunNanos > MAX_DISK_NANOS)) {
+              isFull = true;
+            }
             take(hosted, entry, answer, outcome);
             run();
           },
@@ -223,6 +236,18 @@ final class ReplicaFetchHandler {
                 "cannot read the records from disk; see the server's log");
             run();
           });
+    }
+
+    /** The size of the largest batch that the reply takes; any, while it has only small ones. */
+    private int roomBytes() {
+      return 2 * sizeBytes <= spareBytes()
+          ? Integer.MAX_VALUE
+          : (int) Math.max(0, limitBytes - sizeBytes);
+    }
+
+    /** The room for small batches beside a large one, without which they would wait for each. */
+    private int spareBytes() {
+      return Math.max(0, Math.min(request.maxBytes(), ReplicaFetchRequest.BASE_BYTES));
     }
 
     private void fail(ReplicaFetchRequest.Entry entry, ErrorCode error, String reason) {
@@ -251,22 +276,32 @@ final class ReplicaFetchHandler {
               "cannot read the batch to compare: " + e.getMessage());
           return;
         }
-        if (sizeBytes == 0
-            && read.sizeBytes() > Math.max(limitBytes, ReplicaFetchRequest.BASE_BYTES)) {
-          // Without this room, a small write would wait for each large batch of other partitions.
-          limitBytes = read.sizeBytes() + Math.min(limitBytes, ReplicaFetchRequest.BASE_BYTES);
-        }
-        if (sizeBytes == 0 || sizeBytes + read.sizeBytes() <= limitBytes) {
-          slice = Optional.of(read);
-          sizeBytes += read.sizeBytes();
-        } else {
-          read.release();
-        }
+        slice = fit(read);
+        isFull |= slice.isEmpty();
         hasNews = true;
       }
       hasNews |= hosted.partition().replication().tellStart(request.replica(), answer);
       readNewHighWatermark |= answer.highWatermark() > entry.highWatermark();
-      add(result(entry, answer, slice));
+      if (sizeBytes > 0
+          && slice.isEmpty()
+          && entry.fetchOffset() < hosted.partition().log().endOffset()) {
+        results.add(withheld++, result(entry, answer, slice));
+      } else {
+        add(result(entry, answer, slice));
+      }
+    }
+
+    /** Counts the batches if the reply has room for them, and releases them otherwise. */
+    private Optional<RecordSlice> fit(RecordSlice read) {
+      if (read.sizeBytes() > roomBytes()) {
+        read.release();
+        return Optional.empty();
+      }
+      sizeBytes += read.sizeBytes();
+      if (sizeBytes > Math.max(limitBytes, ReplicaFetchRequest.BASE_BYTES)) {
+        limitBytes = (long) read.sizeBytes() + spareBytes();
+      }
+      return Optional.of(read);
     }
 
     private void add(ReplicaFetchReply.Result result) {

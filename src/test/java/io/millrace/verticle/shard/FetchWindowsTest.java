@@ -84,6 +84,11 @@ class FetchWindowsTest {
 
   @Test
   void shouldLetShardsCatchUpTogetherOnAFastLink() {
+    // given
+    for (int shard = 0; shard < 8; shard++) {
+      windows.wakeWith(shard, () -> {});
+    }
+
     // when
     catchUp(5);
 
@@ -91,6 +96,24 @@ class FetchWindowsTest {
     for (int shard = 0; shard < 8; shard++) {
       assertThat(window.forCatchUp(shard, MS / 10, now)).isPresent();
     }
+  }
+
+  @Test
+  void shouldCatchUpInLargeRepliesIfEachCostsADiskSeek() {
+    // given
+    int bytes = 0;
+
+    // when: each reply takes 10 ms, and then arrives at 100 MB/s
+    for (int i = 0; i < 10; i++) {
+      FetchWindows.Grant grant = window.forCatchUp(0, MS / 10, now).orElseThrow();
+      bytes = grant.maxBytes();
+      now += 10 * MS + bytes * 10L;
+      window.onLargeReply(bytes, grant.sinceNanos(), now);
+      window.release(grant, bytes, now);
+    }
+
+    // then
+    assertThat(bytes).isGreaterThan(4 << 20);
   }
 
   @Test
