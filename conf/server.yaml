@@ -799,6 +799,9 @@
 # Heap for queue state, within state.memory.bytes; at the limit, queues with large state stop reading new records. [long, bytes, 1024 or more]
 #share.state.max.bytes: 67108864
 
+# Heap for old batches whose records workers take a few at a time; at the limit, each fetch reads its batch again. [long, bytes, 1024 or more]
+#share.read.cache.bytes: 16777216
+
 # Heap for tracking a queue's dead letters in one partition; beyond it, the oldest cannot be redelivered. [long, bytes, 1024 or more]
 #share.dead.letters.max.bytes: 2097152
 

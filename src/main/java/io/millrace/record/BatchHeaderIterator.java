@@ -27,6 +27,7 @@ public final class BatchHeaderIterator {
 
   /** Moves to the next batch; false after the last one. */
   public boolean advance() throws IOException {
+    int readBytes = sizeBytes > WINDOW_BYTES ? BatchHeader.SIZE_BYTES : WINDOW_BYTES;
     position += sizeBytes;
     sizeBytes = 0;
     if (position >= slice.sizeBytes()) {
@@ -34,7 +35,7 @@ public final class BatchHeaderIterator {
     }
     int at = (int) (position - windowStart);
     if (at + BatchHeader.SIZE_BYTES > window.limit()) {
-      window.clear();
+      window.clear().limit(readBytes);
       slice.read(window, position);
       window.flip();
       windowStart = position;

@@ -2,6 +2,7 @@ package io.millrace.record;
 
 import io.millrace.model.AbortedTransaction;
 import io.millrace.model.ErrorCode;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -86,9 +87,25 @@ public record ReadResult(
     return new ReadResult(error, reason, Optional.empty(), -1, -1, -1);
   }
 
+  public static ReadResult unreadable(IOException cause) {
+    return failed(
+        ErrorCode.STORAGE_ERROR, "cannot read the records from disk: " + cause.getMessage());
+  }
+
   /** Whether there are records that have not arrived from the object store; the reason says why. */
   public boolean isPending() {
     return error == ErrorCode.NONE && !reason.isEmpty();
+  }
+
+  /** Whether a read from this offset has left records that the reader may see. */
+  public boolean isCutShort(long offset) {
+    long next = slice.isPresent() ? slice.get().nextOffset() : offset;
+    return next < lastStableOffset && error == ErrorCode.NONE && !isPending();
+  }
+
+  /** Whether a read from this offset has left all such records. */
+  public boolean isOmitted(long offset) {
+    return slice.isEmpty() && isCutShort(offset);
   }
 
   /** The same result for a reader that waits no longer: a retriable error if it is pending. */

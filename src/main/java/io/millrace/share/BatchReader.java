@@ -54,6 +54,7 @@ final class BatchReader {
             Math.max(1, Math.min(limitBytes, expectedBytes + expectedBytes / 8 + 2L * batchBytes));
     log.read(
         plan.firstOffset(),
+        plan.lastOffset(),
         readBytes,
         plan.isOfKeys() ? Isolation.UNCOMMITTED : config.isolation(),
         result -> {

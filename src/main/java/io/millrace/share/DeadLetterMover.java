@@ -113,6 +113,7 @@ final class DeadLetterMover {
       boolean isStable = first < log.end(Isolation.COMMITTED).offset();
       log.read(
           first,
+          moving.get(moving.size() - 1).lastOffset(),
           READ_BYTES,
           isStable ? Isolation.COMMITTED : Isolation.UNCOMMITTED,
           result -> copy(result, isStable, moving, topic));

@@ -23,8 +23,15 @@ public interface ShareLog {
   /**
    * Reads at least one batch from the one with this offset on, if there is one. The receiver
    * releases the slice.
+   *
+   * @param lastOffset the last one that is wanted; the slice may have more
    */
-  void read(long offset, int maxBytes, Isolation isolation, Consumer<ReadResult> whenRead);
+  void read(
+      long offset,
+      long lastOffset,
+      int maxBytes,
+      Isolation isolation,
+      Consumer<ReadResult> whenRead);
 
   /** Finds the first record that is at least this new; its offset is -1 if there is none. */
   void find(long timestampMs, Consumer<OffsetResult> whenFound);

@@ -251,7 +251,11 @@ final class QueueNode {
 
     @Override
     public void read(
-        long offset, int maxBytes, Isolation isolation, Consumer<ReadResult> whenRead) {
+        long offset,
+        long lastOffset,
+        int maxBytes,
+        Isolation isolation,
+        Consumer<ReadResult> whenRead) {
       if (!hasLease()) {
         whenRead.accept(ReadResult.failed(ErrorCode.NOT_LEADER_OR_FOLLOWER, "no lease"));
         return;

@@ -7,11 +7,8 @@ import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
-import io.millrace.record.BatchHeader;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
-import io.millrace.record.SlicePart;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -27,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * A pending fetch. It runs in rounds, each with one read per shard. If a round finds too few
  * records, each shard keeps watching its partitions; new records in any of them, or the deadline,
  * start the next round. That round asks only the shards with news, where any record would have
- * woken the others. The round after the deadline answers with the available records.
+ * woken the others. The round after the deadline answers with the available records. {@link
+ * FetchTurns} divides the size limit among them.
  *
  * <p>A fetch without a minimum waits too if all its records are still in the object store, and gets
  * a retriable error if they do not arrive: its sender might take nothing for an empty range.
@@ -36,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class FetchCall implements PartitionClient.Waiting {
   private static final long DOWNLOAD_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** The size to which a partition may exceed a smaller limit, with default settings. */
+  private static final int LARGE_BATCH_BYTES = 1 << 20;
 
   private final LoopBus loop;
   private final ShardPorts ports;
@@ -50,7 +51,11 @@ final class FetchCall implements PartitionClient.Waiting {
   private HeldReplies.@Nullable Group group;
   private int missing;
   private boolean lastRound;
-  private @Nullable Set<FetchCall> waitingFetches;
+  private boolean takesTurns;
+  private Set<FetchCall> waitingFetches = Set.of();
+
+  /** The disk reads after the last round, or the fetch that waits after them. */
+  private PartitionClient.@Nullable Waiting sequel;
 
   FetchCall(
       LoopBus loop,
@@ -75,14 +80,32 @@ final class FetchCall implements PartitionClient.Waiting {
    *     can move
    */
   void start(Set<FetchCall> waiting) {
+    takesTurns = splits.size() > 1 && mayExceedLimit();
+    firstRound(waiting);
+  }
+
+  private boolean mayExceedLimit() {
+    long sum = 0;
+    for (FetchRequest.Entry entry : request.entries()) {
+      sum += Math.max(entry.maxBytes(), LARGE_BATCH_BYTES);
+    }
+    return sum > Math.max(0, request.maxBytes());
+  }
+
+  private void firstRound(Set<FetchCall> waiting) {
+    waitingFetches = waiting;
     if (session != null) {
       parts = session.take();
     }
     nextRound();
     if (whenDone != null && splitVersion > 0) {
       waiting.add(this);
-      waitingFetches = waiting;
     }
+  }
+
+  /** Whether the shards leave their disk reads to {@link FetchTurns}. */
+  boolean takesTurns() {
+    return takesTurns;
   }
 
   boolean isDone() {
@@ -95,21 +118,16 @@ final class FetchCall implements PartitionClient.Waiting {
 
   private void toDone() {
     whenDone = null;
-    if (waitingFetches != null) {
+    if (!waitingFetches.isEmpty()) {
       waitingFetches.remove(this);
     }
   }
 
   private List<ShardSplit<FetchRequest.Entry>> split() {
     splitVersion = ports.version();
-    List<ShardSplit<FetchRequest.Entry>> listed = ShardSplit.of(request.entries(), this::portOf);
+    List<ShardSplit<FetchRequest.Entry>> listed =
+        ShardSplit.of(request.entries(), ports::portOfRead);
     return session == null ? listed : session.complete(listed, ports.localCount());
-  }
-
-  private int portOf(FetchRequest.Entry entry) {
-    return entry.fromFollower()
-        ? ports.portOfReplica(entry.partition())
-        : ports.portOf(entry.partition());
   }
 
   /** Starts a round, which keeps the quiet parts of the round before and drops the others. */
@@ -202,17 +220,14 @@ final class FetchCall implements PartitionClient.Waiting {
       return;
     }
     boolean hasNews = false;
-    boolean areWatching = true;
+
     for (FetchPart part : parts) {
       hasNews |= part.hasNews();
-      areWatching &= part.isWatching();
     }
     if (hasNews) {
       nextRound();
-    } else if (areWatching) {
-      parts.forEach(part -> part.waitUntil(deadlineNanos));
     } else {
-      answer(); // A shard that cannot watch would never wake this fetch.
+      parts.forEach(part -> part.waitUntil(deadlineNanos));
     }
   }
 
@@ -266,7 +281,7 @@ final class FetchCall implements PartitionClient.Waiting {
   private boolean isOnlyPending() {
     boolean isPending = false;
     for (FetchPart part : parts) {
-      if (part.sizeBytes() > 0 || part.isFailed()) {
+      if (part.sizeBytes() > 0 || part.isFailed() || (takesTurns && part.hasOmitted())) {
         return false;
       }
       isPending |= part.isPending();
@@ -277,7 +292,8 @@ final class FetchCall implements PartitionClient.Waiting {
   private boolean isEnough() {
     long sum = 0;
     for (FetchPart part : parts) {
-      if (part.isFailed()) {
+      // A shard that a limit has stopped does not watch.
+      if (part.isFailed() || !(part.isWatching() || part.hasNews())) {
         return true;
       }
       sum += part.sizeBytes();
@@ -305,48 +321,38 @@ final class FetchCall implements PartitionClient.Waiting {
     }
     parts = List.of();
     if (callback != null) {
-      callback.accept(new FetchReply(bounded(results, isInVain), news, isWatched, unsent));
+      FetchReply reply = new FetchReply(complete(results, isInVain), news, isWatched, unsent);
+      FetchTurns turns =
+          new FetchTurns(
+              loop, ports, request, reply, takesTurns, done -> afterTurns(done, reply, callback));
+      sequel = turns;
+      turns.start();
     }
   }
 
-  /**
-   * Keeps the results in order up to {@code maxBytes}; the first one with records is always kept.
-   */
-  private List<ReadResult> bounded(List<@Nullable ReadResult> results, boolean isInVain) {
-    List<ReadResult> kept = new ArrayList<>(results.size());
-    long sum = 0;
+  private void afterTurns(FetchTurns turns, FetchReply reply, Consumer<FetchReply> callback) {
+    sequel = null;
+    if (!turns.hasReadLessThan(lastRound ? 1 : minBytes)) {
+      callback.accept(reply);
+      return;
+    }
+    // So few records fit without turns, and the shards have to watch for more.
+    reply.results().forEach(ReadResult::releaseRecords);
+    FetchCall again = new FetchCall(loop, ports, request, session, callback);
+    sequel = again;
+    again.firstRound(waitingFetches);
+  }
+
+  private static List<ReadResult> complete(List<@Nullable ReadResult> results, boolean isInVain) {
+    List<ReadResult> all = new ArrayList<>(results.size());
     for (ReadResult result : results) {
       ReadResult found = result == null ? unanswered() : result;
-      found = isInVain ? found.unlessPending() : found;
-      int sizeBytes = sizeBytes(found);
-      if (sum > 0 && sizeBytes > 0 && sum + sizeBytes > request.maxBytes()) {
-        found = shortened(found, request.maxBytes() - sum);
-      }
-      sum += sizeBytes(found);
-      kept.add(found);
+      all.add(isInVain ? found.unlessPending() : found);
     }
-    return kept;
+    return all;
   }
 
-  /** The result with those of its batches that fit. A slice with hidden batches is not split. */
-  private static ReadResult shortened(ReadResult result, long maxBytes) {
-    RecordSlice slice = result.slice().orElseThrow();
-    if (maxBytes < BatchHeader.SIZE_BYTES
-        || slice.offsetCount() < slice.nextOffset() - slice.baseOffset()) {
-      return result.releaseRecords();
-    }
-    try {
-      return SlicePart.upTo(slice, maxBytes)
-          .map(result::withRecords)
-          .orElseGet(result::releaseRecords);
-    } catch (IOException e) {
-      slice.release();
-      return ReadResult.failed(
-          ErrorCode.STORAGE_ERROR, "cannot read the records from disk: " + e.getMessage());
-    }
-  }
-
-  private static ReadResult unanswered() {
+  static ReadResult unanswered() {
     return ReadResult.failed(ErrorCode.REQUEST_TIMED_OUT, "the log shard did not answer in time");
   }
 
@@ -356,6 +362,9 @@ final class FetchCall implements PartitionClient.Waiting {
 
   @Override
   public void cancel() {
+    if (sequel != null) {
+      sequel.cancel();
+    }
     toDone();
     parts.forEach(FetchPart::drop);
     parts = List.of();

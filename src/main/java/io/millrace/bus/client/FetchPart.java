@@ -6,6 +6,7 @@ import io.millrace.bus.request.BusReply;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
+import io.millrace.bus.request.ShardRequest.Turn;
 import io.millrace.model.ErrorCode;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
@@ -51,6 +52,9 @@ final class FetchPart extends ShardCall {
   void read(FetchRequest request, ShardRequest.WaitFor waitFor, HeldReplies.@Nullable Group group) {
     wakesOnAnyRecord = !port.remote() && !waitFor.sole() && waitFor.wakeBytes() == 1;
     FetchRequest.Session session = port.remote() ? null : request.session().orElse(null);
+    // Another node would send records that are dropped here, so it waits for its turn.
+    boolean asksForOffsets =
+        fetch.takesTurns() && port.remote() && waitFor.minBytes() == 0 && split.position(0) > 0;
     send(
         group,
         id -> {
@@ -58,13 +62,31 @@ final class FetchPart extends ShardCall {
               new ShardRequest.Read(
                   id,
                   replyTo(),
-                  split.entries(),
+                  asksForOffsets ? withoutRecords(split.entries()) : split.entries(),
                   request.maxBytes(),
                   waitFor,
                   request.imageVersion(),
-                  deadlineNanos());
+                  deadlineNanos(),
+                  fetch.takesTurns() ? Turn.UNDECIDED : Turn.FIRST);
           return session == null ? read : new ShardRequest.SessionRead(read, session);
         });
+  }
+
+  /** Reads by key stay as they are, since they mostly find little. */
+  private static List<FetchRequest.Entry> withoutRecords(List<FetchRequest.Entry> entries) {
+    return entries.stream()
+        .map(entry -> entry.hint().isPresent() ? entry : entry.withMaxBytes(0))
+        .toList();
+  }
+
+  /** Whether the shard has returned none of the records of a listed partition. */
+  boolean hasOmitted() {
+    for (int i = 0; i < Math.min(results.size(), split.entries().size()); i++) {
+      if (results.get(i).isOmitted(split.entries().get(i).offset())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   ShardSplit<FetchRequest.Entry> split() {

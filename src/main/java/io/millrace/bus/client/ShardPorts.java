@@ -1,5 +1,6 @@
 package io.millrace.bus.client;
 
+import io.millrace.bus.request.FetchRequest;
 import io.millrace.model.PartitionId;
 
 /** The routes from partitions to the shards that serve them. */
@@ -10,6 +11,10 @@ interface ShardPorts {
   /** The number of the port for requests that any replica on this node may answer. */
   default int portOfReplica(PartitionId partition) {
     return portOf(partition);
+  }
+
+  default int portOfRead(FetchRequest.Entry entry) {
+    return entry.fromFollower() ? portOfReplica(entry.partition()) : portOf(entry.partition());
   }
 
   ShardPort port(int number);

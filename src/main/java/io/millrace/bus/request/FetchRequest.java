@@ -106,6 +106,12 @@ public record FetchRequest(
       this(partition, offset, currentLeaderEpoch, maxBytes, false, isolation);
     }
 
+    /** The same read with another limit; 0 asks only for the offsets of the partition. */
+    public Entry withMaxBytes(int limitBytes) {
+      return new Entry(
+          partition, offset, currentLeaderEpoch, limitBytes, fromFollower, isolation, hint);
+    }
+
     /** The same read from another offset. */
     public Entry at(long otherOffset) {
       return new Entry(

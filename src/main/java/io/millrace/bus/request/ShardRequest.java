@@ -72,12 +72,46 @@ public sealed interface ShardRequest extends BusMessage {
       int maxBytes,
       WaitFor waitFor,
       long imageVersion,
-      long deadlineNanos)
+      long deadlineNanos,
+      Turn turn)
       implements ShardRequest {
+
+    /** A read that has the first turn, as all reads from other nodes do. */
+    public Read(
+        long correlationId,
+        Address<ReplyBatch> replyTo,
+        List<FetchRequest.Entry> entries,
+        int maxBytes,
+        WaitFor waitFor,
+        long imageVersion,
+        long deadlineNanos) {
+      this(
+          correlationId,
+          replyTo,
+          entries,
+          maxBytes,
+          waitFor,
+          imageVersion,
+          deadlineNanos,
+          Turn.FIRST);
+    }
+
     /** Whether a reader wants only committed records. */
     public boolean isOfCommitted() {
       return entries.stream().anyMatch(entry -> entry.isolation() == Isolation.COMMITTED);
     }
+  }
+
+  /** The place of a {@link Read} among those that share the size limit of a fetch. */
+  enum Turn {
+    /** The read returns at least one batch, whatever its size. */
+    FIRST,
+
+    /** The fetch has records already, so the read returns only batches that fit. */
+    LATER,
+
+    /** Other shards may fill the fetch, so the read stops at the first records on disk. */
+    UNDECIDED
   }
 
   /**

@@ -71,6 +71,11 @@ public final class ShareSettings {
           .doc(
               "Heap for queue state, within state.memory.bytes; at the limit, queues with large"
                   + " state stop reading new records.");
+  public static final Setting<Long> SHARE_READ_CACHE_BYTES =
+      Setting.longInteger("share.read.cache.bytes", 16_777_216, 1_024, Long.MAX_VALUE)
+          .doc(
+              "Heap for old batches whose records workers take a few at a time; at the limit, each"
+                  + " fetch reads its batch again.");
   public static final Setting<Long> SHARE_DEAD_LETTERS_MAX_BYTES =
       Setting.longInteger("share.dead.letters.max.bytes", 2_097_152, 1_024, Long.MAX_VALUE)
           .doc(

@@ -1,6 +1,8 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.bus.request.FetchRequest;
+import io.millrace.bus.request.ShardRequest.Turn;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.TopicPartition;
@@ -10,6 +12,7 @@ import io.millrace.partition.OffsetLookup;
 import io.millrace.partition.Partition;
 import io.millrace.record.ReadResult;
 import io.millrace.share.ShareLog;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -28,12 +31,19 @@ final class HostedLog implements ShareLog {
   private final ShardPartitions partitions;
   private final Tasks tasks;
   private final Executor afterwards;
+  private final QueueReadCache cache;
   private @Nullable FetchWatch watch;
 
   /**
    * @param afterwards runs tasks after the present event
    */
-  HostedLog(Partition partition, ShardPartitions partitions, Tasks tasks, Executor afterwards) {
+  HostedLog(
+      Partition partition,
+      ShardPartitions partitions,
+      Tasks tasks,
+      Executor afterwards,
+      QueueReadCache cache) {
+    this.cache = cache;
     this.partition = partition;
     this.partitions = partitions;
     this.tasks = tasks;
@@ -51,23 +61,56 @@ final class HostedLog implements ShareLog {
   }
 
   @Override
-  public void read(long offset, int maxBytes, Isolation isolation, Consumer<ReadResult> whenRead) {
+  public void read(
+      long offset,
+      long lastOffset,
+      int maxBytes,
+      Isolation isolation,
+      Consumer<ReadResult> whenRead) {
     FetchRequest.Entry entry =
         new FetchRequest.Entry(partition.id(), offset, -1, maxBytes, isolation);
-    read(entry, DOWNLOAD_WAITS, whenRead);
+    ReadResult cached = cached(entry, lastOffset);
+    if (cached == null) {
+      read(entry, lastOffset, DOWNLOAD_WAITS, whenRead);
+    } else {
+      whenRead.accept(cached);
+    }
   }
 
-  private void read(FetchRequest.Entry entry, int waits, Consumer<ReadResult> whenRead) {
+  private @Nullable ReadResult cached(FetchRequest.Entry entry, long lastOffset) {
+    OffsetResult start = partition.reader().earliest();
+    try {
+      return start.error() == ErrorCode.NONE && entry.offset() >= start.offset()
+          ? cache.find(entry, lastOffset, start.leaderEpoch())
+          : null;
+    } catch (IOException e) {
+      return ReadResult.unreadable(e);
+    }
+  }
+
+  private ReadResult keep(FetchRequest.Entry entry, long lastOffset, ReadResult result) {
+    try {
+      return cache.keep(entry, lastOffset, result);
+    } catch (IOException e) {
+      return ReadResult.unreadable(e);
+    }
+  }
+
+  private void read(
+      FetchRequest.Entry entry, long lastOffset, int waits, Consumer<ReadResult> whenRead) {
     Consumer<ReadPass> whenDone =
         pass -> {
           ReadResult result = pass.results().get(0);
           if (result.isPending() && waits > 0) {
-            partition.tier().afterDownload(() -> read(entry, waits - 1, whenRead));
+            partition.tier().afterDownload(() -> read(entry, lastOffset, waits - 1, whenRead));
+          } else if (pass.hasReadDisk()) {
+            whenRead.accept(keep(entry, lastOffset, result.unlessPending()));
           } else {
             whenRead.accept(result.unlessPending());
           }
         };
-    new ReadPass(partitions, tasks, List.of(entry), entry.maxBytes(), whenDone).run();
+    ReadBudget budget = new ReadBudget(entry.maxBytes(), Turn.FIRST, lastOffset, () -> false);
+    new ReadPass(partitions, tasks, List.of(entry), budget, whenDone).run();
   }
 
   @Override

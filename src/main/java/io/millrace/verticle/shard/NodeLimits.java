@@ -1,11 +1,13 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.bus.Admission;
 import io.millrace.log.scrub.ScrubCycle;
 import io.millrace.model.ByteRateLimit;
 import io.millrace.model.OpenFiles;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.ShareSettings;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -20,6 +22,7 @@ public final class NodeLimits {
   private final FetchWindows fetchWindows;
   private final AppendFiles appendFiles;
   private final ScrubCycle scrubCycle = new ScrubCycle();
+  private final Admission queueReads;
   private final AtomicInteger jointFlushes = new AtomicInteger();
   private final Map<Tasks.Pool, AtomicInteger> waitingReads =
       Map.of(Tasks.Pool.READ, new AtomicInteger(), Tasks.Pool.DOWNLOAD, new AtomicInteger());
@@ -31,6 +34,8 @@ public final class NodeLimits {
         new ByteRateLimit(
             broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC), nowNanos);
     this.fetchWindows = new FetchWindows(broker, nowNanos);
+    this.queueReads =
+        new Admission(Integer.MAX_VALUE, broker.get(ShareSettings.SHARE_READ_CACHE_BYTES));
     this.appendFiles = new AppendFiles(OpenFiles.ofProcess().forAppending(), shards);
   }
 
@@ -45,6 +50,11 @@ public final class NodeLimits {
 
   FetchWindows fetchWindows() {
     return fetchWindows;
+  }
+
+  /** The memory of all {@link QueueReadCache}s. */
+  Admission queueReads() {
+    return queueReads;
   }
 
   AppendFiles appendFiles() {

@@ -12,14 +12,10 @@ import io.millrace.partition.PartitionTier;
 import io.millrace.tier.DamagedObjectException;
 import io.millrace.verticle.Outbox;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * The handler of offset lookups, one entry after the other; searches by timestamp run on the read
- * pool.
- */
+/** The handler of offset lookups. Searches by timestamp run on the read pool, a few at a time. */
 final class OffsetsHandler {
   static final String TOO_MANY_READS =
       "too many disk reads are waiting (log.read.queue.max); retry later";
@@ -35,34 +31,65 @@ final class OffsetsHandler {
   }
 
   void handle(ShardRequest.FindOffsets request) {
-    proceed(request, new ArrayList<>(request.entries().size()));
+    new Lookups(request).proceed();
   }
 
-  private void proceed(ShardRequest.FindOffsets request, List<OffsetResult> results) {
-    while (results.size() < request.entries().size()) {
-      OffsetsRequest.Entry entry = request.entries().get(results.size());
+  /** The lookups of one request. */
+  private final class Lookups {
+    private final ShardRequest.FindOffsets request;
+    private final OffsetResult[] results;
+    private int next;
+    private int searches;
+    private boolean isStarting;
+
+    Lookups(ShardRequest.FindOffsets request) {
+      this.request = request;
+      this.results = new OffsetResult[request.entries().size()];
+    }
+
+    void proceed() {
+      if (isStarting) {
+        return; // A refused search calls back at once.
+      }
+      isStarting = true;
+      while (next < results.length && searches < ReadBudget.MAX_CONCURRENT_READS) {
+        start(next++);
+      }
+      isStarting = false;
+      if (searches == 0) {
+        outbox.reply(
+            request.replyTo(),
+            new ShardReply.OffsetsFound(request.correlationId(), List.of(results)));
+      }
+    }
+
+    private void start(int position) {
+      OffsetsRequest.Entry entry = request.entries().get(position);
       HostedPartition hosted = partitions.get(entry.partition()).orElse(null);
       if (hosted == null) {
         MissingPartitionError error = MissingPartitionError.of(partitions, entry.partition());
-        results.add(OffsetResult.failed(error.error(), error.reason()));
-        continue;
+        results[position] = OffsetResult.failed(error.error(), error.reason());
+        return;
       }
       OffsetLookup lookup = lookUp(hosted.partition(), entry);
       if (lookup instanceof OffsetLookup.Search search) {
+        // A remote search holds a downloaded block, so no other starts beside it.
+        int weight = search.isRemote() ? ReadBudget.MAX_CONCURRENT_READS : 1;
+        searches += weight;
         search(
             tasks,
             hosted.partition(),
             search,
             entry.isolation(),
             found -> {
-              results.add(found);
-              proceed(request, results);
+              results[position] = found;
+              searches -= weight;
+              proceed();
             });
-        return;
+      } else {
+        results[position] = ((OffsetLookup.Found) lookup).result();
       }
-      results.add(((OffsetLookup.Found) lookup).result());
     }
-    outbox.reply(request.replyTo(), new ShardReply.OffsetsFound(request.correlationId(), results));
   }
 
   private static OffsetLookup lookUp(Partition partition, OffsetsRequest.Entry entry) {

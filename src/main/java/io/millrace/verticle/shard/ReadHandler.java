@@ -6,6 +6,9 @@ import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TimeSource;
+import io.millrace.model.config.ServerSettings;
+import io.millrace.model.config.SettingValues;
 import io.millrace.partition.FetchWatch;
 import io.millrace.partition.SessionWatch;
 import io.millrace.record.ReadResult;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,20 +46,30 @@ final class ReadHandler {
   private final Tasks tasks;
   private final Outbox outbox;
   private final Executor afterwards;
+  private final TimeSource time;
   private final int maxWaiting;
+  private final long maxDiskNanos;
   private final Map<Caller, Waiting> waiting = new HashMap<>();
 
   /**
    * @param afterwards runs tasks after the present event
-   * @param maxWaiting the most reads that may wait; more are answered THROTTLED
    */
   ReadHandler(
-      ShardPartitions partitions, Tasks tasks, Outbox outbox, Executor afterwards, int maxWaiting) {
+      ShardPartitions partitions,
+      Tasks tasks,
+      Outbox outbox,
+      Executor afterwards,
+      TimeSource time,
+      SettingValues settings) {
     this.partitions = partitions;
     this.tasks = tasks;
     this.outbox = outbox;
     this.afterwards = afterwards;
-    this.maxWaiting = maxWaiting;
+    this.time = time;
+    this.maxWaiting = settings.get(ServerSettings.SHARD_WAITING_FETCHES);
+    // A slow disk would otherwise time out every fetch of many partitions.
+    this.maxDiskNanos =
+        TimeUnit.MILLISECONDS.toNanos(settings.get(ServerSettings.FETCH_GRACE_MS)) / 4;
   }
 
   /**
@@ -68,9 +82,18 @@ final class ReadHandler {
     round.read(pass -> done(round, pass));
   }
 
+  private ReadBudget budget(ShardRequest.Read request) {
+    long beganNanos = time.monotonicNanos();
+    return new ReadBudget(
+        request.maxBytes(),
+        request.turn(),
+        Long.MAX_VALUE,
+        () -> time.monotonicNanos() - beganNanos > maxDiskNanos);
+  }
+
   private void done(Round round, ReadPass pass) {
     ShardRequest.WaitFor waitFor = round.request.waitFor();
-    boolean enough = pass.isFailed() || pass.sizeBytes() >= waitFor.minBytes() || pass.isFull();
+    boolean enough = pass.isFailed() || pass.sizeBytes() >= waitFor.minBytes() || pass.isCutShort();
     if (waitFor.minBytes() <= 0 || enough) {
       boolean watching = watchesForNextFetch(round, pass);
       if (watching) {
@@ -143,7 +166,7 @@ final class ReadHandler {
     if (!request.waitFor().sole()) {
       outbox.reply(request.replyTo(), new ShardReply.Woken(request.correlationId()));
     } else if (round.session == null) {
-      before.again(changed, pass -> round.answer(pass.results(), false)).run();
+      before.again(changed, budget(request), pass -> round.answer(pass.results(), false)).run();
     } else {
       Round next = new Round(request, round.session);
       next.read(pass -> next.answer(pass.results(), false));
@@ -170,7 +193,7 @@ final class ReadHandler {
         entries = new ArrayList<>(entries);
         entries.addAll(news);
       }
-      new ReadPass(partitions, tasks, entries, request.maxBytes(), whenDone).run();
+      new ReadPass(partitions, tasks, entries, budget(request), whenDone).run();
     }
 
     boolean isStale() {

@@ -1,12 +1,13 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.bus.request.FetchRequest;
-import io.millrace.log.LogTask;
+import io.millrace.log.ColdRead;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.TransientDiskException;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
+import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionRead;
 import io.millrace.partition.PartitionReader;
 import io.millrace.record.ReadResult;
@@ -22,26 +23,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One pass over the entries of a read request, in order, up to {@code maxBytes}; the first entry
- * with records returns at least one batch. If records must be read from disk, the pass continues
- * when they are loaded.
+ * One pass over the entries of a read request, in order, within a {@link ReadBudget}. If records
+ * must be read from disk, the pass continues when they are loaded.
  *
  * <p>Threading: the shard's thread.
  */
 final class ReadPass {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReadPass.class);
 
+  private static final ReadResult UNREAD =
+      ReadResult.failed(ErrorCode.UNKNOWN_SERVER_ERROR, "the disk read has not ended");
+
   private final ShardPartitions partitions;
   private final Tasks tasks;
   private final List<FetchRequest.Entry> entries;
-  private final int maxBytes;
+  private final ReadBudget budget;
   private final Consumer<ReadPass> whenDone;
   private final List<ReadResult> results;
   private final List<ReadResult> known;
   private final BitSet changed;
   private final BitSet withRecords = new BitSet();
   private final long[] highWatermarks;
-  private long sizeBytes;
+  private boolean isCutShort;
+
   private boolean failed;
   private boolean readDisk;
 
@@ -52,23 +56,23 @@ final class ReadPass {
       ShardPartitions partitions,
       Tasks tasks,
       List<FetchRequest.Entry> entries,
-      int maxBytes,
+      ReadBudget budget,
       Consumer<ReadPass> whenDone) {
-    this(partitions, tasks, entries, maxBytes, List.of(), new BitSet(), whenDone);
+    this(partitions, tasks, entries, budget, List.of(), new BitSet(), whenDone);
   }
 
   private ReadPass(
       ShardPartitions partitions,
       Tasks tasks,
       List<FetchRequest.Entry> entries,
-      int maxBytes,
+      ReadBudget budget,
       List<ReadResult> known,
       BitSet changed,
       Consumer<ReadPass> whenDone) {
     this.partitions = partitions;
     this.tasks = tasks;
     this.entries = entries;
-    this.maxBytes = maxBytes;
+    this.budget = budget;
     this.known = known;
     this.changed = changed;
     this.whenDone = whenDone;
@@ -80,23 +84,26 @@ final class ReadPass {
    * A pass over the same entries, of which it reads those that had records, which this pass has
    * released, and those that have changed since; the results of the others still hold.
    */
-  ReadPass again(BitSet changedSince, Consumer<ReadPass> whenDoneAgain) {
+  ReadPass again(BitSet changedSince, ReadBudget newBudget, Consumer<ReadPass> whenDoneAgain) {
     BitSet toRead = (BitSet) changedSince.clone();
     toRead.or(withRecords);
-    return new ReadPass(partitions, tasks, entries, maxBytes, results, toRead, whenDoneAgain);
+    return new ReadPass(partitions, tasks, entries, newBudget, results, toRead, whenDoneAgain);
   }
 
   /** Continues the pass; calls back at its end, possibly before this returns. */
   void run() {
     while (results.size() < entries.size()) {
       int next = results.size();
+      FetchRequest.Entry entry = entries.get(next);
       if (!known.isEmpty() && !changed.get(next)) {
         results.add(known.get(next));
-      } else if (!readNext(entries.get(next))) {
+      } else if (!budget.mayStart(entry.maxBytes()) || !readNext(entry)) {
         return;
       }
     }
-    whenDone.accept(this);
+    if (!budget.hasRunningReads()) {
+      whenDone.accept(this);
+    }
   }
 
   List<ReadResult> results() {
@@ -104,26 +111,12 @@ final class ReadPass {
   }
 
   long sizeBytes() {
-    return sizeBytes;
+    return budget.takenBytes();
   }
 
-  /** True if {@code maxBytes} has kept records out, so that waiting cannot add any. */
-  boolean isFull() {
-    long left = maxBytes;
-    for (int i = 0; i < results.size() && sizeBytes > 0; i++) {
-      FetchRequest.Entry entry = entries.get(i);
-      ReadResult result = results.get(i);
-      long end =
-          entry.isolation() == Isolation.COMMITTED
-              ? result.lastStableOffset()
-              : result.highWatermark();
-      if (left <= entry.maxBytes()
-          && result.slice().map(RecordSlice::nextOffset).orElse(entry.offset()) < end) {
-        return true;
-      }
-      left -= result.slice().map(RecordSlice::sizeBytes).orElse(0);
-    }
-    return false;
+  /** Whether a limit has kept records out, so that the reader should not wait for new ones. */
+  boolean isCutShort() {
+    return isCutShort;
   }
 
   /** Whether every entry was read to the end of its partition. */
@@ -136,6 +129,10 @@ final class ReadPass {
       }
     }
     return !failed;
+  }
+
+  boolean hasReadDisk() {
+    return readDisk;
   }
 
   boolean isFailed() {
@@ -164,37 +161,87 @@ final class ReadPass {
 
   /** Releases the records, and keeps the offsets. */
   void release() {
-    sizeBytes = 0;
     results.replaceAll(ReadResult::releaseRecords);
   }
 
-  /** Reads one entry; false if the pass continues later. */
+  /** Reads one entry, or starts its disk read; false if the pass must wait before it can. */
   private boolean readNext(FetchRequest.Entry entry) {
+    if (indexed == null
+        && entry.hint().isPresent()
+        && (budget.hasRunningReads() || readIndexes())) {
+      return false;
+    }
+    int position = results.size();
+    results.add(UNREAD);
     HostedPartition hosted = partitions.get(entry.partition()).orElse(null);
     if (hosted == null) {
-      MissingPartitionError error = MissingPartitionError.of(partitions, entry.partition());
-      add(ReadResult.failed(error.error(), error.reason()));
+      set(position, missing(entry));
       return true;
     }
-    if (indexed == null && entry.hint().isPresent() && readIndexes()) {
-      return false;
-    }
-    ReadResult found = indexed == null ? null : indexed.get(results.size());
+    ReadResult found = indexed == null ? null : indexed.get(position);
     if (found != null) {
-      highWatermarks[results.size()] = found.highWatermark();
-      take(hosted, found);
-      return true;
+      highWatermarks[position] = found.highWatermark();
+      take(position, hosted, found);
+    } else {
+      highWatermarks[position] = hosted.partition().highWatermark();
+      readLog(position, hosted, entry);
     }
-    highWatermarks[results.size()] = hosted.partition().highWatermark();
-    long left = sizeBytes == 0 ? Math.max(1, maxBytes) : maxBytes - sizeBytes;
-    int most = (int) Math.min(entry.maxBytes(), left);
-    PartitionRead read = read(hosted.partition().reader(), entry, most);
-    if (read instanceof PartitionRead.Cold cold) {
-      readCold(entry, cold.task());
-      return false;
-    }
-    take(hosted, ((PartitionRead.Ready) read).result());
     return true;
+  }
+
+  private void readLog(int position, HostedPartition hosted, FetchRequest.Entry entry) {
+    Partition partition = hosted.partition();
+    int left = budget.leftBytes();
+    if (left == 0
+        && entry.offset() >= partition.logStartOffset()
+        && entry.offset() <= partition.highWatermark()) {
+      omit(position, hosted, entry);
+      return;
+    }
+    // An offset that is out of range is reported without waiting for its turn.
+    int most = Math.min(entry.maxBytes(), Math.max(1, left));
+    PartitionRead read = read(partition.reader(), entry, most);
+    if (!(read instanceof PartitionRead.Cold cold)) {
+      take(position, hosted, ((PartitionRead.Ready) read).result());
+      checkLimits(position, most == left);
+    } else if (budget.mayReadDisk()) {
+      readCold(position, cold.task(), most, most == left);
+    } else {
+      budget.close();
+      omit(position, hosted, entry);
+    }
+  }
+
+  /** Answers an entry with the offsets of its partition alone. */
+  private void omit(int position, HostedPartition hosted, FetchRequest.Entry entry) {
+    ReadResult offsets =
+        ((PartitionRead.Ready) read(hosted.partition().reader(), entry, 0)).result();
+    isCutShort |= offsets.isCutShort(entry.offset());
+    set(position, offsets);
+  }
+
+  /**
+   * Notes whether a limit has kept records of an entry out.
+   *
+   * @param hadAllRoom whether the entry could use the whole rest of the budget
+   */
+  private void checkLimits(int position, boolean hadAllRoom) {
+    ReadResult result = results.get(position);
+    FetchRequest.Entry entry = entries.get(position);
+    boolean hasRecords = result.slice().isPresent();
+    if (result.isCutShort(entry.offset())
+        && entry.maxBytes() > 0
+        && (hasRecords || budget.limitsFirstBatch())) {
+      isCutShort = true;
+      if (hadAllRoom || !hasRecords) {
+        budget.close();
+      }
+    }
+  }
+
+  private ReadResult missing(FetchRequest.Entry entry) {
+    MissingPartitionError error = MissingPartitionError.of(partitions, entry.partition());
+    return ReadResult.failed(error.error(), error.reason());
   }
 
   /**
@@ -202,7 +249,7 @@ final class ReadPass {
    */
   private boolean readIndexes() {
     indexed = Map.of();
-    KeyedReads reads = new KeyedReads(maxBytes);
+    KeyedReads reads = new KeyedReads(budget.maxBytes());
     for (int i = results.size(); i < entries.size(); i++) {
       FetchRequest.Entry entry = entries.get(i);
       HostedPartition hosted = partitions.get(entry.partition()).orElse(null);
@@ -238,25 +285,26 @@ final class ReadPass {
         : reader.read(offset, epoch, most, entry.fromFollower());
   }
 
-  private void readCold(FetchRequest.Entry entry, LogTask<ReadOutcome> task) {
+  private void readCold(int position, ColdRead read, int wantedBytes, boolean hasAllRoom) {
     if (!tasks.hasRoom(Tasks.Pool.READ)) {
-      add(
-          ReadResult.failed(
-              ErrorCode.THROTTLED,
-              "too many disk reads are waiting (log.read.queue.max); retry later"));
-      run();
+      set(position, ReadResult.failed(ErrorCode.THROTTLED, OffsetsHandler.TOO_MANY_READS));
       return;
     }
     readDisk = true;
+    ColdRead task = budget.bound(read);
+    int reservedBytes = budget.reserve(wantedBytes);
     tasks.run(
         Tasks.Pool.READ,
         task,
         outcome -> {
-          finishCold(entry, outcome);
+          budget.release(reservedBytes);
+          finishCold(position, outcome);
+          checkLimits(position, hasAllRoom);
           run();
         },
         failure -> {
-          add(coldFailed(entry.partition(), failure));
+          budget.release(reservedBytes);
+          set(position, coldFailed(entries.get(position).partition(), failure));
           run();
         });
   }
@@ -270,11 +318,13 @@ final class ReadPass {
         ErrorCode.STORAGE_ERROR, "cannot read the records from disk; see the server's log");
   }
 
-  private void finishCold(FetchRequest.Entry entry, ReadOutcome outcome) {
+  private void finishCold(int position, ReadOutcome outcome) {
+    FetchRequest.Entry entry = entries.get(position);
     HostedPartition hosted = partitions.get(entry.partition()).orElse(null);
     if (hosted != null) {
       PartitionReader reader = hosted.partition().reader();
       take(
+          position,
           hosted,
           entry.isolation() == Isolation.COMMITTED
               ? reader.finishCommitted(outcome)
@@ -284,8 +334,7 @@ final class ReadPass {
     if (outcome instanceof ReadOutcome.Batches batches) {
       batches.slice().release();
     }
-    MissingPartitionError error = MissingPartitionError.of(partitions, entry.partition());
-    add(ReadResult.failed(error.error(), error.reason()));
+    set(position, missing(entry));
   }
 
   private static void diskFailed(HostedPartition hosted, IOException failure) {
@@ -296,31 +345,30 @@ final class ReadPass {
         failure.getMessage());
   }
 
-  private void take(HostedPartition hosted, ReadResult read) {
+  private void take(int position, HostedPartition hosted, ReadResult read) {
     ReadResult result = read;
     RecordSlice slice = read.slice().orElse(null);
-    withRecords.set(results.size(), slice != null);
-    if (slice != null && sizeBytes > 0 && sizeBytes + slice.sizeBytes() > maxBytes) {
-      // A read returns at least one whole batch, which is dropped if it exceeds the limit and other
-      // entries have records.
+    withRecords.set(position, slice != null);
+    if (slice != null && !budget.tryTake(slice.sizeBytes())) {
+      isCutShort = true;
       result = read.releaseRecords();
     } else if (slice != null) {
-      sizeBytes += slice.sizeBytes();
+
       long offsets = slice.nextOffset() - slice.baseOffset();
       hosted
           .meters()
           .read(
               slice.sizeBytes(),
               read.indexed().isPresent() ? read.indexed().get().records() : offsets);
-      if (hosted.keyHistory() == null && entries.get(results.size()).hint().isPresent()) {
+      if (hosted.keyHistory() == null && entries.get(position).hint().isPresent()) {
         hosted.meters().keyScans().add(hosted.partition().id().partition(), slice);
       }
     }
-    add(result);
+    set(position, result);
   }
 
-  private void add(ReadResult result) {
+  private void set(int position, ReadResult result) {
     failed |= result.error() != ErrorCode.NONE;
-    results.add(result);
+    results.set(position, result);
   }
 }

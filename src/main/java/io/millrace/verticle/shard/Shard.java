@@ -97,12 +97,7 @@ final class Shard {
     this.turns = new AppendTurns(tasks.on(Tasks.Pool.PREPARE), afterOthers, time);
     this.appends = new AppendHandler(environment, partitions, flushes, outbox, turns, onWrite);
     this.reads =
-        new ReadHandler(
-            partitions,
-            tasks,
-            outbox,
-            afterwards::add,
-            environment.settings().get(ServerSettings.SHARD_WAITING_FETCHES));
+        new ReadHandler(partitions, tasks, outbox, afterwards::add, time, environment.settings());
     this.sessions =
         new WatchedSessions(
             id -> partitions.get(id).map(HostedPartition::partition),

@@ -1,5 +1,6 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.bus.Admission;
 import io.millrace.bus.request.Caller;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
@@ -43,12 +44,14 @@ final class ShareHandler implements ShardListener {
   private final ShareContext context;
   private final NodeId self;
   private final int maxWaiting;
+  private final Admission readMemory;
   private final Map<PartitionId, Map<String, Led>> led = new LinkedHashMap<>();
   private final Map<Caller, ShareExchange> exchanges = new LinkedHashMap<>();
 
-  private record Led(ShareLeader leader, HostedLog log) {
+  private record Led(ShareLeader leader, HostedLog log, QueueReadCache cache) {
     void close(String reason) {
       log.close();
+      cache.close();
       leader.close(new StreamException(ErrorCode.NOT_LEADER_OR_FOLLOWER, reason));
     }
   }
@@ -67,6 +70,7 @@ final class ShareHandler implements ShardListener {
     this.tasks = tasks;
     this.outbox = outbox;
     this.self = environment.self();
+    this.readMemory = environment.limits().queueReads();
     this.maxWaiting = environment.settings().get(ServerSettings.SHARD_WAITING_FETCHES);
 
     this.context =
@@ -164,9 +168,11 @@ final class ShareHandler implements ShardListener {
       refuse.accept(start.error(), start.reason());
       return;
     }
-    HostedLog log = new HostedLog(partition, partitions, tasks, context.afterwards());
+    QueueReadCache cache = new QueueReadCache(readMemory);
+    HostedLog log = new HostedLog(partition, partitions, tasks, context.afterwards(), cache);
     ShareLeader leader = new ShareLeader(groupId, id, log, context);
-    led.computeIfAbsent(id, first -> new LinkedHashMap<>()).put(groupId, new Led(leader, log));
+    led.computeIfAbsent(id, first -> new LinkedHashMap<>())
+        .put(groupId, new Led(leader, log, cache));
     action.accept(leader);
   }
 
@@ -221,6 +227,7 @@ final class ShareHandler implements ShardListener {
     for (Map<String, Led> queues : led.values()) {
       for (Iterator<Led> each = queues.values().iterator(); each.hasNext(); ) {
         Led next = each.next();
+        next.cache().onUpkeepTick();
         if (next.leader().isUnused()) {
           each.remove();
           next.close("the queue was not in use");

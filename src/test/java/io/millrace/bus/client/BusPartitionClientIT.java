@@ -645,7 +645,9 @@ class BusPartitionClientIT {
       ShardRequest.Read to, boolean watching, HeldSlice slice) {
     return new ShardReply.ReadDone(
         to.correlationId(),
-        List.of(new ReadResult(ErrorCode.NONE, "", Optional.ofNullable(slice), 10, 0, 0)),
+        List.of(
+            new ReadResult(
+                ErrorCode.NONE, "", Optional.ofNullable(slice), slice == null ? 0 : 10, 0, 0)),
         watching);
   }
 

@@ -2,6 +2,7 @@ package io.millrace.verticle.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.bus.request.ProduceReply;
 import io.millrace.log.segment.LogLimits;
@@ -18,13 +19,16 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Client, bus, shards, partitions and real files together. */
@@ -76,6 +80,70 @@ class LogVerticleDiskIT {
       offset = readBatches(partition, offset);
     }
     assertThat(node.offset(partition, OffsetsRequest.LATEST).offset()).isEqualTo(600);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1", "0, 6", "100000000, 1", "100000000, 6"})
+  void shouldNotWaitForMinBytesWhenThePartitionLimitKeepsRecordsOut(long hotBytes, int partitions) {
+    // given
+    List<PartitionId> all = startWith(hotBytes, partitions);
+    for (int i = 0; i < 10; i++) {
+      node.produce(all.get(0), TestBatches.of(20_000));
+    }
+
+    // when
+    FetchReply reply = TestNode.get(node.fetch(2_000_000, 3_000_000, TestNode.FAR_MS, 0, all));
+
+    // then
+    assertThat(served(reply)).containsExactly(0);
+  }
+
+  @Test
+  void shouldGiveTheFirstPartitionItsTurnWhicheverShardHasIt() {
+    // given: each batch is above the limit
+    List<PartitionId> all = startWith(0, 6);
+    all.forEach(partition -> node.produce(partition, TestBatches.of(100)));
+
+    for (int turn = 0; turn < all.size(); turn++) {
+      // when
+      FetchReply reply = TestNode.get(node.fetch(1, 100, TestNode.FAR_MS, 0, all));
+
+      // then
+      assertThat(served(reply)).containsExactly(0);
+      Collections.rotate(all, -1);
+    }
+  }
+
+  @Test
+  void shouldWaitForMinBytesWhenTheDiskHasFewer() {
+    // given
+    List<PartitionId> all = startWith(0, 6);
+    node.produce(all.get(0), TestBatches.of(1));
+    CompletableFuture<FetchReply> waiting = node.fetch(1_000, 100_000, TestNode.FAR_MS, 0, all);
+    assertThat(served(TestNode.get(node.fetch(1, 100_000, TestNode.FAR_MS, 0, all))))
+        .containsExactly(0);
+
+    // when
+    node.produce(all.get(5), TestBatches.of(500));
+
+    // then
+    assertThat(served(TestNode.get(waiting))).containsExactly(0, 5);
+  }
+
+  private List<PartitionId> startWith(long hotBytes, int partitions) {
+    start(hotBytes);
+    TopicImage topic = TestNode.topic("flights", 1, partitions, Map.of());
+    TestNode.get(node.publish(topic));
+    return new ArrayList<>(IntStream.range(0, partitions).mapToObj(topic::partitionId).toList());
+  }
+
+  /** The positions of the results with records, which are released. */
+  private static List<Integer> served(FetchReply reply) {
+    reply.results().forEach(ReadResult::releaseRecords);
+    return IntStream.range(0, reply.results().size())
+        .filter(i -> reply.results().get(i).slice().isPresent())
+        .boxed()
+        .toList();
   }
 
   private long readBatches(PartitionId partition, long from) throws Exception {

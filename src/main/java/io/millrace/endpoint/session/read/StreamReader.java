@@ -45,6 +45,9 @@ final class StreamReader {
   private @Nullable AvroDelivery unfinished;
   private int scans;
 
+  /** The bytes of log for each record of credit in the last delivery; 0 before the first. */
+  private long bytesPerRecord;
+
   StreamReader(RecordStream stream) {
     this.stream = stream;
     this.loop = stream.session().loop();
@@ -150,7 +153,9 @@ final class StreamReader {
         stream.session().format() == WireFormat.AVRO
             ? fetchMaxBytes
             : Math.min(stream.session().recordsMaxBytes(), fetchMaxBytes);
-    return (int) Math.min(most, stream.credit().bytes());
+    long ofRecords =
+        bytesPerRecord == 0 ? most : Math.min(most, stream.credit().records()) * bytesPerRecord;
+    return (int) Math.min(Math.min(most, ofRecords), stream.credit().bytes());
   }
 
   private void onReply(
@@ -285,7 +290,7 @@ final class StreamReader {
       if (slice.baseOffset() > cursor.position) {
         stream.gap(cursor, slice.baseOffset(), "compaction");
       }
-      deliver(cursor, slice);
+      deliverAndMeasure(cursor, read, slice);
     } else if (filter.shouldShare(cursor, result, slice, isCrowded)) {
       slice.release();
       filter.share(cursor);
@@ -302,6 +307,18 @@ final class StreamReader {
       filter
           .scan(cursor, slice)
           .onComplete(done -> onScanned(filter, cursor, result.leaderEpoch(), done));
+    }
+  }
+
+  /** Delivers the visible part of a read, and learns how much to read for a credit of records. */
+  private void deliverAndMeasure(StreamCursor cursor, RecordSlice read, RecordSlice visible) {
+    double bytesPerOffset = (double) read.sizeBytes() / (read.nextOffset() - read.baseOffset());
+    long position = cursor.position;
+    long credit = stream.credit().records();
+    deliver(cursor, visible);
+    long used = credit - stream.credit().records();
+    if (used > 0 && cursor.position > position) {
+      bytesPerRecord = (long) Math.ceil(bytesPerOffset * (cursor.position - position) / used);
     }
   }
 
