@@ -169,6 +169,9 @@ public final class FrameSocket {
   private void flush() {
     flushScheduled = false;
     copiedBytes = 0;
+    if (ciphered != null) {
+      ciphered.onFlushed();
+    }
     // The fields before and after a file region would each be a packet, and wake the reader.
     boolean isCorked = hasFileRegion && setCork(true);
     hasFileRegion = false;

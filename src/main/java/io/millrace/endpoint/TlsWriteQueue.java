@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +20,17 @@ import org.jspecify.annotations.Nullable;
 final class TlsWriteQueue {
   private static final int PART_BYTES = 128 * 1024;
 
+  /** The records of one turn on the loop. The client decrypts them while the next are encrypted. */
+  private static final int TURN_BYTES = 2 * PART_BYTES;
+
   private final ChannelHandlerContext channel;
   private final OutboundLimit outbound;
   private final Consumer<Object> write;
   private final Consumer<IOException> onUnreadable;
   private final ArrayDeque<Object> waiting = new ArrayDeque<>();
   private boolean draining;
+  private boolean awaitsTurn;
+  private int turnBytes;
 
   /** A slice with the position of the next byte to send. */
   private static final class Rest {
@@ -72,12 +78,12 @@ final class TlsWriteQueue {
   }
 
   private void drain() {
-    if (draining) {
+    if (draining || awaitsTurn) {
       return;
     }
     draining = true;
     try {
-      while (!waiting.isEmpty() && outbound.isWritable()) {
+      while (!waiting.isEmpty() && turnBytes < TURN_BYTES && outbound.isWritable()) {
         writeNext();
       }
     } catch (IOException e) {
@@ -86,8 +92,27 @@ final class TlsWriteQueue {
     } finally {
       draining = false;
     }
-    if (!waiting.isEmpty()) {
+    if (!waiting.isEmpty() && turnBytes >= TURN_BYTES) {
+      awaitsTurn = true;
+      // Unlike a plain task, a scheduled one lets the loop serve its other sockets first.
+      var unused = channel.executor().schedule(this::nextTurn, 0, TimeUnit.NANOSECONDS);
+    } else if (!waiting.isEmpty()) {
       outbound.whenWritable(this::drain);
+    }
+  }
+
+  /** Called when all that was written has been encrypted. */
+  void onFlushed() {
+    turnBytes = 0;
+  }
+
+  private void nextTurn() {
+    awaitsTurn = false;
+    turnBytes = 0;
+    drain();
+    if (waiting.isEmpty() && channel.channel().isActive()) {
+      // Everything that waits to write listens for this event only.
+      channel.pipeline().fireChannelWritabilityChanged();
     }
   }
 
@@ -114,6 +139,7 @@ final class TlsWriteQueue {
       throw e;
     }
     rest.position += sizeBytes;
+    turnBytes += sizeBytes;
     rest.sizeBytes -= sizeBytes;
     return part.writerIndex(sizeBytes);
   }
