@@ -27,6 +27,8 @@ final class FetchLoop {
   /** The longest that quiet partitions wait for the other quiet fetches that are due with them. */
   static final long GATHER_NANOS = 50_000_000;
 
+  private static final int MIN_HALF = 16;
+
   private final int maxFetches;
   private final int maxPartitions;
   private final long waitNanos;
@@ -96,7 +98,7 @@ final class FetchLoop {
       splitUntilNanos = untilNanos;
       wanted = wanted.and(busy);
     }
-    return begin(take(wanted), untilNanos, isQuiet);
+    return begin(take(wanted, maxPartitions), untilNanos, isQuiet);
   }
 
   private Optional<Fetch> begin(List<FollowedPartition> taken, long untilNanos, boolean isQuiet) {
@@ -119,7 +121,12 @@ final class FetchLoop {
 
   /** A fetch that the leader answers without waiting for records, for replicas that catch up. */
   Optional<Fetch> nextAtOnce(long nowNanos, boolean addingToo) {
-    return begin(take(each -> addingToo || !each.isAdding()), nowNanos, false);
+    // Many go in two halves, so that the leader reads for one while this node writes the other.
+    int most = inFlight.isEmpty() ? Math.max(MIN_HALF, (ready.size() + 1) / 2) : ready.size();
+    return begin(
+        take(each -> addingToo || !each.isAdding(), Math.min(most, maxPartitions)),
+        nowNanos,
+        false);
   }
 
   private boolean isAnyReady(Predicate<FollowedPartition> wanted) {
@@ -141,10 +148,10 @@ final class FetchLoop {
     return false;
   }
 
-  private List<FollowedPartition> take(Predicate<FollowedPartition> wanted) {
+  private List<FollowedPartition> take(Predicate<FollowedPartition> wanted, int most) {
     List<FollowedPartition> taken = new ArrayList<>();
     Iterator<FollowedPartition> each = ready.iterator();
-    while (each.hasNext() && taken.size() < maxPartitions) {
+    while (each.hasNext() && taken.size() < most) {
       FollowedPartition next = each.next();
       if (next.hosted().partition().replication().leaderToFetchFrom().isEmpty()) {
         each.remove();

@@ -37,8 +37,12 @@ final class FetchWindows {
 
   private static final long MAX_REPLY_NANOS = 750 * MS;
 
-  /** On a fast network several shards catch up at once, so that their work on disk overlaps. */
-  private static final long MIN_CATCH_UP_NANOS = 100 * MS;
+  /**
+   * The time in which all replies to replicas that catch up should arrive. On a fast network
+   * several run at once, so that their work on disk overlaps. It is well above the delays of a busy
+   * node.
+   */
+  private static final long MIN_CATCH_UP_NANOS = 400 * MS;
 
   /** A shard asks at each tick. One that does not is stalled or done, and loses its turn. */
   private static final long TURN_KEPT_NANOS = 100 * MS;
@@ -136,8 +140,8 @@ final class FetchWindows {
         long limitBytes = memoryBytes - memoryBytes / 4;
         // A fetch also costs a disk seek, and time for each partition. On a short link, that alone
         // would shrink the window to its minimum.
-        long shareBytes =
-            Math.min(limitBytes, bytesIn(MIN_CATCH_UP_NANOS)) / Math.max(1, wakers.size());
+        int fetches = Math.max(2, wakers.size());
+        long shareBytes = Math.min(limitBytes / 2, bytesIn(MIN_CATCH_UP_NANOS)) / fetches;
         int bytes = sized(Math.max(shareBytes, bytesIn(spanNanos)), limitBytes);
         // A reply has a whole batch, however little was asked for.
         long expectedBytes = Math.max(bytes, lastCatchUpReplyBytes);

@@ -43,6 +43,9 @@ final class ReplicaFetchHandler {
   /** The time after which a reply leaves with the records so far, before its follower gives up. */
   private static final long MAX_DISK_NANOS = 500_000_000;
 
+  /** The share of a reply that a partition with a backlog gets, however many others have one. */
+  private static final int MIN_TURN_BYTES = 1 << 20;
+
   private final ShardPartitions partitions;
   private final PendingDeletions deletions;
   private final Tasks tasks;
@@ -188,9 +191,12 @@ final class ReplicaFetchHandler {
             .replication()
             .onFetchArrived(request.replica(), request.brokerEpoch(), entry.highWatermark());
       }
-      // No write waits for records that are committed, so those can wait for their turn.
-      boolean canWait = isFull && entry.fetchOffset() < hosted.partition().highWatermark();
-      int most = canWait ? 0 : (int) Math.max(sizeBytes == 0 ? 1 : 0, limitBytes - sizeBytes);
+      int most = (int) Math.max(sizeBytes == 0 ? 1 : 0, limitBytes - sizeBytes);
+      if (entry.fetchOffset() < hosted.partition().highWatermark()) {
+        // No write waits for records that are committed, so those take turns.
+        int turnBytes = Math.max(MIN_TURN_BYTES, request.maxBytes() / request.entries().size());
+        most = isFull ? 0 : Math.min(most, turnBytes);
+      }
       ReplicaRead read =
           hosted
               .partition()

@@ -113,7 +113,7 @@ class FetchWindowsTest {
     }
 
     // then
-    assertThat(bytes).isGreaterThan(4 << 20);
+    assertThat(bytes).isGreaterThan(2 << 20);
   }
 
   @Test
