@@ -12,6 +12,7 @@ import io.millrace.model.PeerTraffic;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -126,23 +127,39 @@ public final class TypedBus {
     try {
       body = address.messageType().cast(message.body());
     } catch (StreamException | ClassCastException e) {
-      meters().onUnreadable();
-      LOG.warn(
-          "dropping an unreadable message from another node: address={} cause={}",
-          address,
-          e.getMessage());
+      onUnreadable(address.value(), e);
       return;
     }
     consumer.accept(body);
   }
 
+  /** Passes an encoded message of another node to its consumer; the message keeps the buffer. */
+  public void deliver(String address, Buffer encoded) {
+    try {
+      vertx.eventBus().send(address, codec.decodeFromWire(0, encoded), options(true));
+    } catch (StreamException e) {
+      onUnreadable(address, e);
+    }
+  }
+
+  private void onUnreadable(String address, RuntimeException cause) {
+    meters().onUnreadable();
+    LOG.warn(
+        "dropping an unreadable message from another node: address={} cause={}",
+        address,
+        cause.getMessage());
+  }
+
+  private DeliveryOptions options(boolean isLocal) {
+    return new DeliveryOptions()
+        .setCodecName(codec.name())
+        .setLocalOnly(isLocal)
+        .setTracingPolicy(TracingPolicy.IGNORE);
+  }
+
   /** Creates a sender to this address, to be kept and reused. */
   public <M extends BusMessage> Sender<M> sender(Address<M> address) {
-    DeliveryOptions options =
-        new DeliveryOptions()
-            .setCodecName(codec.name())
-            .setLocalOnly(address.scope() == Scope.LOCAL)
-            .setTracingPolicy(TracingPolicy.IGNORE);
+    DeliveryOptions options = options(address.scope() == Scope.LOCAL);
     MessageProducer<Object> producer = vertx.eventBus().sender(address.value(), options);
     if (address.scope() == Scope.LOCAL) {
       return new LocalSender<>(producer, loops.get(address));

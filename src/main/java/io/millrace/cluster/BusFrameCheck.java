@@ -3,6 +3,7 @@ package io.millrace.cluster;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A check of the frames that arrive on a bus connection, made before Vert.x reads them. Vert.x
@@ -55,6 +56,8 @@ final class BusFrameCheck {
   private String address = "";
   private boolean isAdmitted = true;
   private boolean wantsReceipts;
+  private int frameIndex;
+  private int bodyIndex;
 
   BusFrameCheck(int maxFrameBytes, Senders senders) {
     this.senders = senders;
@@ -70,6 +73,7 @@ final class BusFrameCheck {
   void check(ByteBuf bytes) {
     int at = bytes.readerIndex();
     int end = bytes.writerIndex();
+    frameIndex = -1;
     while (at < end) {
       if (part == Part.BODY) {
         int skipped = Math.min(remaining, end - at);
@@ -80,11 +84,15 @@ final class BusFrameCheck {
         }
         continue;
       }
+      if (part == Part.LENGTH && field.position() == 0) {
+        frameIndex = at;
+      }
       int taken = Math.min(field.remaining(), end - at);
       for (int i = 0; i < taken; i++) {
         field.put(bytes.getByte(at + i));
       }
       at += taken;
+      bodyIndex = at;
       if (!field.hasRemaining()) {
         field.flip();
         read();
@@ -100,6 +108,14 @@ final class BusFrameCheck {
   /** Whether the bytes so far end within the body of a frame. */
   boolean isInBody() {
     return part == Part.BODY;
+  }
+
+  /** A frame whose body continues in later reads, with the indexes of its parts in the last one. */
+  record Unfinished(int index, int bodyIndex, int missingBytes) {}
+
+  /** The unfinished frame whose whole header was in the last read; null if there is none. */
+  @Nullable Unfinished unfinished() {
+    return isInBody() && frameIndex >= 0 ? new Unfinished(frameIndex, bodyIndex, remaining) : null;
   }
 
   /** The address of the latest frame. */

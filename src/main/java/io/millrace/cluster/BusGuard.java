@@ -25,6 +25,7 @@ final class BusGuard extends ChannelInboundHandlerAdapter {
   private final @Nullable BusFrameCheck frames;
   private final Predicate<String> mayBe;
   private final @Nullable BusArrivals arrivals;
+  private final @Nullable LargeReplies largeReplies;
   private boolean closed;
 
   /**
@@ -32,12 +33,16 @@ final class BusGuard extends ChannelInboundHandlerAdapter {
    * @param mayBe whether the other end may have the name in its certificate; called only with TLS
    */
   BusGuard(@Nullable BusFrameCheck frames, Predicate<String> mayBe) {
-    this(frames, mayBe, null);
+    this(frames, mayBe, null, null);
   }
 
-  /** A guard that also reports the reads that it accepts. */
+  /** A guard that also reports the reads that it accepts, and collects large replies. */
   BusGuard(
-      @Nullable BusFrameCheck frames, Predicate<String> mayBe, @Nullable BusArrivals arrivals) {
+      @Nullable BusFrameCheck frames,
+      Predicate<String> mayBe,
+      @Nullable BusArrivals arrivals,
+      @Nullable LargeReplies largeReplies) {
+    this.largeReplies = largeReplies;
     this.arrivals = arrivals;
     this.frames = frames;
     this.mayBe = mayBe;
@@ -67,6 +72,13 @@ final class BusGuard extends ChannelInboundHandlerAdapter {
       }
       if (arrivals != null) {
         arrivals.onRead(ctx, frames, bytes.readableBytes());
+      }
+      if (largeReplies != null) {
+        largeReplies.takeFrom(bytes, frames);
+        if (!bytes.isReadable()) {
+          bytes.release();
+          return;
+        }
       }
     }
     ctx.fireChannelRead(message);

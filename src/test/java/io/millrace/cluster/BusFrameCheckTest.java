@@ -1,16 +1,23 @@
 package io.millrace.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,6 +48,45 @@ class BusFrameCheckTest {
 
   private static ByteBuf bytes(Buffer buffer) {
     return Unpooled.wrappedBuffer(buffer.getBytes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7, 0", "1000, 2", "65536, 2", "350000, 1", "1000000, 0"})
+  void shouldLetLargeRepliesBeCollectedAndLeaveOtherFramesWhole(int piece, int collected) {
+    // given
+    String address = "node.2.loop.7.via.catch-up.from.1.mail";
+    byte[] message = new byte[300_000];
+    new Random(1).nextBytes(message);
+    Buffer reply = frame("millrace", address, 0, message.length);
+    Buffer head = reply.getBuffer(0, reply.length() - message.length);
+    reply.setBytes(head.length(), message);
+    Buffer all =
+        ping()
+            .appendBuffer(reply)
+            .appendBuffer(reply)
+            .appendBuffer(frame("millrace", "node.2.shards", 0, 300_000))
+            .appendBuffer(ping());
+    Buffer arrived = Buffer.buffer();
+    List<String> addresses = new ArrayList<>();
+    BusFrameCheck frames = new BusFrameCheck(1 << 20, (sender, to) -> true);
+    LargeReplies replies =
+        new LargeReplies(
+            (to, body) -> {
+              addresses.add(to);
+              arrived.appendBuffer(head).appendBuffer(body);
+            });
+
+    // when
+    for (int at = 0; at < all.length(); at += piece) {
+      ByteBuf read = bytes(all.slice(at, Math.min(all.length(), at + piece)));
+      frames.check(read);
+      replies.takeFrom(read, frames);
+      arrived.appendBytes(ByteBufUtil.getBytes(read));
+    }
+
+    // then
+    assertThat(addresses).isEqualTo(Collections.nCopies(collected, address));
+    assertThat(arrived.getBytes()).isEqualTo(all.getBytes());
   }
 
   @ParameterizedTest
