@@ -24,9 +24,10 @@ import javax.net.ssl.SSLException;
 /**
  * The turns of a listener's TLS handshakes, which keep them from delaying established clients.
  *
- * <p>The engine's delegated tasks run on a worker. With the JDK's engine, that is the key exchange
- * and the signature. BoringSSL signs on the event loop once its task is done. So each loop has one
- * task at a time, and reads its sockets before the next. A connection has at most one waiting task.
+ * <p>A connection's first delegated task runs on a worker. With the JDK's engine, that is the key
+ * exchange and the signature. BoringSSL signs on the event loop once its task is done. So each loop
+ * has one task at a time, and reads its sockets before the next. A connection has at most one
+ * waiting task.
  *
  * <p>Threading: thread-safe; each line belongs to its event loop.
  */
@@ -120,17 +121,20 @@ final class HandshakeTurns {
     @Override
     protected SslHandler newHandler(
         ByteBufAllocator allocator, boolean startTls, Executor workers) {
-      return super.newHandler(allocator, startTls, inTurn(workers));
+      HandshakeExecutor tasks = inTurn(workers);
+      return tasks.serve(super.newHandler(allocator, startTls, tasks));
     }
 
     @Override
     protected SslHandler newHandler(
         ByteBufAllocator allocator, String host, int port, boolean startTls, Executor workers) {
-      return super.newHandler(allocator, host, port, startTls, inTurn(workers));
+      HandshakeExecutor tasks = inTurn(workers);
+      return tasks.serve(super.newHandler(allocator, host, port, startTls, tasks));
     }
 
-    private Executor inTurn(Executor workers) {
-      return task -> of(ThreadExecutorMap.currentExecutor(), workers).execute(task);
+    private HandshakeExecutor inTurn(Executor workers) {
+      return new HandshakeExecutor(
+          task -> of(ThreadExecutorMap.currentExecutor(), workers).execute(task));
     }
   }
 }

@@ -2,7 +2,12 @@ package io.millrace.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import java.io.File;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,5 +35,47 @@ class HandshakeTurnsTest {
     // then
     workers.remove().run();
     assertThat(done).containsExactly("first", "second");
+  }
+
+  @Test
+  void shouldFinishAHandshakeWithAClientCertificateAfterOneTurn() throws Exception {
+    // given
+    File ca = new File(TestTls.pem("ca", "cert"));
+    ArrayDeque<Runnable> line = new ArrayDeque<>();
+    HandshakeExecutor tasks = new HandshakeExecutor(line::add);
+    SslHandler handler =
+        SslContextBuilder.forServer(
+                new File(TestTls.pem("server", "cert")), new File(TestTls.pem("server", "key")))
+            .trustManager(ca)
+            .clientAuth(ClientAuth.REQUIRE)
+            .build()
+            .newHandler(ByteBufAllocator.DEFAULT, tasks);
+    EmbeddedChannel server = new EmbeddedChannel(tasks.serve(handler));
+    EmbeddedChannel client =
+        new EmbeddedChannel(
+            SslContextBuilder.forClient()
+                .trustManager(ca)
+                .keyManager(
+                    new File(TestTls.pem("client", "cert")), new File(TestTls.pem("client", "key")))
+                .build()
+                .newHandler(ByteBufAllocator.DEFAULT, "localhost", 1));
+    pass(client, server);
+    line.remove().run();
+    pass(server, client);
+
+    // when
+    pass(client, server);
+
+    // then
+    assertThat(handler.handshakeFuture().isSuccess()).isTrue();
+    client.finishAndReleaseAll();
+    server.finishAndReleaseAll();
+  }
+
+  private static void pass(EmbeddedChannel from, EmbeddedChannel to) {
+    from.runPendingTasks();
+    for (Object bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
+      to.writeInbound(bytes);
+    }
   }
 }

@@ -1,0 +1,86 @@
+package io.millrace.endpoint;
+
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.AbstractEventExecutor;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The executor of one connection's TLS tasks. Only the first waits for its turn, as its client
+ * waits for the server's hello anyway. Later ones run at once: a client may have written and closed
+ * by then, and Netty discards what arrives while a task is out. Netty's {@code SslHandler} runs a
+ * task itself if its executor is {@link #inEventLoop}.
+ *
+ * <p>Threading: the connection's event loop.
+ */
+final class HandshakeExecutor extends AbstractEventExecutor {
+  private final Executor line;
+  private BooleanSupplier isOver = () -> false;
+  private boolean hasHadTurn;
+
+  HandshakeExecutor(Executor line) {
+    this.line = line;
+  }
+
+  /** Skips the waiting task if the handshake of this handler fails first; returns the handler. */
+  SslHandler serve(SslHandler handler) {
+    isOver = handler.handshakeFuture()::isDone;
+    return handler;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    hasHadTurn = true;
+    line.execute(
+        () -> {
+          if (!isOver.getAsBoolean()) {
+            task.run();
+          }
+        });
+  }
+
+  /** A resumed session may have its first task after the handshake. */
+  @Override
+  public boolean inEventLoop(Thread thread) {
+    return hasHadTurn || isOver.getAsBoolean();
+  }
+
+  // It has no thread of its own, and so never shuts down.
+
+  @Override
+  public boolean isShuttingDown() {
+    return false;
+  }
+
+  @Override
+  public boolean isShutdown() {
+    return false;
+  }
+
+  @Override
+  public boolean isTerminated() {
+    return false;
+  }
+
+  @Override
+  public boolean awaitTermination(long timeout, TimeUnit unit) {
+    return false;
+  }
+
+  @Override
+  public Future<?> shutdownGracefully(long quietPeriod, long timeout, TimeUnit unit) {
+    return terminationFuture();
+  }
+
+  @Override
+  public Future<?> terminationFuture() {
+    return ImmediateEventExecutor.INSTANCE.terminationFuture();
+  }
+
+  @Override
+  @Deprecated
+  public void shutdown() {}
+}
