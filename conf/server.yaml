@@ -34,6 +34,9 @@
 # Memory for requests that are being received or processed; beyond it sockets pause. 0 for 1/4 of direct memory, at least 32 MiB. [long, bytes, 0 or more]
 #request.memory.bytes: 0
 
+# Disk space for requests that disconnected producers have left unread, beyond half of request.memory.bytes. [long, bytes, 1024 or more]
+#request.spill.bytes: 4294967296
+
 # Memory for responses waiting to be sent, shared by all connections; 0 for 1/4 of direct memory, at least 32 MiB. [long, bytes, 0 or more]
 #response.memory.bytes: 0
 

@@ -16,9 +16,10 @@ import io.netty.util.internal.PlatformDependent;
  * @param outgoing for responses, until the kernel has taken them
  * @param disconnected for the unread requests of closed connections; half as much as {@code
  *     incoming}
+ * @param spilled the disk space for more of those
  */
 public record ConnectionMemory(
-    MemoryBudget incoming, OutgoingMemory outgoing, Admission disconnected) {
+    MemoryBudget incoming, OutgoingMemory outgoing, Admission disconnected, Admission spilled) {
   private static final long MIN_BYTES = 32L << 20;
 
   /** The budgets from the settings; each defaults to a quarter of direct memory. */
@@ -26,7 +27,8 @@ public record ConnectionMemory(
     return new ConnectionMemory(
         new MemoryBudget(bytes(settings, ServerSettings.REQUEST_MEMORY_BYTES)),
         new OutgoingMemory(bytes(settings, ServerSettings.RESPONSE_MEMORY_BYTES)),
-        new Admission(Integer.MAX_VALUE, bytes(settings, ServerSettings.REQUEST_MEMORY_BYTES) / 2));
+        new Admission(Integer.MAX_VALUE, bytes(settings, ServerSettings.REQUEST_MEMORY_BYTES) / 2),
+        new Admission(Integer.MAX_VALUE, settings.get(ServerSettings.REQUEST_SPILL_BYTES)));
   }
 
   /** The largest request on Kafka's port. */

@@ -6,6 +6,8 @@ import io.millrace.model.StreamException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -239,6 +241,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
     ByteBuf begun = frame;
     boolean isWhole = begun != null && begun.writerIndex() == length;
     return broken || !socket.isServed() ? 0 : received.sizeBytes() + (isWhole ? length : 0);
+  }
+
+  /** Moves the unread bytes of a closed channel to a temporary file in this folder. */
+  void spill(Path folder) throws IOException {
+    received.spill(folder);
   }
 
   /** Passes on the remaining frames of a closed channel, as fast as their handler reads. */

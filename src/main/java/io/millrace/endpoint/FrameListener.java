@@ -14,6 +14,8 @@ import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -178,8 +180,8 @@ public abstract class FrameListener extends ListenerVerticle {
   private void drain(FrameDecoder decoder, FrameHandler handler, String peer, Runnable end) {
     handler.onDisconnected();
     long sizeBytes = decoder.unreadBytes();
-    Admission memory = services.memory().disconnected();
-    if (sizeBytes > 0 && memory.tryTake(sizeBytes)) {
+    Admission memory = sizeBytes == 0 ? null : keep(decoder, sizeBytes, peer);
+    if (memory != null) {
       ContextInternal own = (ContextInternal) context;
       draining.add(decoder);
       decoder.drain(
@@ -191,14 +193,31 @@ public abstract class FrameListener extends ListenerVerticle {
           });
       return;
     }
-    if (sizeBytes > 0) {
-      onRefused(
-          peer,
-          "%s bytes of its requests are dropped: it has disconnected, and closed connections have left too many unread (request.memory.bytes)"
-              .formatted(sizeBytes));
-    }
     decoder.giveUp();
     end.run();
+  }
+
+  /** Finds room for unread requests; returns its limit, or null if they must be dropped. */
+  private @Nullable Admission keep(FrameDecoder decoder, long sizeBytes, String peer) {
+    ConnectionMemory limits = services.memory();
+    if (limits.disconnected().tryTake(sizeBytes)) {
+      return limits.disconnected();
+    }
+    String cause = "closed connections have left too many unread (request.spill.bytes)";
+    if (limits.spilled().tryTake(sizeBytes)) {
+      try {
+        decoder.spill(Path.of(services.settings().get(ServerSettings.DATA_DIR)));
+        return limits.spilled();
+      } catch (IOException e) {
+        limits.spilled().release(sizeBytes);
+        cause = "they cannot be written to disk: " + e.getMessage();
+      }
+    }
+    onRefused(
+        peer,
+        "%s bytes of its requests are dropped: it has disconnected, and %s"
+            .formatted(sizeBytes, cause));
+    return null;
   }
 
   /**
@@ -247,6 +266,11 @@ public abstract class FrameListener extends ListenerVerticle {
             services.settings().get(ServerSettings.SHUTDOWN_TIMEOUT_MS), TimeUnit.MILLISECONDS)
         .eventually(
             () -> {
+              if (!draining.isEmpty()) {
+                LOG.warn(
+                    "dropping the requests of closed connections, since the node stops: bytes={}",
+                    draining.stream().mapToLong(FrameDecoder::unreadBytes).sum());
+              }
               List.copyOf(draining).forEach(FrameDecoder::giveUp);
               release();
               vertx.cancelTimer(timer);

@@ -1,7 +1,12 @@
 package io.millrace.endpoint;
 
 import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The bytes of a connection that were received and not decoded yet, kept in the buffers in which
@@ -10,7 +15,10 @@ import java.util.ArrayDeque;
  * <p>Threading: its channel's event loop.
  */
 final class ReceivedBytes {
+  private static final Logger LOG = LoggerFactory.getLogger(ReceivedBytes.class);
+
   private final ArrayDeque<ByteBuf> buffers = new ArrayDeque<>(2);
+  private @Nullable SpilledBytes spilled;
 
   /** Takes ownership of the buffer. */
   void add(ByteBuf buffer) {
@@ -26,7 +34,35 @@ final class ReceivedBytes {
   }
 
   long sizeBytes() {
-    return buffers.stream().mapToLong(ByteBuf::readableBytes).sum();
+    return buffers.stream().mapToLong(ByteBuf::readableBytes).sum()
+        + (spilled == null ? 0 : spilled.sizeBytes());
+  }
+
+  /**
+   * Moves the bytes to a file in this folder, once no more can arrive. After a failure, release
+   * them.
+   */
+  void spill(Path folder) throws IOException {
+    SpilledBytes file = new SpilledBytes(folder);
+    spilled = file;
+    while (!buffers.isEmpty()) {
+      file.write(buffers.element());
+      buffers.remove().release();
+    }
+    refill();
+  }
+
+  private void refill() {
+    SpilledBytes file = spilled;
+    if (file == null || file.sizeBytes() == 0) {
+      return;
+    }
+    try {
+      buffers.add(file.read());
+    } catch (IOException e) {
+      LOG.warn("dropped the requests of a closed connection: bytes={}", file.sizeBytes(), e);
+      release();
+    }
   }
 
   /** The next byte, 0 to 255; there must be one. */
@@ -60,11 +96,21 @@ final class ReceivedBytes {
   private void dropWhatIsRead() {
     if (!buffers.element().isReadable()) {
       buffers.remove().release();
+      refill();
     }
   }
 
   void release() {
     buffers.forEach(ByteBuf::release);
     buffers.clear();
+    SpilledBytes file = spilled;
+    spilled = null;
+    if (file != null) {
+      try {
+        file.close();
+      } catch (IOException e) {
+        LOG.warn("cannot close a temporary file of requests", e);
+      }
+    }
   }
 }

@@ -40,6 +40,11 @@ public final class ServerSettings {
           .doc(
               "Memory for requests that are being received or processed; beyond it sockets pause. 0"
                   + " for 1/4 of direct memory, at least 32 MiB.");
+  public static final Setting<Long> REQUEST_SPILL_BYTES =
+      Setting.longInteger("request.spill.bytes", 4L << 30, 1_024, Long.MAX_VALUE)
+          .doc(
+              "Disk space for requests that disconnected producers have left unread, beyond half of"
+                  + " request.memory.bytes.");
   public static final Setting<Long> RESPONSE_MEMORY_BYTES =
       Setting.longInteger("response.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(
