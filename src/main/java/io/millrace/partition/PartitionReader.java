@@ -305,7 +305,13 @@ public final class PartitionReader {
 
   private OffsetResult notFound(Isolation isolation) {
     return new OffsetResult(
-        ErrorCode.NONE, "", -1, -1, -1, partition.logStartOffset(), visibleEnd(isolation));
+        ErrorCode.NONE,
+        "",
+        -1,
+        -1,
+        partition.leaderEpoch(),
+        partition.logStartOffset(),
+        visibleEnd(isolation));
   }
 
   private OffsetResult found(long offset) {
