@@ -57,6 +57,7 @@ public final class KafkaConnection implements FrameHandler {
 
   private final KafkaLoop loop;
   private final FrameSocket socket;
+  private final TlsFetchLimit tlsFetchLimit = new TlsFetchLimit();
   private final String peer;
   private final ClientAddress address;
   private final AddressUse addressUse;
@@ -143,6 +144,10 @@ public final class KafkaConnection implements FrameHandler {
   /** Whether records are copied into memory before they are sent. */
   public boolean copiesRecords() {
     return socket.isTls();
+  }
+
+  public TlsFetchLimit tlsFetchLimit() {
+    return tlsFetchLimit;
   }
 
   ByteBuf newFrame(int sizeBytes) {

@@ -84,11 +84,13 @@ final class ReadHandler {
 
   private ReadBudget budget(ShardRequest.Read request) {
     long beganNanos = time.monotonicNanos();
+    // A reader without a limit expects records from every partition.
+    boolean mayOmit = request.maxBytes() < Integer.MAX_VALUE;
     return new ReadBudget(
         request.maxBytes(),
         request.turn(),
         Long.MAX_VALUE,
-        () -> time.monotonicNanos() - beganNanos > maxDiskNanos);
+        () -> mayOmit && time.monotonicNanos() - beganNanos > maxDiskNanos);
   }
 
   private void done(Round round, ReadPass pass) {

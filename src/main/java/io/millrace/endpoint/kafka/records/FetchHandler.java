@@ -17,6 +17,7 @@ import io.millrace.endpoint.kafka.ReplicaSelector;
 import io.millrace.endpoint.kafka.TopicLookup;
 import io.millrace.model.Isolation;
 import io.millrace.model.config.KafkaSettings;
+import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.record.ReadResult;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
   private static final int TOPIC_ID_VERSION = 13;
 
   private final int maxBytes;
+  private final int firstTlsBytes;
 
   private final ReplicaSelector selector;
 
@@ -48,6 +50,9 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
     this.selector =
         new ReplicaSelector(
             loop.settings().get(KafkaSettings.REPLICA_SELECTOR_CLASS), loop.nodeId(), loop.view());
+    this.firstTlsBytes =
+        (int)
+            Math.min(maxBytes, loop.settings().get(ListenerSettings.CONNECTION_OUTSTANDING_BYTES));
   }
 
   @Override
@@ -118,7 +123,12 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
       return;
     }
     BitSet toConvert = entriesOfOffsetsTopic(partitions);
-    int allowed = Math.min(maxBytes, call.access().quotas().burst(CONSUMER_BYTE_RATE));
+    int allowed =
+        Math.min(
+            call.connection().copiesRecords()
+                ? call.connection().tlsFetchLimit().next(firstTlsBytes, maxBytes, loop.nowNanos())
+                : maxBytes,
+            call.access().quotas().burst(CONSUMER_BYTE_RATE));
     int wanted = Math.max(1, Math.min(request.maxBytes(), allowed));
     int most = toConvert.isEmpty() ? wanted : Math.min(wanted, ConvertedRecords.MAX_FETCH_BYTES);
     // A preferred replica is told at once. A partition that does not exist has to wait for the

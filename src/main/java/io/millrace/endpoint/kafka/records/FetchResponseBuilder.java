@@ -51,6 +51,7 @@ final class FetchResponseBuilder {
   private final List<FetchRequest.Entry> entries;
   private final FetchResponseData response = new FetchResponseData();
   private @Nullable FetchableTopicResponse last;
+  private long recordBytes;
 
   private FetchResponseBuilder(
       KafkaCall call,
@@ -141,6 +142,11 @@ final class FetchResponseBuilder {
       ReadResult result = results.get(next++);
       partition.ifPresentOrElse(found -> addIfAllowed(found, result), result::releaseRecords);
     }
+    if (call.connection().copiesRecords()) {
+      call.connection()
+          .tlsFetchLimit()
+          .onResponse(recordBytes, call.connection().loop().nowNanos());
+    }
     call.answer(response);
   }
 
@@ -220,6 +226,7 @@ final class FetchResponseBuilder {
       records = MemoryRecords.EMPTY;
       slot.setPreferredReadReplica(elsewhere.getAsInt());
     }
+    recordBytes += records.sizeInBytes();
     slot.setErrorCode(KafkaErrors.ofFetch(result.error()).code())
         .setHighWatermark(result.highWatermark())
         .setLastStableOffset(result.lastStableOffset())

@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamReader {
   private static final int MAX_CURSORS_PER_FETCH = 64;
+
+  /** Tiered storage does not download ahead for a smaller read. */
+  private static final int MIN_READ_BYTES = 32 * 1024;
+
   private static final Backoff BACKOFF = new Backoff(100, 5_000);
 
   private final RecordStream stream;
@@ -155,7 +159,8 @@ final class StreamReader {
             : Math.min(stream.session().recordsMaxBytes(), fetchMaxBytes);
     long ofRecords =
         bytesPerRecord == 0 ? most : Math.min(most, stream.credit().records()) * bytesPerRecord;
-    return (int) Math.min(Math.min(most, ofRecords), stream.credit().bytes());
+    return (int)
+        Math.min(Math.min(most, Math.max(MIN_READ_BYTES, ofRecords)), stream.credit().bytes());
   }
 
   private void onReply(
