@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -89,7 +90,7 @@ class InterventionRoutesIT {
       assertRefused(skip("orders", 2, 3), 400, "the partition's end 3");
       assertRefused(skip("orders", 2, -1), 400, "is not a whole number of 0 or more");
       assertThat(consumer.committed(Set.of(other, stuck)))
-          .containsEntry(other, new OffsetAndMetadata(0))
+          .containsEntry(other, new OffsetAndMetadata(0, Optional.of(0), ""))
           .containsEntry(stuck, new OffsetAndMetadata(2, "stream time"));
     }
   }

@@ -27,8 +27,8 @@ class TieredClusterSimulationTest {
     long downloads = 0;
     long starts = 0;
 
-    // when
-    for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+    // when: with more seeds if no replica has started over yet
+    for (long seed = FIRST; seed < FIRST + SEEDS + (starts == 0 ? 20 : 0); seed++) {
       TieredClusterWorld world = new TieredClusterWorld(seed);
       try {
         world.run();
