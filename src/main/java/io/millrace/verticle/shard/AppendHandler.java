@@ -78,12 +78,9 @@ final class AppendHandler {
   void handle(ShardRequest.Append request) {
     PendingResults gather = new PendingResults(request);
     List<ProduceRequest.Entry> entries = request.entries();
-    long sizeBytes = 0;
-    for (ProduceRequest.Entry entry : entries) {
-      sizeBytes += entry.batch().sizeBytes();
-    }
+    boolean isBulk = request.sizeBytes() > SMALL_REQUEST_BYTES;
     for (int i = 0; i < entries.size(); i++) {
-      turns.add(entries.get(i).partition(), new Write(gather, i, sizeBytes > SMALL_REQUEST_BYTES));
+      turns.add(entries.get(i).partition(), new Write(gather, i, isBulk));
     }
   }
 
