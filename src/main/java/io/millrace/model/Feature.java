@@ -91,7 +91,13 @@ public enum Feature {
    * Tickets have a subject and permissions for each topic, topics stamp the subject, and logs keep
    * the producers of tickets apart.
    */
-  PERSONAL_TICKETS(9);
+  PERSONAL_TICKETS(9),
+
+  /**
+   * Tiered topics keep their whole log on the nodes without being compacted. An older node would
+   * apply local retention to them.
+   */
+  WHOLE_LOG_BACKUPS(10);
 
   private final int version;
 

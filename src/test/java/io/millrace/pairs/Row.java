@@ -303,6 +303,7 @@ enum Row {
   /** It finishes before a transaction is left open, which holds uploads back. */
   TIERS(
       Feature.TIERED_STORAGE,
+      Feature.WHOLE_LOG_BACKUPS,
       TopicSettings.REMOTE_STORAGE_ENABLE,
       TopicSettings.LOCAL_RETENTION_BYTES) {
     @Override

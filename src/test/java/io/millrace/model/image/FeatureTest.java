@@ -34,7 +34,8 @@ class FeatureTest {
     "LINK_SAFEGUARDS, 8",
     "SAFE_REMOVAL, 8",
     "REQUESTED_BACKUPS, 9",
-    "REPLICA_MARKS, 9"
+    "REPLICA_MARKS, 9",
+    "WHOLE_LOG_BACKUPS, 10"
   })
   void shouldBeginWithTheVersionThatOtherReleasesExpect(Feature feature, int version) {
     // given
