@@ -19,6 +19,11 @@ assert.deepEqual((await millrace.history('chat', 'room', { after: first.previous
 const decoded = await millrace.history('chat', 'room', { direction: 'forward', limit: 2, decode: 'schema' });
 assert.deepEqual(decoded.records.map(({ key, valueJson }) => [key, valueJson]), [['room', 0], ['room', 1]]);
 
+const nowMs = Date.now();
+await millrace.send('chat', [0, 1, 2, 3].map((i) => ({ key: 'timed', value: `${i}`, timestampMs: nowMs + i })));
+assert.deepEqual(values(await millrace.history('chat', 'timed', { fromMs: nowMs + 1, toMs: BigInt(nowMs + 3) })), [2, 1]);
+await assert.rejects(millrace.history('chat', 'timed', { fromMs: new Date() }), TypeError);
+
 await assert.rejects(millrace.history('chat', 'room', { before: 'nonsense' }), { name: 'INVALID_RESUME_TOKEN' });
 await assert.rejects(millrace.history('chat', 'room', { before: first.next, after: first.next }), TypeError);
 millrace.close();

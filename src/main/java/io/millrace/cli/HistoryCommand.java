@@ -11,14 +11,17 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** The {@code history} command: writes the records of one key to standard output. */
 @Command(
@@ -29,6 +32,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  millrace history orders 4711",
       "  millrace history accounts ann --forward --max 1000 --format json",
+      "  millrace history accounts ann --from 2026-01-01 --until 2026-02-01",
       "",
       "If there are more records, a cursor for the next page is printed to standard error."
     })
@@ -59,6 +63,22 @@ final class HistoryCommand extends Subcommand implements Callable<Integer> {
   private @Nullable String after;
 
   @Option(
+      names = "--from",
+      paramLabel = "TIME",
+      converter = BoundParser.class,
+      description =
+          "Show only records of this time or later: 2026-01-31T12:00, an age such as 1h, or"
+              + " timestamp:MILLISECONDS.")
+  private @Nullable Instant from;
+
+  @Option(
+      names = "--until",
+      paramLabel = "TIME",
+      converter = BoundParser.class,
+      description = "Show only records before this time.")
+  private @Nullable Instant until;
+
+  @Option(
       names = {"-n", "--max"},
       paramLabel = "N",
       defaultValue = "50",
@@ -75,6 +95,20 @@ final class HistoryCommand extends Subcommand implements Callable<Integer> {
 
   /** The destination of the records, as in {@link ConsumeCommand}. */
   OutputStream output = new FileOutputStream(FileDescriptor.out);
+
+  /** Parser of a time bound. */
+  static final class BoundParser implements ITypeConverter<Instant> {
+    @Override
+    public Instant convert(String text) {
+      try {
+        return StartOption.instantOf(text);
+      } catch (NumberFormatException e) {
+        throw new TypeConversionException(
+            "expected a time such as 2026-01-31T12:00Z, an age such as 1h, or"
+                + " timestamp:MILLISECONDS, not '%s'".formatted(text));
+      }
+    }
+  }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -107,6 +141,9 @@ final class HistoryCommand extends Subcommand implements Callable<Integer> {
           spec.commandLine(), "--before reads backward; leave out --forward and --after");
     } else if (max < 1) {
       throw new ParameterException(spec.commandLine(), "--max is " + max + ", expected 1 or more");
+    } else if (from != null && until != null && from.isAfter(until)) {
+      throw new ParameterException(
+          spec.commandLine(), "--from is after --until; it is the earlier time in both directions");
     }
     return new HistoryQuery(
         topic,
@@ -114,7 +151,9 @@ final class HistoryCommand extends Subcommand implements Callable<Integer> {
         goesForward,
         goesForward ? after : before,
         PAGE_RECORDS,
-        select);
+        select,
+        from,
+        until);
   }
 
   private void write(HistoryPage page) throws IOException, InterruptedException {

@@ -54,9 +54,7 @@ final class ResetTarget {
 
     private static Instant timeOf(String text) {
       try {
-        return Instant.ofEpochMilli(
-            StartOption.timeOf(text.matches("[0-9]{10}|[0-9]{13}") ? "@" + text : text)
-                .orElseThrow(NumberFormatException::new));
+        return StartOption.instantOf(text);
       } catch (NumberFormatException e) {
         throw new TypeConversionException(
             "expected " + EXPECTED + ", not '" + text + "'; for an offset, use 'group reset'");

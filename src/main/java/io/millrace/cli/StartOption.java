@@ -47,6 +47,18 @@ final class StartOption {
   }
 
   /**
+   * The time of an option that takes no offset, so that 10 or 13 digits are seconds or
+   * milliseconds.
+   *
+   * @throws NumberFormatException if the text is no time
+   */
+  static Instant instantOf(String text) {
+    return Instant.ofEpochMilli(
+        timeOf(text.matches("[0-9]{10}|[0-9]{13}") ? "@" + text : text)
+            .orElseThrow(NumberFormatException::new));
+  }
+
+  /**
    * The start position that the text describes.
    *
    * @param partitions those that an offset is for

@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.record.RecordText;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *     end
  * @param limit the maximum number of records, from 1 to 1,000
  * @param select as in a {@link Subscription}
+ * @param from the earliest timestamp, inclusive; null for no bound
+ * @param to the latest timestamp, exclusive; null for no bound
  */
 public record HistoryQuery(
     String topic,
@@ -21,12 +24,25 @@ public record HistoryQuery(
     boolean isForward,
     @Nullable String cursor,
     int limit,
-    @Nullable String select) {
+    @Nullable String select,
+    @Nullable Instant from,
+    @Nullable Instant to) {
   private static final int DEFAULT_LIMIT = 50;
 
   public HistoryQuery {
     Objects.requireNonNull(topic, "topic");
     Objects.requireNonNull(key, "key");
+  }
+
+  /** A query without time bounds. */
+  public HistoryQuery(
+      String topic,
+      ByteBuffer key,
+      boolean isForward,
+      @Nullable String cursor,
+      int limit,
+      @Nullable String select) {
+    this(topic, key, isForward, cursor, limit, select, null, null);
   }
 
   public static HistoryQuery of(String topic, ByteBuffer key) {
@@ -40,19 +56,19 @@ public record HistoryQuery(
 
   /** Reads forward from the oldest record. */
   public HistoryQuery fromEarliest() {
-    return new HistoryQuery(topic, key, true, null, limit, select);
+    return new HistoryQuery(topic, key, true, null, limit, select, from, to);
   }
 
   /** Reads backward from a cursor. */
   public HistoryQuery before(String position) {
     return new HistoryQuery(
-        topic, key, false, Objects.requireNonNull(position, "cursor"), limit, select);
+        topic, key, false, Objects.requireNonNull(position, "cursor"), limit, select, from, to);
   }
 
   /** Reads forward from a cursor. */
   public HistoryQuery after(String position) {
     return new HistoryQuery(
-        topic, key, true, Objects.requireNonNull(position, "cursor"), limit, select);
+        topic, key, true, Objects.requireNonNull(position, "cursor"), limit, select, from, to);
   }
 
   /** Continues in the same direction where a page has ended. */
@@ -61,10 +77,20 @@ public record HistoryQuery(
   }
 
   public HistoryQuery limit(int maxRecords) {
-    return new HistoryQuery(topic, key, isForward, cursor, maxRecords, select);
+    return new HistoryQuery(topic, key, isForward, cursor, maxRecords, select, from, to);
   }
 
   public HistoryQuery select(@Nullable String paths) {
-    return new HistoryQuery(topic, key, isForward, cursor, limit, paths);
+    return new HistoryQuery(topic, key, isForward, cursor, limit, paths, from, to);
+  }
+
+  /** Leaves out the records whose timestamp is before this time. */
+  public HistoryQuery from(@Nullable Instant inclusive) {
+    return new HistoryQuery(topic, key, isForward, cursor, limit, select, inclusive, to);
+  }
+
+  /** Leaves out the records whose timestamp is this time or later. */
+  public HistoryQuery to(@Nullable Instant exclusive) {
+    return new HistoryQuery(topic, key, isForward, cursor, limit, select, from, exclusive);
   }
 }

@@ -5,11 +5,13 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.GetHistory;
+import io.millrace.protocol.stream.message.GetHistoryBetween;
 import io.millrace.protocol.stream.message.HistoryGap;
 import io.millrace.protocol.stream.message.HistoryRecord;
 import io.millrace.protocol.stream.message.HistoryReply;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Promise;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
@@ -49,24 +51,57 @@ final class HistoryRequest implements Reply {
 
   private void send() {
     long leftMs = Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - loop.nanoTime()));
-    connection.request(
-        id ->
-            new GetHistory(
-                id,
-                query.topic(),
-                query.key(),
-                query.isForward(),
-                query.cursor(),
-                query.limit(),
-                query.select(),
-                false,
-                KeyRequests.brokerTimeoutMs(leftMs)),
-        leftMs,
-        this);
+    connection.request(id -> message(id, KeyRequests.brokerTimeoutMs(leftMs)), leftMs, this);
+  }
+
+  /** Brokers of earlier releases know only the message without bounds. */
+  private SpecificRecord message(long id, int brokerTimeoutMs) {
+    return isBounded()
+        ? new GetHistoryBetween(
+            id,
+            query.topic(),
+            query.key(),
+            boundMs(query.from()),
+            boundMs(query.to()),
+            query.isForward(),
+            query.cursor(),
+            query.limit(),
+            query.select(),
+            false,
+            brokerTimeoutMs)
+        : new GetHistory(
+            id,
+            query.topic(),
+            query.key(),
+            query.isForward(),
+            query.cursor(),
+            query.limit(),
+            query.select(),
+            false,
+            brokerTimeoutMs);
+  }
+
+  private boolean isBounded() {
+    return query.from() != null || query.to() != null;
+  }
+
+  /** The first timestamp that is not before a time, within the range that timestamps have. */
+  private static @Nullable Long boundMs(@Nullable Instant time) {
+    if (time == null) {
+      return null;
+    } else if (time.isBefore(Instant.EPOCH)) {
+      return 0L;
+    }
+    return time.isBefore(Instant.ofEpochMilli(Long.MAX_VALUE))
+        ? time.plusNanos(999_999).toEpochMilli()
+        : Long.MAX_VALUE;
   }
 
   @Override
   public @Nullable StreamException beforeSend(Welcome broker) {
+    if (isBounded() && !broker.getFeatures().contains(Features.HISTORY_BOUNDS)) {
+      return ClientExceptions.unsupported("time bounds for the history of keys");
+    }
     return broker.getFeatures().contains(Features.KEY_HISTORY)
         ? KeyRequests.tooLarge(query.key(), query.topic() + query.select() + query.cursor(), broker)
         : ClientExceptions.unsupported("the history of keys");

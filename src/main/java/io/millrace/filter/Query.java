@@ -80,6 +80,12 @@ public final class Query {
     return new Query(allowed, new Condition.Or(either), select);
   }
 
+  /** The same query with a further condition of the reader. Call it before {@link #within}. */
+  public Query and(String condition) {
+    return new Query(
+        allowed, new Condition.And(List.of(asked, ConditionParser.parse(condition))), select);
+  }
+
   private static Condition storedKeyIn(List<ByteBuffer> keys) {
     return Condition.In.of(Field.STORED_KEY, keys.stream().<Datum>map(Datum.Text::new).toList());
   }

@@ -206,6 +206,8 @@ paths:
           in: query
           description: Without a cursor, backward begins at the newest record and forward at the oldest. The default is backward, unless after is given.
           schema: {type: string, enum: [backward, forward]}
+        - {name: fromMs, in: query, description: 'The earliest timestamp, inclusive. Repeat both bounds with each cursor.', schema: {type: integer, format: int64, minimum: 0}}
+        - {name: toMs, in: query, description: 'The latest timestamp, exclusive.', schema: {type: integer, format: int64, minimum: 0}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
         - name: encoding
           in: query

@@ -51,7 +51,7 @@ const OF_SUBSCRIPTIONS = {
 const OF_LOOKUPS = { partition: INT, select: TEXT, decode: DECODING };
 /** @type {Kind} */
 const DIRECTION = { name: '"backward" or "forward"', fits: (value) => value === 'backward' || value === 'forward' };
-const OF_HISTORY = { ...allOf(TEXT, 'before after select'), direction: DIRECTION, limit: intFrom(1), decode: DECODING };
+const OF_HISTORY = { ...allOf(TEXT, 'before after select'), ...allOf(WHOLE, 'fromMs toMs'), direction: DIRECTION, limit: intFrom(1), decode: DECODING };
 
 /** The starts that use each kind of position; the first is meant if none is given. */
 const STARTS = { offsets: ['continue', 'offsets', 'table'], timestampMs: ['timestamp'], lastRecords: ['last'], resumeToken: ['resume', 'table'] };
@@ -197,19 +197,19 @@ export function lookupOptions(given) {
 }
 
 /**
- * The options of history, as members of the message getHistory.
+ * The options of history, as members of the message getHistory or getHistoryBetween.
  * @type {(given: Members) => Members}
  */
 export function historyOptions(given) {
   requireKind('the options', given, OBJECT);
   const select = joined(given.select);
   check({ ...given, select }, OF_HISTORY);
-  const { before, after, limit, decode } = given;
+  const { before, after, fromMs, toMs, limit, decode } = given;
   // Taken for no cursor, it would repeat the records of the subscription.
   if (before === null || after === null) throw new TypeError('the cursor is null; a subscription has its startCursor from its first record or onCaughtUp on');
   const forward = given.direction ? given.direction === 'forward' : 'after' in given && before === undefined;
   if ((forward ? before : after) !== undefined) throw new TypeError('before reads backward and after reads forward; give only one direction');
-  return withoutNulls({ forward, cursor: before ?? after, limit, select, decode: decode === 'schema' });
+  return withoutNulls({ forward, cursor: before ?? after, fromMs, toMs, limit, select, decode: decode === 'schema' });
 }
 
 /**

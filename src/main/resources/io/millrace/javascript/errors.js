@@ -13,7 +13,14 @@ export class MillraceError extends Error {
 }
 
 /** The features that a broker of an older release may lack, by their names in its welcome. */
-const FEATURES = { filters: 'filters and tables', keys: 'latest values and conditional writes', produceOnce: 'retries of writes', keyHistory: 'the history of keys', recordSchemas: 'encode and decode for this client' };
+const FEATURES = {
+  filters: 'filters and tables',
+  keys: 'latest values and conditional writes',
+  produceOnce: 'retries of writes',
+  keyHistory: 'the history of keys',
+  historyBounds: 'time bounds for the history of keys',
+  recordSchemas: 'encode and decode for this client',
+};
 
 /** @type {(feature: keyof typeof FEATURES) => MillraceError} */
 export const unsupported = (feature) => new MillraceError('UNSUPPORTED_VERSION', `the broker runs a release without ${FEATURES[feature]}; upgrade it`);

@@ -14,7 +14,8 @@ const CRC32C_POLYNOMIAL = 0x82f63b78;
 export async function readHistory(request, topic, key, options) {
   if (topic == null || key == null) throw new TypeError('history needs a topic and a key');
   const asked = historyOptions(options);
-  const message = { type: 'getHistory', ...toLookup(topic, key, asked.decode), ...asked };
+  const type = 'fromMs' in asked || 'toMs' in asked ? 'getHistoryBetween' : 'getHistory';
+  const message = { type, ...toLookup(topic, key, asked.decode), ...asked };
   let reply = await request(message);
   const { previous } = reply;
   while (reply.more && ![reply.records, reply.decoded, reply.gaps].some((list) => list?.length)) reply = await request({ ...message, cursor: reply.next });

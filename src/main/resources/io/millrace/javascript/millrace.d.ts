@@ -160,6 +160,10 @@ export interface HistoryOptions {
   after?: string | null;
   /** Without a cursor, backward (the default) begins at the newest record and forward at the oldest. */
   direction?: 'backward' | 'forward';
+  /** The earliest timestamp, inclusive. Repeat both bounds with each cursor. */
+  fromMs?: bigint | number;
+  /** The latest timestamp, exclusive. */
+  toMs?: bigint | number;
   /** The maximum number of records, from 1 to 1,000: by default 50. */
   limit?: number;
   /** As in a Subscription. */

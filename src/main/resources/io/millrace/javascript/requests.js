@@ -10,7 +10,7 @@ const MAX_ITEMS = 65_536;
 
 /**
  * The kinds of requests. One that changes nothing is sent again on the next connection. An idempotent one is also sent again after a retriable error.
- * @type {Record<string, {changes?: string, isIdempotent?: boolean, feature?: 'keys' | 'keyHistory' | 'produceOnce' | 'recordSchemas'}>}
+ * @type {Record<string, {changes?: string, isIdempotent?: boolean, feature?: Parameters<typeof unsupported>[0]}>}
  */
 const REQUESTS = {
   produceRecords: { changes: 'the records' },
@@ -21,6 +21,7 @@ const REQUESTS = {
   acknowledge: { changes: 'the acknowledgement', isIdempotent: true },
   acknowledgeFailure: { changes: 'the acknowledgement', isIdempotent: true },
   getHistory: { feature: 'keyHistory' },
+  getHistoryBetween: { feature: 'historyBounds' },
   getLatest: { feature: 'keys' },
   getLatestDecoded: { feature: 'recordSchemas' },
   encodeRecords: { feature: 'recordSchemas' },

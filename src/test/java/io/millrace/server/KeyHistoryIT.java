@@ -28,6 +28,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -58,7 +59,7 @@ final class KeyHistoryIT {
   private static BlockingConsumer client;
 
   /** A record of the model; its number is its value, and orders the timestamps. */
-  private record Written(int number, int partition, String key) {}
+  private record Written(int number, int partition, String key, long timeMs) {}
 
   @BeforeAll
   static void start() throws IOException {
@@ -126,7 +127,8 @@ final class KeyHistoryIT {
             new Written(
                 model.size(),
                 random.nextInt(partitions),
-                "r" + random.nextInt(random.nextBoolean() ? 4 : 150));
+                "r" + random.nextInt(random.nextBoolean() ? 4 : 150),
+                startMs + model.size());
         model.add(one);
         records.add(
             JsonObject.of(
@@ -135,7 +137,7 @@ final class KeyHistoryIT {
                 "partition",
                 one.partition(),
                 "timestampMs",
-                startMs + one.number(),
+                one.timeMs(),
                 "value",
                 one.number() + " ".repeat(200)));
       }
@@ -186,9 +188,17 @@ final class KeyHistoryIT {
     for (String key :
         List.of("r1", model.get(random.nextInt(99)).key(), "r" + random.nextInt(150), "absent")) {
       int limit = random.nextInt(3, 40);
+      long fromMs = model.get(random.nextInt(model.size() / 2)).timeMs();
+      long toMs = model.get(random.nextInt(model.size() / 2, model.size())).timeMs();
       for (String topic : topics) {
         List<Written> ofKey = model.stream().filter(one -> one.key().equals(key)).toList();
         assertHistory(HistoryQuery.of(topic, key).limit(limit), numbers(ofKey.stream()));
+        assertHistory(
+            HistoryQuery.of(topic, key)
+                .limit(limit)
+                .from(Instant.ofEpochMilli(fromMs))
+                .to(Instant.ofEpochMilli(toMs)),
+            numbers(ofKey.stream().filter(one -> one.timeMs() >= fromMs && one.timeMs() < toMs)));
         assertReads(topic, "key = '" + key + "'", ofKey, limit, !isTiered);
         assertReads(
             topic,
@@ -287,6 +297,42 @@ final class KeyHistoryIT {
     } finally {
       consumer.close().await();
     }
+  }
+
+  @Test
+  void shouldBoundTheHistoryByTimestampsThatAreOutOfOrder() throws Exception {
+    // given
+    command("topic create times --partitions 1 --config retention.ms=-1");
+    for (int day : List.of(1, 4, 2, 9, 3, 1, 5)) {
+      long timeMs = Instant.parse("2026-01-0%sT00:00:00Z".formatted(day)).toEpochMilli();
+      http.post(
+          "/v1/topics/times/records",
+          JsonObject.of("key", "k", "value", "" + day, "timestampMs", timeMs));
+    }
+    String path = "/v1/topics/times/history/k?";
+
+    // when
+    JsonObject bounded = http.get(path + "fromMs=1767312000000&toMs=1767571200000");
+    JsonObject future = http.get(path + "direction=forward&fromMs=1800000000000");
+
+    // then
+    assertThat(Http.objects(bounded, "records"))
+        .map(one -> one.getString("value"))
+        .containsExactly("3", "2", "4");
+    assertThat(future.getJsonArray("records")).isEmpty();
+    assertThat(ResumeToken.parse(future.getString("previous")).positions())
+        .as("the older records are skipped, not scanned")
+        .map(ResumeToken.Position::nextOffset)
+        .containsExactly(7L);
+    assertThat(command("history times k --forward --from 2026-01-04T00:00Z --until 1767916800"))
+        .isEqualTo("0@1\tk\t4\n0@6\tk\t5\n");
+    assertHistory(
+        HistoryQuery.of("times", "k")
+            .from(Instant.parse("2026-01-04T00:00:00.000001Z"))
+            .to(Instant.MAX),
+        List.of(9, 5));
+    assertThat(http.send("GET", path + "fromMs=2&toMs=1").body()).contains("the earlier time");
+    assertThat(http.send("GET", path + "toMs=2026-01-01").body()).contains("milliseconds since");
   }
 
   @Test

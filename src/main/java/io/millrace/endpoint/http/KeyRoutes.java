@@ -12,6 +12,7 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.read.Finding;
 import io.millrace.endpoint.session.read.HistoryRead;
 import io.millrace.endpoint.session.read.KeyLookup;
+import io.millrace.endpoint.session.read.TimeBounds;
 import io.millrace.endpoint.session.write.RecordEncoder;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
@@ -33,6 +34,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The routes to the latest record of a key and to its history.
@@ -64,6 +66,8 @@ final class KeyRoutes implements HttpRoutes {
             "before",
             "after",
             "direction",
+            "fromMs",
+            "toMs",
             "limit",
             "isolation",
             "timeoutMs",
@@ -111,9 +115,22 @@ final class KeyRoutes implements HttpRoutes {
     return new HistoryRead.Options(
         isBackward,
         isBackward ? before : after,
+        new TimeBounds(timeMs(request, "fromMs"), timeMs(request, "toMs")),
         ReadQuery.number(request, "limit", HistoryRead.DEFAULT_LIMIT, HistoryRead.MAX_LIMIT),
         Isolation.parse(request.getParam("isolation", "committed")),
         ReadQuery.number(request, "timeoutMs", 0, RecordWrites.MAX_TIMEOUT_MS));
+  }
+
+  private static @Nullable Long timeMs(HttpServerRequest request, String name) {
+    String text = request.getParam(name);
+    return text == null
+        ? null
+        : ReadQuery.natural(text)
+            .orElseThrow(
+                () ->
+                    new StreamException(
+                        ErrorCode.INVALID_REQUEST,
+                        name + " is not a time in milliseconds since 1970, such as 1767225600000"));
   }
 
   private static Buffer json(HistoryRead.Page page, List<Buffer> records) {

@@ -88,6 +88,9 @@ public final class Features {
   /** The server knows getHistory and describeKeyHistory. */
   public static final String KEY_HISTORY = "keyHistory";
 
+  /** The server knows getHistoryBetween. */
+  public static final String HISTORY_BOUNDS = "historyBounds";
+
   /** The server knows locateKeys. */
   public static final String LOCATE_KEYS = "locateKeys";
 

@@ -63,6 +63,7 @@ import io.millrace.protocol.stream.message.FetchOffsets;
 import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.GetHistory;
+import io.millrace.protocol.stream.message.GetHistoryBetween;
 import io.millrace.protocol.stream.message.GetLatest;
 import io.millrace.protocol.stream.message.GetLatestDecoded;
 import io.millrace.protocol.stream.message.GetMetadata;
@@ -205,6 +206,7 @@ public enum MessageType {
   DECODE_STREAM(DecodeStream.class, 0x14f5d500c5df1b1aL),
   LATEST_DECODED(LatestDecoded.class, 0x312d4c7c90203103L),
   GET_HISTORY(GetHistory.class, 0x5e0aacfe8befb9a9L),
+  GET_HISTORY_BETWEEN(GetHistoryBetween.class, 0x382e4f6c9b6285a2L),
   HISTORY_REPLY(HistoryReply.class, 0x0795b12a511e5d89L),
   DESCRIBE_KEY_HISTORY(DescribeKeyHistory.class, 0xcfb3df2342aa1ce2L),
   KEY_HISTORY_DESCRIBED(KeyHistoryDescribed.class, 0x81ca1145c016071fL),

@@ -96,6 +96,7 @@ final class ConnectionHandlers {
                 Features.FILTERS,
                 Features.KEYS,
                 Features.KEY_HISTORY,
+                Features.HISTORY_BOUNDS,
                 Features.RECORD_SCHEMAS,
                 Features.LOCATE_KEYS,
                 Features.MAINTENANCE,

@@ -11,6 +11,7 @@ import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.read.Finding;
 import io.millrace.endpoint.session.read.HistoryRead;
 import io.millrace.endpoint.session.read.KeyLookup;
+import io.millrace.endpoint.session.read.TimeBounds;
 import io.millrace.endpoint.session.write.ConditionalRequest;
 import io.millrace.endpoint.session.write.EndpointProducers;
 import io.millrace.endpoint.session.write.PlainRequest;
@@ -21,6 +22,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.GetHistory;
+import io.millrace.protocol.stream.message.GetHistoryBetween;
 import io.millrace.protocol.stream.message.GetLatest;
 import io.millrace.protocol.stream.message.GetLatestDecoded;
 import io.millrace.protocol.stream.message.HistoryGap;
@@ -117,6 +119,36 @@ final class KeyHandlers {
 
   static void getHistory(
       StreamSession session, GetHistory message, ByteBuf frame, ClientAccess client) {
+    GetHistoryBetween unbounded =
+        new GetHistoryBetween(
+            message.getRequestId(),
+            message.getTopic(),
+            message.getKey(),
+            null,
+            null,
+            message.getForward(),
+            message.getCursor(),
+            message.getLimit(),
+            message.getSelect(),
+            message.getDecode(),
+            message.getTimeoutMs());
+    readHistory(session, message, unbounded, frame, client);
+  }
+
+  static void getHistoryBetween(
+      StreamSession session, GetHistoryBetween message, ByteBuf frame, ClientAccess client) {
+    readHistory(session, message, message, frame, client);
+  }
+
+  /**
+   * @param sent the message as the client has sent it, under whose name it is counted
+   */
+  private static void readHistory(
+      StreamSession session,
+      SpecificRecord sent,
+      GetHistoryBetween message,
+      ByteBuf frame,
+      ClientAccess client) {
     ClientAccess access = client.filteringKeys();
     TopicImage topic = access.requireTopic(READ, message.getTopic());
     HistoryRead read =
@@ -127,12 +159,13 @@ final class KeyHandlers {
             new HistoryRead.Options(
                 !message.getForward(),
                 message.getCursor(),
+                new TimeBounds(message.getFromMs(), message.getToMs()),
                 message.getLimit(),
                 session.isolation(),
                 message.getTimeoutMs()));
     Query all = Query.of(null, message.getSelect());
     ByteBuffer key = ByteBuffer.wrap(Buffers.toArray(message.getKey()));
-    Request request = beginLookup(session, message, frame, topic);
+    Request request = beginLookup(session, sent, frame, topic);
     if (message.getDecode()) {
       request.answer(
           new RecordEncoder(session.loop(), access, topic)
@@ -152,7 +185,10 @@ final class KeyHandlers {
   }
 
   private static HistoryReply historyReply(
-      GetHistory asked, HistoryRead.Page page, List<Finding.Match> plain, List<Buffer> decoded) {
+      GetHistoryBetween asked,
+      HistoryRead.Page page,
+      List<Finding.Match> plain,
+      List<Buffer> decoded) {
     return new HistoryReply(
         asked.getRequestId(),
         plain.stream().map(KeyHandlers::historyRecord).toList(),

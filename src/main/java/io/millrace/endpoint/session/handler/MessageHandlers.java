@@ -84,6 +84,7 @@ import io.millrace.protocol.stream.message.ExplainAccess;
 import io.millrace.protocol.stream.message.FetchOffsets;
 import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.GetHistory;
+import io.millrace.protocol.stream.message.GetHistoryBetween;
 import io.millrace.protocol.stream.message.GetLatest;
 import io.millrace.protocol.stream.message.GetLatestDecoded;
 import io.millrace.protocol.stream.message.GetMetadata;
@@ -244,6 +245,7 @@ public final class MessageHandlers implements MessageDispatcher {
   private void addKeys() {
     add(GetLatest.class, Needs.to(READ, TOPIC), KeyHandlers::getLatest);
     add(GetHistory.class, Needs.to(READ, TOPIC), KeyHandlers::getHistory);
+    add(GetHistoryBetween.class, Needs.to(READ, TOPIC), KeyHandlers::getHistoryBetween);
     add(DescribeKeyHistory.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeKeyHistory);
     TicketWrites ofTickets = new TicketWrites(producers);
     add(PlaceRecords.class, Needs.to(WRITE, TOPIC), ofTickets::place);

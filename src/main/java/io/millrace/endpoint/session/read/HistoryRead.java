@@ -64,6 +64,10 @@ public final class HistoryRead {
   private final Promise<Page> page = Promise.promise();
   private List<ResumeToken.Position> start = List.of();
   private List<OffsetResult> ends = List.of();
+
+  /** The offsets below which all records are older than the time bounds. */
+  private Map<PartitionId, Long> firstOffsets = Map.of();
+
   private long sizeBytes;
 
   /**
@@ -73,7 +77,12 @@ public final class HistoryRead {
    * @param timeoutMs 0 for the default
    */
   public record Options(
-      boolean isBackward, @Nullable String cursor, int limit, Isolation isolation, int timeoutMs) {}
+      boolean isBackward,
+      @Nullable String cursor,
+      TimeBounds times,
+      int limit,
+      Isolation isolation,
+      int timeoutMs) {}
 
   /**
    * The records between two cursors, in the direction of the read.
@@ -146,7 +155,7 @@ public final class HistoryRead {
         new MatchSearch(
             loop,
             access,
-            ofKey.within(access.identity().scopeFor(topic.name().value())),
+            options.times().narrow(ofKey).within(access.identity().scopeFor(topic.name().value())),
             options.isolation(),
             deadlineNanos);
     return search
@@ -154,6 +163,14 @@ public final class HistoryRead {
         .compose(
             found -> {
               ends = found;
+              Long fromMs = options.times().fromMs();
+              return fromMs == null
+                  ? Future.succeededFuture(Map.<PartitionId, Long>of())
+                  : search.firstOffsets(topic, fromMs);
+            })
+        .compose(
+            found -> {
+              firstOffsets = found;
               return search.commonEnds(
                   cursor.values().stream().filter(this::isOfOtherLeader).toList());
             })
@@ -218,6 +235,7 @@ public final class HistoryRead {
             isBackward,
             MAX_PAGE_BYTES);
     partition.onLogStart(end.logStartOffset());
+    partition.skipBelow(firstOffsets.getOrDefault(id, 0L));
     return partition;
   }
 

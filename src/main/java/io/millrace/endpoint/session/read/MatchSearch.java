@@ -78,6 +78,35 @@ final class MatchSearch {
   }
 
   /**
+   * Finds the first offset of each partition whose timestamp is at least this one, or {@link
+   * Long#MAX_VALUE}. It finds none if the lookup meets corrupt data, which the search then reports
+   * as a gap.
+   */
+  Future<Map<PartitionId, Long>> firstOffsets(TopicImage topic, long timestampMs) {
+    List<OffsetsRequest.Entry> entries = new ArrayList<>();
+    for (int i = 0; i < topic.partitions().size(); i++) {
+      entries.add(
+          new OffsetsRequest.Entry(
+              topic.partitionId(i), timestampMs, -1, loop.readIsolation(isolation)));
+    }
+    return offsets(entries)
+        .map(
+            results -> {
+              Map<PartitionId, Long> firsts = new HashMap<>();
+              for (int i = 0; i < entries.size(); i++) {
+                long offset = results.get(i).offset();
+                firsts.put(entries.get(i).partition(), offset < 0 ? Long.MAX_VALUE : offset);
+              }
+              return firsts;
+            })
+        .recover(
+            cause ->
+                StreamException.of(cause).code() == ErrorCode.STORAGE_ERROR
+                    ? Future.succeededFuture(Map.of())
+                    : Future.failedFuture(cause));
+  }
+
+  /**
    * Finds the offsets up to which the logs are unchanged since the leader epochs of these
    * positions.
    */

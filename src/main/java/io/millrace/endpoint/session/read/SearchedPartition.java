@@ -130,6 +130,11 @@ final class SearchedPartition {
     fromOffset = Math.max(fromOffset, logStartOffset);
   }
 
+  /** Leaves out the offsets below this one, which are known to have no match. */
+  void skipBelow(long offset) {
+    fromOffset = Math.max(fromOffset, Math.min(offset, endOffset));
+  }
+
   /** The block of a read from {@link #readOffset}; null if the guess was too early. */
   @Nullable Block blockOf(RecordSlice read) {
     long first = Math.min(readOffset(), read.baseOffset());
