@@ -20,12 +20,14 @@ public sealed interface AppendOutcome {
    * A resend of an idempotent producer whose batch is already in the log. It is acknowledged under
    * the same conditions as the original.
    *
-   * @param baseOffset offset of the original's first record
-   * @param lastOffset offset of its last record
+   * @param baseOffset offset of the original's first record, or {@link #UNKNOWN_OFFSET}
+   * @param lastOffset offset of its last record, or a later one if that is unknown
    * @param logAppendTimeMs the log append time of the original
    */
   record Duplicate(long baseOffset, long lastOffset, long logAppendTimeMs)
-      implements AppendOutcome {}
+      implements AppendOutcome {
+    public static final long UNKNOWN_OFFSET = -1;
+  }
 
   /**
    * The batch would begin a transaction, and nobody has confirmed that the producer's transaction

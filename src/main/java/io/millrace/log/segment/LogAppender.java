@@ -76,10 +76,9 @@ final class LogAppender {
       wrong = transactions().data(batch, at, origin, state.time().monotonicNanos());
     } else if (wrong == null && BatchHeader.producerId(batch, at) >= 0) {
       wrong = state.producers().check(batch, at, state.time().monotonicNanos());
-      if (origin.allowsAnyFirstSequence()
-          && wrong instanceof Refused refused
-          && refused.error() == ErrorCode.UNKNOWN_PRODUCER_ID) {
-        wrong = null;
+      if (origin.allowsAnyFirstSequence() && wrong instanceof Refused refused) {
+        ProducerEntry entry = state.producers().evenIfExpired(BatchHeader.producerId(batch, at));
+        wrong = SequenceCheck.checkResent(refused, entry, batch, at);
       }
     }
 

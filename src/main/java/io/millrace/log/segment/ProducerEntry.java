@@ -23,6 +23,10 @@ final class ProducerEntry {
   private final Batch[] batches = new Batch[BATCHES];
   private short epoch;
   private int count;
+
+  /** The sequence from which all up to the last are known to be appended. Snapshots lack it. */
+  private int gaplessFromSequence;
+
   private long seenNanos;
   private long lastTimestampMs = NONE;
   private int coordinatorEpoch = NO_COORDINATOR;
@@ -110,6 +114,9 @@ final class ProducerEntry {
 
   void appended(short batchEpoch, Batch batch, long nowNanos) {
     appendedUnsequenced(batchEpoch, nowNanos);
+    if (count == 0 || batch.firstSequence() != nextSequence()) {
+      gaplessFromSequence = batch.firstSequence();
+    }
     if (count == BATCHES) {
       System.arraycopy(batches, 1, batches, 0, BATCHES - 1);
       count--;
@@ -124,10 +131,25 @@ final class ProducerEntry {
     while (count > 0 && batches[0].baseOffset() < offset) {
       System.arraycopy(batches, 1, batches, 0, --count);
     }
+    if (count > 0) {
+      gaplessFromSequence = batches[0].firstSequence();
+    }
     if (lastMarkerOffset < offset) {
       coordinatorEpoch = NO_COORDINATOR;
       lastMarkerOffset = NONE;
     }
+  }
+
+  /** Whether these sequences were all appended, before the oldest batch that is remembered. */
+  boolean hasAppendedEarlier(int firstSequence, int lastSequence) {
+    return count > 0
+        && distance(firstSequence) <= distance(lastSequence)
+        && distance(lastSequence) < distance(batches[0].firstSequence())
+        && distance(batches[0].firstSequence()) < distance(nextSequence());
+  }
+
+  private int distance(int sequence) {
+    return (sequence - gaplessFromSequence) & Integer.MAX_VALUE;
   }
 
   /** The heap memory of the entry, including its place in a map. */

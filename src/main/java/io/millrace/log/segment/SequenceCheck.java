@@ -69,6 +69,26 @@ final class SequenceCheck {
         : tooOld(id, first, entry);
   }
 
+  /**
+   * Checks a refused batch of a Kafka client again. Kafka's Java client sends any number of batches
+   * to a new leader while the former has not answered one, and then retries that one until it
+   * expires.
+   *
+   * @return null if the batch may be appended
+   */
+  static @Nullable AppendOutcome checkResent(
+      Refused refused, @Nullable ProducerEntry entry, ByteBuffer batch, int at) {
+    if (refused.error() == ErrorCode.UNKNOWN_PRODUCER_ID) {
+      return null;
+    }
+    return refused.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER
+            && entry != null
+            && entry.hasAppendedEarlier(
+                BatchHeader.baseSequence(batch, at), BatchHeader.lastSequence(batch, at))
+        ? new Duplicate(Duplicate.UNKNOWN_OFFSET, entry.batch(0).baseOffset() - 1, -1)
+        : refused;
+  }
+
   private static Refused unknown(long id, int first) {
     return new Refused(
         ErrorCode.UNKNOWN_PRODUCER_ID,

@@ -111,6 +111,29 @@ class UnknownProducerIT {
   }
 
   @Test
+  void shouldAcknowledgeADuplicateThatIsOlderThanTheLastFiveBatches() throws IOException {
+    // given
+    site.create("overtaken", 1, Map.of());
+    sendAll("overtaken", 3, 4, 5, 6, 7, 8, 9);
+
+    // when // then: 2 was never appended
+    assertThat(sendAll("overtaken", 3, 4, 10, 2))
+        .containsExactly(NONE, NONE, NONE, Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(site.values("overtaken")).containsExactly("3", "4", "5", "6", "7", "8", "9", "10");
+  }
+
+  @Test
+  void shouldRefuseAnOldSequenceOfAClientThatMayBeKafkaJs() throws IOException {
+    // given
+    site.create("reused", 1, Map.of());
+    client.setProduceVersion(7);
+    sendAll("reused", 0, 1, 2, 3, 4, 5);
+
+    // when // then
+    assertThat(sendAll("reused", 0)).containsExactly(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+  }
+
+  @Test
   void shouldLetNoBatchOvertakeAThrottledOne() throws Exception {
     try (KafkaFixture fixture = new KafkaFixture();
         RawKafkaClient producer = fixture.connect()) {

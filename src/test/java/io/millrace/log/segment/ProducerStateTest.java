@@ -53,6 +53,25 @@ class ProducerStateTest {
   }
 
   @Test
+  void shouldKnowEarlierSequencesOnlySinceTheLastGap() {
+    // given
+    append(1, 0, Integer.MAX_VALUE - 9, 2);
+    for (int i = 0; i < 9; i++) {
+      append(1, 0, BatchHeader.sequenceAfter(Integer.MAX_VALUE - 3, 2 * i), 2);
+    }
+
+    // when
+    ProducerEntry entry = state.evenIfExpired(1);
+
+    // then: the remembered batches begin at 4
+    assertThat(entry.hasAppendedEarlier(Integer.MAX_VALUE - 3, Integer.MAX_VALUE - 2)).isTrue();
+    assertThat(entry.hasAppendedEarlier(Integer.MAX_VALUE, 3)).isTrue();
+    assertThat(entry.hasAppendedEarlier(3, 4)).isFalse();
+    assertThat(entry.hasAppendedEarlier(Integer.MAX_VALUE - 4, Integer.MAX_VALUE - 3)).isFalse();
+    assertThat(entry.hasAppendedEarlier(Integer.MAX_VALUE - 9, Integer.MAX_VALUE - 8)).isFalse();
+  }
+
+  @Test
   void shouldForgetWhoWasSilentLongestWhenThereAreTooMany() {
     // given
     append(1, 0, 0, 1);

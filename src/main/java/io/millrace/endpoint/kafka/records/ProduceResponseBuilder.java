@@ -208,9 +208,12 @@ final class ProduceResponseBuilder {
 
   /** Notes an acknowledgement, and replaces the sequence errors that would harm Kafka's clients. */
   private BatchResult settle(BatchResult result, UnacknowledgedBatches.@Nullable Batch sequenced) {
-    if (result.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
+    boolean isOldDuplicate =
+        sequenced != null && result.error() == ErrorCode.NONE && result.baseOffset() == NO_OFFSET;
+    if (result.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER
+        || (isOldDuplicate && call.version() <= KAFKAJS_VERSION)) {
       // Clients take that for success, but the producer's first batch here may have been a later
-      // one.
+      // one, and KafkaJS gives used sequences to other records.
       return BatchResult.failed(
               ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
               "the batch's sequence is below those of the producer's last batches")
