@@ -380,7 +380,8 @@ public final class Refusals {
         "Client %s failed to authenticate.".formatted(client),
         sentence(reason) + found,
         "Correct the user name and password, or the token, in the client's settings. 'millrace"
-            + " user set-password' changes a user's password.",
+            + " user set-password' changes a user's password for both SCRAM mechanisms. A password"
+            + " from kafka-configs.sh is valid for only one of them.",
         "millrace user list");
   }
 

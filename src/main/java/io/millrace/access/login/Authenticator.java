@@ -4,22 +4,14 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.ScramMechanism;
-import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.access.User;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import javax.security.auth.callback.Callback;
-import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.callback.NameCallback;
-import javax.security.auth.callback.UnsupportedCallbackException;
 import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
-import org.apache.kafka.common.security.scram.ScramCredential;
-import org.apache.kafka.common.security.scram.ScramCredentialCallback;
-import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 
 /**
  * The authentication of clients by the SASL mechanisms of Kafka: SCRAM and, where nobody can listen
@@ -74,26 +66,14 @@ public final class Authenticator {
     ClaimedUser claimed = new ClaimedUser(access);
     if (mechanism.equals(PlainSaslServer.PLAIN_MECHANISM)) {
       return new PasswordExchange(
-          new PlainSaslServer(callbacks -> checkPassword(callbacks, claimed)), claimed, true);
+          new PlainSaslServer(callbacks -> checkPassword(callbacks, claimed)), claimed);
     }
     ScramMechanism scram =
         Arrays.stream(ScramMechanism.values())
             .filter(each -> each.mechanismName().equals(mechanism))
             .findFirst()
             .orElseThrow();
-    CallbackHandler users = callbacks -> findVerifier(scram, callbacks, claimed);
-    try {
-      return new PasswordExchange(
-          new ScramSaslServer(
-              org.apache.kafka.common.security.scram.internals.ScramMechanism.forMechanismName(
-                  mechanism),
-              Map.of(),
-              users),
-          claimed,
-          false);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has " + mechanism, e);
-    }
+    return new ScramExchange(scram, verifiers, claimed);
   }
 
   /** Whether anybody can log in. */
@@ -144,24 +124,6 @@ public final class Authenticator {
   /** Who a token or ticket is for; may take a millisecond of CPU. */
   public LoginReply check(String token) {
     return Tickets.isTicket(token) ? tickets.check(token) : tokens.check(token);
-  }
-
-  private void findVerifier(ScramMechanism mechanism, Callback[] callbacks, ClaimedUser claimed)
-      throws UnsupportedCallbackException {
-    // Log-in by delegation token has a callback class of its own, which is not supported.
-    if (callbacks[1].getClass() != ScramCredentialCallback.class) {
-      throw new UnsupportedCallbackException(callbacks[1]);
-    }
-    String name = ((NameCallback) callbacks[0]).getDefaultName();
-    claimed.name(name);
-    ScramVerifier verifier = verifiers.find(name, mechanism);
-    ((ScramCredentialCallback) callbacks[1])
-        .scramCredential(
-            new ScramCredential(
-                verifier.salt().array(),
-                verifier.storedKey().array(),
-                verifier.serverKey().array(),
-                verifier.iterations()));
   }
 
   private void checkPassword(Callback[] callbacks, ClaimedUser claimed) {

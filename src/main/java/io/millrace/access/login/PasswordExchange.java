@@ -6,7 +6,7 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.errors.AuthenticationException;
 
-/** A log-in with a user name and password, by SCRAM or PLAIN. */
+/** A log-in with a user name and password, by PLAIN. */
 public final class PasswordExchange implements LoginExchange {
   /** For wrong passwords and unknown users. */
   public static final LoginReply WRONG =
@@ -20,12 +20,10 @@ public final class PasswordExchange implements LoginExchange {
 
   private final SaslServer server;
   private final ClaimedUser claimed;
-  private final boolean hashesPasswords;
 
-  PasswordExchange(SaslServer server, ClaimedUser claimed, boolean hashesPasswords) {
+  PasswordExchange(SaslServer server, ClaimedUser claimed) {
     this.server = server;
     this.claimed = claimed;
-    this.hashesPasswords = hashesPasswords;
   }
 
   @Override
@@ -40,18 +38,13 @@ public final class PasswordExchange implements LoginExchange {
 
   @Override
   public boolean isExpensive() {
-    return hashesPasswords;
+    return true;
   }
 
   @Override
   public LoginReply evaluate(byte[] message) {
     if (message.length > MAX_MESSAGE_BYTES) {
-      return new LoginReply.Refused(
-          ErrorCode.AUTHENTICATION_FAILED,
-          "an authentication message of "
-              + message.length
-              + " bytes; the longest possible has "
-              + MAX_MESSAGE_BYTES);
+      return tooLong(message);
     }
     try {
       OpaqueBytes data = OpaqueBytes.of(server.evaluateResponse(message));
@@ -59,9 +52,17 @@ public final class PasswordExchange implements LoginExchange {
           ? new LoginReply.LoggedIn(claimed.identity(), data)
           : new LoginReply.Challenge(data);
     } catch (SaslException | AuthenticationException | IllegalArgumentException e) {
-      // Its message may tell whether the user exists. The last one is for a proof of another
-      // length.
+      // Its message may tell whether the user exists.
       return WRONG;
     }
+  }
+
+  static LoginReply tooLong(byte[] message) {
+    return new LoginReply.Refused(
+        ErrorCode.AUTHENTICATION_FAILED,
+        "an authentication message of "
+            + message.length
+            + " bytes; the longest possible has "
+            + MAX_MESSAGE_BYTES);
   }
 }

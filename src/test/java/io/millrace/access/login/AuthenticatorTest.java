@@ -18,11 +18,15 @@ import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.PasswordCallback;
 import javax.security.sasl.SaslClient;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.scram.internals.ScramMessages.ClientFinalMessage;
+import org.apache.kafka.common.security.scram.internals.ScramMessages.ClientFirstMessage;
 import org.apache.kafka.common.security.scram.internals.ScramMessages.ServerFirstMessage;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Log-ins by the client side of kafka-clients. */
@@ -124,6 +128,68 @@ class AuthenticatorTest {
     LoginReply reply =
         authenticator.begin("SCRAM-SHA-256").evaluate(bytes("n,,n=" + user + ",r=nonce"));
     return new ServerFirstMessage(((Challenge) reply).data().array());
+  }
+
+  /** In a nonce, C is the client's part and S the server's. */
+  @ParameterizedTest
+  @CsvSource({
+    "CS, secret, ''",
+    "CCS, secret, ''",
+    "CCS, guess, wrong user name or password",
+    "CCCS, secret, nonce",
+    "xCS, secret, nonce",
+    "CSS, secret, nonce",
+    "CC, secret, nonce",
+    "S, secret, nonce"
+  })
+  void shouldAcceptTheRepeatedNonceOfOldLibrdkafkaAndNoOther(
+      String form, String password, String refusal) throws Exception {
+    // given
+    users.set("ship", "secret");
+    ClientFirstMessage first = new ClientFirstMessage("ship", "mine", Map.of());
+    LoginExchange exchange = authenticator.begin("SCRAM-SHA-512");
+    ServerFirstMessage challenge =
+        new ServerFirstMessage(((Challenge) exchange.evaluate(first.toBytes())).data().array());
+    ClientFinalMessage answer =
+        new ClientFinalMessage(
+            bytes("n,,"),
+            form.replace("C", "mine").replace("S", challenge.nonce().substring("mine".length())));
+    ScramFormatter hashes = new ScramFormatter(ScramMechanism.SCRAM_SHA_512);
+    byte[] salted = hashes.saltedPassword(password, challenge.salt(), challenge.iterations());
+    answer.proof(hashes.clientProof(salted, first, challenge, answer));
+    LoginExchange replay = authenticator.begin("SCRAM-SHA-512");
+    replay.evaluate(first.toBytes());
+
+    // when
+    LoginReply reply = exchange.evaluate(answer.toBytes());
+
+    // then
+    if (refusal.isEmpty()) {
+      assertThat(reply).isInstanceOf(LoggedIn.class);
+    } else {
+      assertThat(((Refused) reply).reason()).contains(refusal);
+    }
+    assertThat(replay.evaluate(answer.toBytes())).isInstanceOf(Refused.class);
+    assertThat(exchange.evaluate(answer.toBytes())).isInstanceOf(Refused.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "n,a=admin,n=ship,r=nonce | authorization id",
+        "n,,n=ship,r=nonce,tokenauth=true | delegation tokens",
+        "ship | malformed"
+      })
+  void shouldNotBlameThePasswordForAnotherFault(String message, String cause) {
+    // given
+    users.set("ship", "secret");
+
+    // when
+    LoginReply reply = authenticator.begin("SCRAM-SHA-256").evaluate(bytes(message));
+
+    // then
+    assertThat(((Refused) reply).reason()).contains(cause).doesNotContain("password");
   }
 
   /** By this, whoever knows the old password only is noticed after the log-in. */
