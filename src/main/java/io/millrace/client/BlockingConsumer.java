@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,6 +57,7 @@ public final class BlockingConsumer implements AutoCloseable {
   private final Map<TopicPartition, Long> positions = new HashMap<>();
   private RebalanceListener listener = new RebalanceListener() {};
   private final PolledProgress progress = new PolledProgress();
+  private final AsyncCommits asyncCommits = new AsyncCommits();
   private @Nullable GroupPositions member; // When it got the last of its partitions.
   private final Map<TopicPartition, Long> forTransactions = new HashMap<>();
   private final Set<TopicPartition> paused = new HashSet<>();
@@ -132,6 +134,7 @@ public final class BlockingConsumer implements AutoCloseable {
    */
   public void subscribe(Subscription subscription) throws InterruptedException {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
+    awaitAsyncCommits();
     BlockingCalls.await(consumer.unsubscribe());
     positions.clear();
     forTransactions.clear();
@@ -399,11 +402,16 @@ public final class BlockingConsumer implements AutoCloseable {
    */
   public Map<TopicPartition, CommittedOffset> commit() throws InterruptedException {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
+    asyncCommits.onOtherCommit();
+    return BlockingCalls.await(send(confirmPolled()));
+  }
+
+  private AsyncCommits.Request confirmPolled() {
     progress.reached(positions);
     unconfirmed = null;
     Map<TopicPartition, CommittedOffset> polled = new HashMap<>();
     positions.forEach((partition, offset) -> polled.put(partition, CommittedOffset.at(offset)));
-    return commit(polled, false);
+    return new AsyncCommits.Request(polled, generation, false);
   }
 
   /**
@@ -415,23 +423,50 @@ public final class BlockingConsumer implements AutoCloseable {
   public Map<TopicPartition, CommittedOffset> commit(Map<TopicPartition, CommittedOffset> offsets)
       throws InterruptedException {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
-    return commit(Map.copyOf(offsets), true);
+    asyncCommits.onOtherCommit();
+    return BlockingCalls.await(
+        send(new AsyncCommits.Request(Map.copyOf(offsets), generation, true)));
   }
 
-  private Map<TopicPartition, CommittedOffset> commit(
-      Map<TopicPartition, CommittedOffset> offsets, boolean isExplicit)
-      throws InterruptedException {
-    int ofOffsets = generation;
-    return BlockingCalls.await(
-        consumer.inGroup(
-            group -> {
-              WaitingCommits commits = group.commits();
-              Future<Map<TopicPartition, CommittedOffset>> done =
-                  commits.isCurrent(ofOffsets) && !isExplicit
-                      ? group.commit()
-                      : commits.commit(offsets, ofOffsets, isExplicit);
-              return done.andThen(answered -> isBehindCommit = commits.isDeliveryBehind());
-            }));
+  /**
+   * As {@link #commit()}, without waiting. Records that are polled afterwards are not part of it.
+   * Commits take effect in the order of their calls, blocking or not, also when one is retried.
+   * {@link #close} and {@link #subscribe} wait for them, up to {@code request.timeout.ms}.
+   *
+   * @return completes on the consumer's event loop, so its callbacks must not block; a failure is
+   *     also logged
+   */
+  public CompletableFuture<Map<TopicPartition, CommittedOffset>> commitAsync() {
+    return sendAsync(confirmPolled());
+  }
+
+  /** As {@link #commit(Map)}, without waiting; see {@link #commitAsync()}. */
+  public CompletableFuture<Map<TopicPartition, CommittedOffset>> commitAsync(
+      Map<TopicPartition, CommittedOffset> offsets) {
+    return sendAsync(new AsyncCommits.Request(Map.copyOf(offsets), generation, true));
+  }
+
+  private CompletableFuture<Map<TopicPartition, CommittedOffset>> sendAsync(
+      AsyncCommits.Request request) {
+    return asyncCommits.start(request, () -> send(request));
+  }
+
+  private void awaitAsyncCommits() {
+    asyncCommits.await(consumer.settings().get(ClientSettings.REQUEST_TIMEOUT_MS));
+  }
+
+  private Future<Map<TopicPartition, CommittedOffset>> send(AsyncCommits.Request request) {
+    // The application may poll again before the loop gets to this commit.
+    PolledProgress processed = progress.snapshot();
+    return consumer.inGroup(
+        group -> {
+          WaitingCommits commits = group.commits();
+          Future<Map<TopicPartition, CommittedOffset>> done =
+              commits.isCurrent(request.generation()) && !request.isExplicit()
+                  ? group.commit(processed)
+                  : commits.commit(request.offsets(), request.generation(), request.isExplicit());
+          return done.andThen(answered -> isBehindCommit = commits.isDeliveryBehind());
+        });
   }
 
   /**
@@ -513,6 +548,7 @@ public final class BlockingConsumer implements AutoCloseable {
   public void close() {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
     progress.reached(positions);
+    awaitAsyncCommits();
     BlockingCalls.awaitAndClose(consumer.close(), owned);
     Collection<ConsumerGap> unread = unconfirmed == null ? List.of() : unconfirmed.unread();
     unconfirmed = null;

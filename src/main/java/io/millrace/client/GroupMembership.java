@@ -233,7 +233,12 @@ final class GroupMembership {
 
   /** Commits everything that is delivered and processed. */
   Future<Map<TopicPartition, CommittedOffset>> commit() {
-    return commits.commit(offsets.positions(assigned), commits.generation(), false);
+    return commit(offsets.processed());
+  }
+
+  /** Commits the assigned partitions as far as this source calls them processed. */
+  Future<Map<TopicPartition, CommittedOffset>> commit(OffsetCommitter.Processed processed) {
+    return commits.commit(offsets.positions(assigned, processed), commits.generation(), false);
   }
 
   /** Commits what has changed, if {@code enable.auto.commit} is on; the membership ends next. */

@@ -114,11 +114,16 @@ final class OffsetCommitter {
 
   /** The positions after what is delivered and processed. */
   Map<TopicPartition, CommittedOffset> positions(Set<TopicPartition> of) {
+    return positions(of, processed);
+  }
+
+  /** The same by another source of what is processed. */
+  Map<TopicPartition, CommittedOffset> positions(Set<TopicPartition> of, Processed progress) {
     Map<TopicPartition, CommittedOffset> positions = new LinkedHashMap<>();
     for (TopicPartition partition : of) {
       ConsumerPositions.Place place = stream.delivery().delivered().place(partition);
       if (place != null) {
-        long offset = processed.position(partition, place);
+        long offset = progress.position(partition, place);
         int leaderEpoch = offset == place.nextOffset() ? place.leaderEpoch() : -1;
         if (offset >= 0) {
           positions.put(partition, new CommittedOffset(offset, leaderEpoch, ""));

@@ -20,6 +20,13 @@ final class PolledProgress implements OffsetCommitter.Processed {
     processed.putAll(positions);
   }
 
+  /** A copy that later polls do not move. */
+  PolledProgress snapshot() {
+    PolledProgress copy = new PolledProgress();
+    copy.begin(processed);
+    return copy;
+  }
+
   void clear() {
     processed.clear();
   }

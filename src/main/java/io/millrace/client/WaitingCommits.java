@@ -174,11 +174,19 @@ final class WaitingCommits {
         stream.isOpen()
             && (!awaitsPartitions
                 || hasPassed(disconnectedNanos, ClientSettings.REQUEST_TIMEOUT_MS));
-    for (Entry entry : List.copyOf(entries)) {
+    List<Entry> waiting = List.copyOf(entries);
+    int lastSent = waiting.size() - 1;
+    while (lastSent >= 0 && !waiting.get(lastSent).isSent) {
+      lastSent--;
+    }
+    for (int at = 0; at < waiting.size(); at++) {
+      Entry entry = waiting.get(at);
       if (entry.isSent || entry.done.future().isComplete()) {
         continue;
       }
-      if (isReady) {
+      if (isReady && at < lastSent) {
+        scheduleRetry(); // Sent now, it would arrive after a later commit, and undo that.
+      } else if (isReady) {
         send(entry);
       } else {
         retryOrFail(entry, stream.connection().channel().lastFailure(), true);
@@ -256,7 +264,13 @@ final class WaitingCommits {
         || hasPassed(entry.begunNanos, ConsumerSettings.MAX_POLL_INTERVAL_MS)) {
       entries.remove(entry);
       entry.done.tryFail(failure);
-    } else if (!isRetryScheduled) {
+    } else {
+      scheduleRetry();
+    }
+  }
+
+  private void scheduleRetry() {
+    if (!isRetryScheduled) {
       isRetryScheduled = true;
       loop.schedule(
           RETRY_MS,

@@ -51,13 +51,14 @@ class GroupConsumerTest {
   private final ScriptedBroker broker = new ScriptedBroker(loop, this::answer);
   private final List<String> events = new ArrayList<>();
   private ErrorCode refusal = ErrorCode.NONE;
+  private boolean answersCommits = true;
   private Promise<Void> working = Promise.promise();
 
   private List<? extends SpecificRecord> answer(SpecificRecord message) {
     if (message instanceof Subscribe subscribe) {
       return List.of(new Subscribed(subscribe.getStreamId(), List.of()));
     }
-    if (message instanceof Commit commit) {
+    if (message instanceof Commit commit && answersCommits) {
       return List.of(
           new Committed(
               commit.getRequestId(),
@@ -188,6 +189,34 @@ class GroupConsumerTest {
     // then
     assertThat(events).containsExactly("assigned {flights-0=20}", "a", "b");
     assertThat(commits()).containsExactly(List.of(position(0, 21)), List.of(position(0, 22)));
+  }
+
+  @Test
+  void shouldNotUndoALaterCommitByRetryingAnEarlierOne() {
+    // given
+    Consumer consumer = member("enable.auto.commit", "false");
+    assign(1, 1, 0, 20);
+    answersCommits = false;
+    Future<?> earlier = consumer.commit(Map.of(FIRST, CommittedOffset.at(21)));
+    consumer.commit(Map.of(FIRST, CommittedOffset.at(22)));
+    loop.runFor(1);
+    refusal = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+    answersCommits = true;
+    answer(broker.received(Commit.class).get(0)).forEach(broker::tell);
+    answersCommits = false;
+    loop.runFor(1_000);
+    Commit slow = broker.received(Commit.class).get(1);
+
+    // when
+    refusal = ErrorCode.NONE;
+    answersCommits = true;
+    answer(slow).forEach(broker::tell);
+    loop.runFor(1_000);
+
+    // then
+    assertThat(commits().stream().map(offsets -> offsets.get(0).getOffset()))
+        .containsExactly(21L, 22L, 22L);
+    assertThat(earlier.succeeded()).isTrue();
   }
 
   @Test

@@ -205,6 +205,37 @@ class JavaServiceIT {
   }
 
   @Test
+  void shouldCommitAsynchronouslyInOrderAndOnlyWhatWasPolledBefore() throws Exception {
+    // given
+    create("async", 1);
+    send("async", 0, 100, "v");
+    TopicPartition partition = TopicPartition.of("async", 0);
+    List<CompletableFuture<Map<TopicPartition, CommittedOffset>>> commits = new ArrayList<>();
+    try (BlockingConsumer consumer = subscribed("async")) {
+      // when
+      while (commits.size() < 20) {
+        poll(consumer, 1);
+        commits.add(consumer.commitAsync());
+        poll(consumer, 1);
+        poll(consumer, 1);
+      }
+      consumer.commit(Map.of(partition, CommittedOffset.at(7)));
+
+      // then
+      assertThat(commits.stream().map(commit -> commit.join().get(partition).offset()).toList())
+          .isEqualTo(LongStream.range(0, 20).map(turn -> 3 * turn + 1).boxed().toList());
+      assertThat(committed("async")).isEqualTo(7);
+
+      // when
+      commits.add(consumer.commitAsync(Map.of(partition, CommittedOffset.at(42))));
+    }
+
+    // then
+    assertThat(commits.get(20)).isCompleted();
+    assertThat(committed("async")).isEqualTo(42);
+  }
+
+  @Test
   void shouldReportWhatAGroupSkips() throws Exception {
     // given
     create("skip", 1);
