@@ -68,7 +68,9 @@ public record ConsumerRecord(
     try {
       return bytes == null ? null : serde.deserialize(topic, headers, bytes);
     } catch (IOException | RuntimeException e) {
-      throw ClientExceptions.ofSerde("the " + part + " of " + location() + " cannot be decoded", e);
+      throw RecordOrigin.of(
+          location(),
+          ClientExceptions.ofSerde("the " + part + " of " + location() + " cannot be decoded", e));
     }
   }
 

@@ -54,6 +54,8 @@ public final class GroupWorker implements AutoCloseable {
      * Returns true to continue without the record, for instance after it was copied to a
      * dead-letter topic. If this throws, the record is retried.
      *
+     * @param failure what the handler has thrown. If a record other than this one is invalid, such
+     *     as an output that cannot be encoded, it is INVALID_REQUEST in place of INVALID_RECORD.
      * @param attempts the failed calls for this record since its partition was assigned; 1 or more
      */
     boolean shouldSkip(ConsumerRecord record, Throwable failure, int attempts) throws Exception;

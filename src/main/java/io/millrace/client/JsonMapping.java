@@ -1,8 +1,10 @@
 package io.millrace.client;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -10,32 +12,101 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The mapping between objects and JSON behind {@link Serde#json}. */
+/** The mapping between objects and JSON behind {@link Serde#json} and its typed variant. */
 final class JsonMapping {
-  private static final JsonMapper MAPPER =
-      JsonMapper.builder()
-          // A producer may add a field before its consumers know it.
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .annotationIntrospector(new OwnAnnotations())
-          .addModule(times())
-          .build();
+  private static final Logger LOG = LoggerFactory.getLogger(Serde.class);
+  private static final JsonMapping PLAIN = new JsonMapping(new OwnAnnotations(), JsonMapping::warn);
+  private static final JsonMapping TYPED =
+      new JsonMapping(
+          AnnotationIntrospector.pair(new OwnAnnotations(), new SealedTypes()),
+          JsonMapping::refuse);
 
-  private JsonMapping() {}
+  private final JsonMapper mapper;
+
+  /** The classes that were searched for lost types; serdes are often created for each record. */
+  private final ClassValue<Boolean> checked;
+
+  private JsonMapping(AnnotationIntrospector rules, Consumer<Class<?>> whenTypeIsLost) {
+    LostTypes lostTypes = new LostTypes(whenTypeIsLost);
+    JsonMapper built =
+        JsonMapper.builder()
+            // A producer may add a field before its consumers know it.
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .annotationIntrospector(rules)
+            .addModule(times())
+            .addModule(new OptionalModule())
+            .addModule(new SimpleModule("lost types").setSerializerModifier(lostTypes))
+            .build();
+    this.mapper = built;
+    this.checked =
+        new ClassValue<>() {
+          @Override
+          protected Boolean computeValue(Class<?> type) {
+            lostTypes.check(built.getSerializationConfig(), built.constructType(type));
+            return true;
+          }
+        };
+  }
 
   static <T> Serde<T> of(Class<T> type) {
-    return Serde.of(MAPPER::writeValueAsBytes, bytes -> MAPPER.readValue(bytes, type));
+    return PLAIN.serde(type);
+  }
+
+  static <T> Serde<T> withType(Class<T> type) {
+    return TYPED.serde(type);
+  }
+
+  private <T> Serde<T> serde(Class<T> type) {
+    return Serde.of(value -> write(type, value), bytes -> mapper.readValue(bytes, type));
+  }
+
+  private byte[] write(Class<?> type, Object value) throws IOException {
+    boolean unused = checked.get(type);
+    try {
+      return mapper.writeValueAsBytes(value);
+    } catch (JsonMappingException e) {
+      if (e.getCause() instanceof StreamException refusal) {
+        throw refusal;
+      }
+      throw e;
+    }
+  }
+
+  private static void warn(Class<?> declared) {
+    LOG.warn(
+        "Serde.json writes {} without the class of its value, so it cannot read the record again. Use {}.",
+        declared.getName(),
+        declared.isSealed() ? "Serde.jsonWithType" : "Serde.of with your own mapper");
+  }
+
+  private static void refuse(Class<?> declared) {
+    throw new StreamException(
+        ErrorCode.INVALID_CONFIG,
+        "%s could not be read again; seal it, or give your own mapper to Serde.of"
+            .formatted(declared.getName()));
   }
 
   private static SimpleModule times() {
@@ -47,6 +118,13 @@ final class JsonMapping {
     addAsText(module, OffsetDateTime.class, OffsetDateTime::parse);
     addAsText(module, ZonedDateTime.class, ZonedDateTime::parse);
     addAsText(module, Duration.class, Duration::parse);
+    addAsText(module, OffsetTime.class, OffsetTime::parse);
+    addAsText(module, Period.class, Period::parse);
+    addAsText(module, Year.class, Year::parse);
+    addAsText(module, YearMonth.class, YearMonth::parse);
+    addAsText(module, MonthDay.class, MonthDay::parse);
+    addAsText(module, ZoneId.class, ZoneId::of);
+    addAsText(module, ZoneOffset.class, ZoneOffset::of);
     return module;
   }
 

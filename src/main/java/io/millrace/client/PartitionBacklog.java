@@ -148,7 +148,7 @@ final class PartitionBacklog {
       return false;
     }
     try {
-      if (policy.shouldSkip(first, failure, failures)) {
+      if (policy.shouldSkip(first, RecordOrigin.forSkipPolicy(failure, first), failures)) {
         LOG.warn("{} is skipped, as the application has decided", first.location());
         metrics.skipped.incrementAndGet();
         return true;

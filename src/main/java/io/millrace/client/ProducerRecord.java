@@ -35,7 +35,8 @@ public record ProducerRecord(
     headers = headers.isEmpty() ? List.of() : List.copyOf(headers);
     for (int at = 0; at < headers.size(); at++) {
       if (headers.get(at).key() == null) {
-        throw new StreamException(ErrorCode.INVALID_RECORD, "header " + at + " has no name");
+        throw RecordOrigin.ofOutput(
+            new StreamException(ErrorCode.INVALID_RECORD, "header " + at + " has no name"));
       }
     }
   }
@@ -78,7 +79,8 @@ public record ProducerRecord(
           key == null ? null : keys.serialize(topic, key),
           value == null ? null : values.serialize(topic, value));
     } catch (IOException | RuntimeException e) {
-      throw ClientExceptions.ofSerde("a record for " + topic + " cannot be encoded", e);
+      throw RecordOrigin.ofOutput(
+          ClientExceptions.ofSerde("a record for " + topic + " cannot be encoded", e));
     }
   }
 
@@ -92,7 +94,7 @@ public record ProducerRecord(
 
   /** The same record with one more header, whose value is UTF-8. */
   public ProducerRecord withHeader(String name, String text) {
-    return withHeader(name, RecordText.bytes("a header's value", text));
+    return withHeader(name, bytes("a header's value", text));
   }
 
   /** The same record with one more header. */
@@ -112,6 +114,14 @@ public record ProducerRecord(
   }
 
   private static byte @Nullable [] utf8(String what, @Nullable String text) {
-    return text == null ? null : RecordText.bytes(what, text);
+    return text == null ? null : bytes(what, text);
+  }
+
+  private static byte[] bytes(String what, String text) {
+    try {
+      return RecordText.bytes(what, text);
+    } catch (StreamException e) {
+      throw RecordOrigin.ofOutput(e);
+    }
   }
 }

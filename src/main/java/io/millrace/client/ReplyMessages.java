@@ -42,6 +42,8 @@ final class ReplyMessages {
   static StreamException exception(Error error) {
     ErrorCode code = ErrorCode.of(error.getCode());
     String message = error.getMessage();
-    return new StreamException(code, message.isEmpty() ? code.sentence() : message);
+    // A broker finds only those records invalid that it is asked to write.
+    return RecordOrigin.ofOutput(
+        new StreamException(code, message.isEmpty() ? code.sentence() : message));
   }
 }

@@ -42,7 +42,12 @@ final class SchemaSerde<T> implements Serde<T> {
   /**
    * @param id 0 if it was fetched by its id
    */
-  private record Version(int id, ParsedSchema schema) {}
+  private record Version(int id, ParsedSchema schema) {
+    byte[] encode(byte[] json) throws IOException {
+      JsonValue form = new JsonValue(ByteBuffer.wrap(json));
+      return SchemaPrefix.write(id, schema.fromJsonTruncatingTimes(form, MAX_VALUE_BYTES));
+    }
+  }
 
   /** A writer's schema, and its resolution for the subject's latest version. */
   private record Reading(ParsedSchema written, Optional<Resolution> resolution) {}
@@ -57,9 +62,27 @@ final class SchemaSerde<T> implements Serde<T> {
   public byte[] serialize(String topic, T value) throws IOException {
     String path = latestPath(topic);
     Version latest = cached(byPath, path, () -> fetch(path));
-    JsonValue form = new JsonValue(ByteBuffer.wrap(json.serialize(topic, value)));
-    return SchemaPrefix.write(
-        latest.id(), latest.schema().fromJsonTruncatingTimes(form, MAX_VALUE_BYTES));
+    byte[] form = json.serialize(topic, value);
+    try {
+      return latest.encode(form);
+    } catch (IOException refusal) {
+      return newerThan(latest, path, refusal).encode(form);
+    }
+  }
+
+  /** Fetches the latest version again, since the class may be newer than the cached one. */
+  private Version newerThan(Version cached, String path, IOException refusal) throws IOException {
+    Version latest = cached;
+    try {
+      latest = fetch(path);
+    } catch (StreamException e) {
+      refusal.addSuppressed(e);
+    }
+    if (latest.id() == cached.id()) {
+      throw refusal;
+    }
+    byPath.put(path, latest);
+    return latest;
   }
 
   @Override

@@ -29,10 +29,20 @@ public interface Serde<T> {
 
   /**
    * JSON, for records, beans, maps and lists. Unknown fields are ignored, and times are ISO 8601.
-   * For other rules, give the methods of your own mapper to {@link #of}.
+   * For other rules, give the methods of your own mapper to {@link #of}. The class of a value is
+   * not stored, so a sealed or abstract type cannot be read again, and writing one logs a warning.
    */
   static <T> Serde<T> json(Class<T> type) {
     return JsonMapping.of(type);
+  }
+
+  /**
+   * As {@link #json}, for sealed types and classes with such fields. Each value of a sealed type
+   * has the simple name of its class in the field {@code @type}. Writing an abstract type that is
+   * not sealed fails with INVALID_CONFIG.
+   */
+  static <T> Serde<T> jsonWithType(Class<T> type) {
+    return JsonMapping.withType(type);
   }
 
   /** A serde made of two functions. */

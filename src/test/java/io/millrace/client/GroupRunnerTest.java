@@ -1,8 +1,10 @@
 package io.millrace.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.protocol.stream.message.Assigned;
 import io.millrace.protocol.stream.message.Commit;
@@ -24,6 +26,7 @@ import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -31,10 +34,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletionException;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The logic of a group worker, against a broker that says what the test wants. */
 class GroupRunnerTest {
@@ -170,6 +175,63 @@ class GroupRunnerTest {
     assertThat(handled).containsExactly("a", "x", "b", "c");
     assertThat(committed).containsEntry(0, 13L);
     assertThat(broker.received(Resume.class)).hasSameSizeAs(broker.received(Pause.class));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"encoding", "wrapped", "text", "broker", "lookup"})
+  void shouldNotOfferAnotherInvalidRecordAsUndecodableInput(String failure) {
+    // given
+    start(1, (record, thrown, attempts) -> hasInvalidRecord(thrown));
+    during.put("a", () -> decode(10));
+    during.put("b", () -> failWith(failure));
+
+    // when
+    send(0, 10, "a", "b", "c");
+    workFor(3_000);
+    during.clear();
+    workFor(10_000);
+
+    // then
+    assertThat(handled).containsExactly("b", "c");
+    assertThatThrownBy(() -> failWith(failure)).matches(GroupRunnerTest::hasInvalidRecord);
+  }
+
+  private static boolean hasInvalidRecord(Throwable failure) {
+    return failure != null
+        && ((failure instanceof StreamException e && e.code() == ErrorCode.INVALID_RECORD)
+            || hasInvalidRecord(failure.getCause()));
+  }
+
+  private static void decode(long offset) {
+    new ConsumerRecord("t", 0, offset, 0, null, ByteBuffer.allocate(1), List.of())
+        .value(Serde.json(Integer.class));
+  }
+
+  private static void failWith(String failure) {
+    Serde<String> outdated =
+        Serde.of(
+            text -> {
+              throw new IOException("the schema has no such field");
+            },
+            bytes -> "");
+    switch (failure) {
+      case "encoding" -> ProducerRecord.of("out", "k", "v", outdated);
+      case "text" -> ProducerRecord.ofText("out", "k", "\ud800");
+      case "lookup" -> decode(3);
+      case "broker" -> {
+        var error = new io.millrace.protocol.stream.message.Error();
+        error.put("code", ErrorCode.INVALID_RECORD.id());
+        error.put("message", "record 0 has no key");
+        throw ReplyMessages.exception(error);
+      }
+      default -> {
+        try {
+          failWith("encoding");
+        } catch (StreamException e) {
+          throw new CompletionException(e);
+        }
+      }
+    }
   }
 
   @Test

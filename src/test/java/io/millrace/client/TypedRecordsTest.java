@@ -4,11 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.testing.LogLines;
 import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalTime;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +25,32 @@ class TypedRecordsTest {
   record Order(long id, Instant placed) {}
 
   record Visit(Instant at, LocalTime opens) {}
+
+  sealed interface Event {}
+
+  record Placed(String id, String type) implements Event {}
+
+  sealed interface Ended extends Event {}
+
+  record Cancelled(String id) implements Ended {}
+
+  record Closed() implements Ended {}
+
+  enum Signal implements Event {
+    PING
+  }
+
+  non-sealed interface Extension extends Event {}
+
+  record Custom() implements Extension {}
+
+  record Story(String title, List<Event> events, Optional<Ended> end) {}
+
+  record Job(Comparable<String> order, Step step) {}
+
+  interface Step {}
+
+  record Note(Optional<String> text, OptionalLong likes, YearMonth month, ZoneId zone) {}
 
   private static ConsumerRecord received(ProducerRecord sent) {
     return new ConsumerRecord("orders", 2, 41, 0, sent.key(), sent.value(), sent.headers());
@@ -114,5 +147,106 @@ class TypedRecordsTest {
                     .value(Serde.json(Order.class)))
         .hasMessageContaining("the value of orders-2@41")
         .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_RECORD);
+  }
+
+  @Test
+  void shouldKeepTheBytesOfASealedTypeAndWarnOnce() {
+    try (LogLines log = new LogLines(Serde.class)) {
+      // when
+      ProducerRecord.of("t", "k", new Order(1, Instant.EPOCH), Serde.json(Order.class));
+      ProducerRecord.of("t", "k", new Closed(), Serde.json(Event.class));
+      ProducerRecord sent =
+          ProducerRecord.of("t", "k", new Cancelled("1"), Serde.json(Event.class));
+      ProducerRecord.of(
+          "t", "k", new Story("", List.of(), Optional.empty()), Serde.json(Story.class));
+
+      // then
+      assertThat(received(sent).valueText()).isEqualTo("{\"id\":\"1\"}");
+      assertThat(log.all()).hasSize(3).allMatch(line -> line.contains("Serde.jsonWithType"));
+    }
+  }
+
+  @Test
+  void shouldStoreTheTypeOfSealedValuesAtAnyDepth() {
+    // given
+    Serde<Event> events = Serde.jsonWithType(Event.class);
+    Serde<Story> stories = Serde.jsonWithType(Story.class);
+    Story story =
+        new Story(
+            "tea",
+            List.of(new Placed("1", "express"), Signal.PING, new Closed()),
+            Optional.of(new Cancelled("1")));
+
+    // when
+    ConsumerRecord event = received(ProducerRecord.of("t", "k", new Cancelled("1"), events));
+
+    // then
+    assertThat(event.valueText()).isEqualTo("{\"@type\":\"Cancelled\",\"id\":\"1\"}");
+    assertThat(event.value(events)).isEqualTo(new Cancelled("1"));
+    assertThat(received(ProducerRecord.of("t", "k", story, stories)).value(stories))
+        .isEqualTo(story);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"{\"id\":\"1\"}", "{\"@type\":\"java.io.File\"}", "{\"@type\":\"Order\"}"})
+  void shouldReadOnlyPermittedTypes(String value) {
+    ConsumerRecord record = received(ProducerRecord.ofText("t", "k", value));
+
+    assertThatThrownBy(() -> record.value(Serde.jsonWithType(Event.class)))
+        .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_RECORD);
+  }
+
+  @Test
+  void shouldRefuseToWriteATypeThatCouldNotBeRead() {
+    assertThatThrownBy(
+            () -> ProducerRecord.of("t", "k", new Custom(), Serde.jsonWithType(Event.class)))
+        .hasMessageContaining("Custom could not be read again")
+        .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_CONFIG);
+    assertThatThrownBy(
+            () -> ProducerRecord.of("t", "k", new Job("a", null), Serde.jsonWithType(Job.class)))
+        .hasMessageContaining("Step could not be read again")
+        .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_CONFIG);
+  }
+
+  @Test
+  void shouldMapOptionalFieldsToTheirValueOrNull() {
+    // given
+    Serde<Note> json = Serde.json(Note.class);
+    Note note =
+        new Note(Optional.of("hi"), OptionalLong.empty(), YearMonth.of(2026, 3), ZoneId.of("CET"));
+
+    // when
+    ConsumerRecord record = received(ProducerRecord.of("t", "k", note, json));
+
+    // then
+    assertThat(record.valueText())
+        .isEqualTo("{\"text\":\"hi\",\"likes\":null,\"month\":\"2026-03\",\"zone\":\"CET\"}");
+    assertThat(record.value(json)).isEqualTo(note);
+    assertThat(received(ProducerRecord.ofText("t", "k", "{\"likes\":3}")).value(json))
+        .isEqualTo(new Note(Optional.empty(), OptionalLong.of(3), null, null));
+  }
+
+  @Test
+  void shouldWriteWithASchemaThatWasRegisteredAfterTheFirstFailure() {
+    // given
+    String schema = "{'type':'record','name':'P','fields':[{'name':'id','type':'string'}%s]}";
+    List<String> versions = new ArrayList<>(List.of(schema.formatted("")));
+    Serde<Placed> avro =
+        new SchemaSerde<>(
+            path ->
+                JsonObject.of("id", versions.size(), "schema", versions.get(0).replace('\'', '"'))
+                    .encode(),
+            false,
+            Serde.json(Placed.class));
+    Placed placed = new Placed("1", "express");
+    assertThatThrownBy(() -> ProducerRecord.of("t", "k", placed, avro))
+        .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_RECORD);
+
+    // when
+    versions.add(0, schema.formatted(",{'name':'type','type':'string'}"));
+
+    // then
+    assertThat(received(ProducerRecord.of("t", "k", placed, avro)).value(avro)).isEqualTo(placed);
   }
 }
