@@ -83,7 +83,8 @@ async function should(name, body, options = {}) {
 }
 
 const t = [{ value: 'v' }];
-const everyCall = (client) => states(client.send('t', t), client.latest('t', 'k'), client.sendTransaction({ t }), client.sendTransaction({ t }));
+// A transaction waits for the sends before it.
+const everyCall = (client) => states(client.sendTransaction({ t }), client.latest('t', 'k'), client.send('t', t), client.sendTransaction({ t }));
 const first = (reader) => reader[Symbol.asyncIterator]().next();
 
 await should('end calls that get no reply', async ({ client, welcome }) => {
@@ -113,10 +114,10 @@ await should('end calls whose connection stays lost, and never send them later',
   await pass(1_000);
   cut();
   await pass(1_999);
-  assert.deepEqual(calls, ['UNKNOWN_OUTCOME', 'waiting', 'waiting', 'waiting']);
+  assert.deepEqual(calls, ['waiting', 'waiting', 'UNKNOWN_OUTCOME', 'waiting']);
   await pass(1);
   assert.deepEqual(calls, ['UNKNOWN_OUTCOME', 'CONNECTION_LOST', 'UNKNOWN_OUTCOME', 'CONNECTION_LOST']);
-  const inDoubt = sent.splice(0).at(-1);
+  const inDoubt = sent.splice(0).find(({ type }) => type === 'produceTransaction');
   welcome();
   states(client.sendTransaction({ t }));
   await turn();
@@ -126,8 +127,7 @@ await should('end calls whose connection stays lost, and never send them later',
 
 await should('leave the outcome of writes open when its only ticket expires', async ({ client, welcome, cut }) => {
   welcome();
-  // With a ticket, a transaction waits for the sends before it.
-  const calls = states(client.sendTransaction({ t }), client.latest('t', 'k'), client.send('t', t), client.sendTransaction({ t }));
+  const calls = everyCall(client);
   await turn();
   cut(4014);
   await turn();
@@ -156,6 +156,7 @@ for (const maxBlockMs of [0, Infinity]) {
     states(client.send('t', t));
     await pass(maxBlockMs ? 600_000 : 1_000);
     welcome();
+    await turn();
     assert.equal(sent.length, 1);
   }, { maxBlockMs, timeoutMs: undefined });
 }
@@ -168,8 +169,10 @@ await should('keep the order of sends that are encoded out of order', async ({ c
     answer(request, records[0].value === 'bad' ? { type: 'error', name: 'INVALID_RECORD' } : { type: 'recordsEncoded', records });
     await turn();
   }
+  answer(sent[0], { type: 'produced', results: [] });
+  await turn();
   assert.deepEqual(sent.map(({ records }) => records[0].value), ['a', 'plain', 'b']);
-  assert.deepEqual(calls, ['waiting', 'INVALID_RECORD', 'waiting', 'waiting']);
+  assert.deepEqual(calls, ['done', 'INVALID_RECORD', 'waiting', 'waiting']);
 });
 
 await should('send an older broker nothing about schemas', async ({ client, sent, welcome }) => {

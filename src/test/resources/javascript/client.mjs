@@ -12,6 +12,7 @@ const numbers = (from, to) => Array.from({ length: to - from }, (_, i) => ({ key
 const headers = { Authorization: `Basic ${btoa(`${user}:${password}`)}`, 'Content-Type': 'application/json' };
 const created = [
   ['odd', { partitions: 1, settings: { 'message.timestamp.after.max.ms': '9223372036854775807' } }],
+  ['tokens', { partitions: 1 }],
   ['numbers', { partitions: 2 }],
 ].map(([topic, body]) => fetch(`${url}/v1/topics/${topic}`, { method: 'POST', headers, body: JSON.stringify(body) }));
 for (const answer of await Promise.all(created)) assert.equal(answer.status, 201);
@@ -84,6 +85,14 @@ const all = collect(millrace.subscribe({ ...joining, group: undefined }));
 const member = millrace.subscribe(joining);
 const first = collect(member);
 await millrace.send('numbers', numbers(0, 1000));
+const tokensRead = collect(millrace.subscribe({ topics: ['tokens'], start: 'earliest' }));
+
+// Sends that nobody waits for go on through the restart, with a password as with a ticket.
+const streaming = (async () => {
+  const sends = [];
+  for (; !restarted || millrace.connectionState !== 'connected'; await tick()) sends.push(millrace.send('tokens', numbers(sends.length, sends.length + 1)));
+  return (await Promise.all(sends)).map(([{ offset }]) => Number(offset));
+})();
 console.log('restart');
 for (let from = 1000; from < 2000; from += 100) await millrace.sendTransaction({ numbers: numbers(from, from + 100) });
 while (!restarted || member.positions.length !== 2) await tick(); // until it has both partitions again
@@ -95,6 +104,9 @@ const everyNumber = numbers(0, TOTAL).map(({ value }) => Number(value));
 const sorted = (list) => list.sort((a, b) => a - b);
 assert.deepEqual(sorted(all), everyNumber);
 assert.deepEqual(sorted([...first, ...second]), everyNumber);
+const offsets = await streaming;
+while (tokensRead.length < offsets.length) await tick();
+assert.deepEqual([offsets, tokensRead], [[...offsets.keys()], [...offsets.keys()]]);
 console.log(`members read ${first.length} and ${second.length}`);
 millrace.close();
 

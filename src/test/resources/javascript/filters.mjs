@@ -83,6 +83,7 @@ const offsetOf = async (next) => (await next).value.offset;
   ];
   for (const [call, message] of calls) await assert.rejects(async () => Promise.race([call(), turn()]), { name: 'TypeError', message }, String(call));
   const forwarded = assert.rejects(client.send('t', [{ ...place, offset: 5n, value: '\u{1F600}', deliveryCount: 1, accept() {} }]), { name: 'CLOSED' });
+  await turn();
   assert.equal(sent('produceRecords').length, 1);
   client.close();
   await forwarded;

@@ -1,8 +1,8 @@
 package io.millrace.model;
 
 /**
- * The producer ids of clients with tickets. They have a range of their own, so that every replica
- * can tell them from those of services, and they grow with time.
+ * The producer ids of placeRecords, as for pages with tickets. They have a range of their own, so
+ * that every replica can tell them from those of services, and they grow with time.
  *
  * <pre>
  *   3 bits   010

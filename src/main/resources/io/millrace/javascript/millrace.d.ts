@@ -326,7 +326,7 @@ export class Millrace extends EventTarget {
   history(topic: string, key: string | Uint8Array, options?: HistoryOptions): Promise<HistoryPage>;
 
   /**
-   * Writes records; resolves when all in-sync replicas have them, with the place of each. With a ticket and no condition, they are retried after a lost
+   * Writes records; resolves when all in-sync replicas have them, with the place of each. Without a condition, they are retried after a lost
    * connection, in order, and stored once. Otherwise, if the connection ends before the reply, the error is
    * UNKNOWN_OUTCOME: the records may have been written. With a condition all are written or none, and a conflict is the error
    * APPEND_CONDITION_FAILED.

@@ -105,7 +105,7 @@ export class Millrace extends EventTarget {
     this.#urls = [urls].flat().map(streamUrl);
     this.#options = clientOptions(options ?? {});
     this.#requests = new Requests(this.#options, (text) => this.#write(text));
-    this.#writes = new Writes(this.#requests, Boolean(this.#options.ticket));
+    this.#writes = new Writes(this.#requests);
     const ticket = this.#options.ticket ?? this.#options.token;
     if (typeof ticket === 'function') this.#tickets = new Tickets(ticket, () => this.#renew());
     else this.#ticket = ticket || null;

@@ -1,5 +1,5 @@
 /**
- * The sends of a client with a ticket to one topic. They go in rounds. A round takes the sends that wait, asks the broker for their partitions, and
+ * The sends of a client to one topic. They go in rounds. A round takes the sends that wait, asks the broker for their partitions, and
  * writes batches with a producer and a sequence. Requests repeats each batch unchanged, so the log stores it once.
  */
 import { MillraceError } from './errors.js';

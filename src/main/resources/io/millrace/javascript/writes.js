@@ -46,21 +46,17 @@ export class Writes {
    */
   #earlier = { writes: Promise.resolve(), deletions: null };
 
-  /** @type {Map<string, Sender> | null} By topic; null without a ticket. */
-  #senders;
+  /** @type {Map<string, Sender>} By topic. */
+  #senders = new Map();
 
-  /**
-   * @param {import('./requests.js').Requests} requests
-   * @param {boolean} hasTicket
-   */
-  constructor(requests, hasTicket) {
+  /** @param {import('./requests.js').Requests} requests */
+  constructor(requests) {
     this.#requests = requests;
-    this.#senders = hasTicket ? new Map() : null;
   }
 
   /** @param {Record<string, any>} message */
   #submit(message, sinceMs = performance.now()) {
-    if (!this.#senders || !message.records.length) return this.#requests.add(message, sinceMs);
+    if (!message.records.length) return this.#requests.add(message, sinceMs);
     const sender = this.#senders.get(message.topic) ?? new Sender(this.#requests, message.topic);
     this.#senders.set(message.topic, sender);
     return sender.add(message, sinceMs);
@@ -94,7 +90,7 @@ export class Writes {
    */
   cancel(reason) {
     this.#cancellation = reason;
-    this.#senders?.forEach((sender) => sender.cancel(reason));
+    this.#senders.forEach((sender) => sender.cancel(reason));
     this.#requests.failAll(reason);
   }
 
@@ -158,7 +154,7 @@ export class Writes {
     requireKind('the records by topic', recordsByTopic, OBJECT);
     const given = Object.entries(recordsByTopic).map(([topic, records]) => toTopicRecords(topic, records, isEncoded));
     const earlier = this.#earlier;
-    const committed = Promise.all([this.#lastCommit, this.#senders ? earlier.writes : this.#lastTurn]).then(async () =>
+    const committed = Promise.all([this.#lastCommit, earlier.writes]).then(async () =>
       this.#commit(isEncoded ? await Promise.all(given.map((each) => this.#encode(each, 0, sinceMs, earlier))) : given, sinceMs),
     );
     this.#lastCommit = committed.catch(() => {}); // The error is for the caller of this one, not for the next.

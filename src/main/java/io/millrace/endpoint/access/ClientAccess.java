@@ -184,7 +184,7 @@ public final class ClientAccess {
     }
   }
 
-  /** The producers of a client with a ticket, for a topic that it may write to. */
+  /** The producers of a client that sends plain records, for a topic that it may write to. */
   public ProducerTokens producers(TopicImage topic) {
     return new ProducerTokens(
         identity(), topic.id(), control.image().access().keys(KeyPurpose.TICKETS));

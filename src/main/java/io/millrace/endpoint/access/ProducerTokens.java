@@ -2,6 +2,7 @@ package io.millrace.endpoint.access;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TicketProducerIds;
 import io.millrace.model.TopicId;
 import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.Identity;
@@ -10,13 +11,13 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The signed form of a producer id, which binds it to a topic and to a ticket's issuer and subject.
- * Any node can check it, and none stores it.
+ * Any node can check it, and none stores it. A client without a ticket gets the bare id, since it
+ * may send batches with any producer id anyway.
  */
 public final class ProducerTokens {
   private static final String HASH = "HmacSHA256";
@@ -25,9 +26,6 @@ public final class ProducerTokens {
   private final TopicId topic;
   private final List<ClusterKey> keys;
 
-  /**
-   * @param owner has a ticket
-   */
   ProducerTokens(Identity owner, TopicId topic, List<ClusterKey> keys) {
     this.owner = owner;
     this.topic = topic;
@@ -35,7 +33,8 @@ public final class ProducerTokens {
   }
 
   public String sign(long producerId) {
-    return sign(Long.toString(producerId), Objects.requireNonNull(owner.ticketKey()));
+    ClusterKey key = owner.ticketKey();
+    return key == null ? Long.toString(producerId) : sign(Long.toString(producerId), key);
   }
 
   private String sign(String id, ClusterKey key) {
@@ -63,6 +62,9 @@ public final class ProducerTokens {
    * @throws StreamException PRODUCER_FENCED unless one of the keys has signed it for this owner
    */
   public long verify(String token) {
+    if (owner.ticketKey() == null && isBareId(token)) {
+      return Long.parseLong(token);
+    }
     String id = token.substring(0, Math.max(0, token.indexOf('.')));
     if (keys.stream().noneMatch(key -> MessageDigest.isEqual(utf8(sign(id, key)), utf8(token)))) {
       throw new StreamException(
@@ -70,6 +72,14 @@ public final class ProducerTokens {
           "the producer was not issued for this subject and topic; get one with placeRecords");
     }
     return Long.parseLong(id);
+  }
+
+  private static boolean isBareId(String token) {
+    try {
+      return TicketProducerIds.contains(Long.parseLong(token));
+    } catch (NumberFormatException e) {
+      return false;
+    }
   }
 
   private static byte[] utf8(String text) {

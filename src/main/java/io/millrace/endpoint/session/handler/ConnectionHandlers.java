@@ -109,7 +109,7 @@ final class ConnectionHandlers {
                 Features.RESTORE_RECORDS,
                 Features.TICKET_CHANGES,
                 Features.AUTH));
-    if (loop.image().supports(Feature.PERSONAL_TICKETS) && session.identity().ticketKey() != null) {
+    if (loop.image().supports(Feature.PERSONAL_TICKETS)) {
       features.add(Features.PRODUCE_ONCE);
     }
     if (loop.image().supports(Feature.QUEUES)) {

@@ -12,7 +12,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TicketProducerIds;
-import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.Identity;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.PlaceRecords;
@@ -32,9 +31,9 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * The handlers of the idempotent writes of clients with tickets. The client learns the partitions
- * first, and then sends each batch with its producer and sequence. A retry is therefore the same
- * batch on every node, and the log recognizes it. The endpoint keeps no state.
+ * The handlers of the idempotent writes of plain records, with or without a ticket. The client
+ * learns the partitions first, and then sends each batch with its producer and sequence. A retry is
+ * therefore the same batch on every node, and the log recognizes it. The endpoint keeps no state.
  *
  * <p>Threading: its loop's event loop.
  */
@@ -54,7 +53,7 @@ public final class TicketWrites {
     SessionLoop loop = session.loop();
     List<PlainRecord> records = message.getRecords();
     TopicImage topic = WrittenKeys.requireTopic(access, message.getTopic(), records);
-    requireTicket(session, records);
+    requireValid(session, records);
     Identity owner = access.identity();
     Runnable release = reserve(frame, records);
     Request request = Request.begin(session, message, frame.readableBytes());
@@ -112,7 +111,7 @@ public final class TicketWrites {
     SessionLoop loop = session.loop();
     List<PlainRecord> records = message.getRecords();
     TopicImage topic = WrittenKeys.admit(access, message.getTopic(), records);
-    requireTicket(session, records);
+    requireValid(session, records);
     long producerId = access.producers(topic).verify(message.getProducer());
     records.forEach(record -> record.put("partition", message.getPartition()));
     PlainBatch batch =
@@ -161,14 +160,11 @@ public final class TicketWrites {
     }
   }
 
-  private static void requireTicket(StreamSession session, List<PlainRecord> records) {
+  private static void requireValid(StreamSession session, List<PlainRecord> records) {
     session.requireNotDraining();
-    session.loop().image().require(Feature.PERSONAL_TICKETS, "retry the writes of tickets");
-    ClusterKey key = session.identity().ticketKey();
-    if (key == null || records.isEmpty()) {
-      throw new StreamException(
-          ErrorCode.INVALID_REQUEST,
-          key == null ? "this request needs a ticket" : "the request has no records");
+    session.loop().image().require(Feature.PERSONAL_TICKETS, "retry the writes of plain records");
+    if (records.isEmpty()) {
+      throw new StreamException(ErrorCode.INVALID_REQUEST, "the request has no records");
     }
   }
 
