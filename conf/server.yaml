@@ -546,6 +546,12 @@
 # Maximum read and write throughput of each compaction thread. [long, bytes/s, 1024 or more; live]
 #log.cleaner.io.max.bytes.per.second: 9223372036854775807
 
+# Minimum time between two rewrites of a replica that remove erased records, unless a client waits for one. [long, ms, 0 or more]
+#log.erasure.interval.ms: 3600000
+
+# Memory for the erasures of a partition that wait for its rewrite; each takes 160 bytes and its key. At half of it the rewrite starts early. [long, bytes, 1024 to 8388608]
+#log.erasure.pending.bytes: 2097152
+
 # ---- Tiered storage and backups ----
 
 # Object store: s3://BUCKET/PREFIX, or a shared directory. If empty, a single node uses remote in data.dir, which is not a backup. [string, s3://BUCKET/PREFIX or a directory]

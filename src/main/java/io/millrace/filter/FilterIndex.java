@@ -90,6 +90,11 @@ public final class FilterIndex<T> {
       }
     }
 
+    void evaluateAll(RecordFields record, List<T> matched) {
+      equal.values().forEach(entries -> evaluate(entries, record, matched));
+      prefixed.values().forEach(entries -> evaluate(entries, record, matched));
+    }
+
     void lookUp(RecordFields record, List<T> matched) {
       Datum datum = record.get(field);
       if (record.takeMissed()) {
@@ -179,7 +184,11 @@ public final class FilterIndex<T> {
     RecordFields record = new RecordFields(reader, paths, decoder);
     records++;
     for (Shelf shelf : shelves.values()) {
-      shelf.lookUp(record, matched);
+      if (record.isErasure() && !record.isKnownOfErased(shelf.field)) {
+        shelf.evaluateAll(record, matched);
+      } else {
+        shelf.lookUp(record, matched);
+      }
     }
     evaluate(unfiled, record, matched);
     return record;

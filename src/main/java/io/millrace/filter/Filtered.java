@@ -59,7 +59,7 @@ public record Filtered(
           if (kept.recordCount() >= maxRecords) {
             return of(kept, fromOffset, one.offset(), undecodable, -1);
           }
-          kept.appendAt(one.offset(), one.timestampMs(), one.key(), one.value(), one.headers());
+          kept.appendAt(one);
         }
       }
       return of(kept, fromOffset, nextOffset, undecodable, damagedEndOffset);

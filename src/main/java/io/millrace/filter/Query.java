@@ -38,7 +38,19 @@ public final class Query {
   private final @Nullable Projection select;
   private final FieldPaths paths;
 
+  /** Whether erasure markers can pass. */
+  private final boolean tellsErasures;
+
   private Query(@Nullable Condition allowed, Condition asked, @Nullable Projection select) {
+    this(allowed, asked, select, false);
+  }
+
+  private Query(
+      @Nullable Condition allowed,
+      Condition asked,
+      @Nullable Projection select,
+      boolean tellsErasures) {
+    this.tellsErasures = tellsErasures;
     this.allowed = allowed;
     this.asked = asked;
     this.where = allowed == null ? asked : new Condition.And(List.of(allowed, asked));
@@ -123,6 +135,14 @@ public final class Query {
     }
     where.fields().forEach(shown::requireTestable);
     return new Query(limit, where, select == null ? shown : select.within(shown));
+  }
+
+  /**
+   * The same query for a reader who follows the log: it also passes the markers that may have
+   * erased one of its matches. Call it last.
+   */
+  public Query tellingErasures() {
+    return new Query(allowed, asked, select, true);
   }
 
   public boolean isEverything() {
@@ -210,6 +230,11 @@ public final class Query {
    * and never counts as undecodable, because the count would tell of its content.
    */
   public boolean matches(RecordFields record) {
+    if (record.isErasure()) {
+      boolean passes = tellsErasures && mayHaveErasedMatches(record);
+      var unused = record.takeMissed();
+      return passes;
+    }
     if (allowed != null && allowed.test(record) != Condition.Truth.TRUE) {
       var unused = record.takeMissed();
       return false;
@@ -217,9 +242,29 @@ public final class Query {
     return asked.test(record) == Condition.Truth.TRUE;
   }
 
-  /** Adds a record to a batch at its offset, with the selected parts of its value. */
+  /** The reader's condition never gets a key that the ticket may hide, or it could probe it. */
+  private boolean mayHaveErasedMatches(RecordFields marker) {
+    Condition.Truth isAllowed = allows(marker);
+    return isAllowed == Condition.Truth.UNKNOWN
+        || (isAllowed == Condition.Truth.TRUE
+            && KeyVerdict.of(asked, marker) != Condition.Truth.FALSE);
+  }
+
+  private Condition.Truth allows(RecordFields marker) {
+    return allowed == null ? Condition.Truth.TRUE : KeyVerdict.of(allowed, marker);
+  }
+
+  /**
+   * Adds a record to a batch at its offset, with the selected parts of its value. An erasure marker
+   * loses its key if the ticket may hide that.
+   */
   public void appendTo(RecordBatchBuilder batch, RecordFields record) {
-    record.appendTo(batch, select);
+    if (record.isErasure()) {
+      record.appendErasureTo(batch, allows(record) == Condition.Truth.TRUE);
+      var unused = record.takeMissed();
+    } else {
+      record.appendTo(batch, select);
+    }
   }
 
   /** A batch of one record, with the selected parts of its value. */
@@ -294,11 +339,12 @@ public final class Query {
     return other instanceof Query query
         && Objects.equals(allowed, query.allowed)
         && asked.equals(query.asked)
+        && tellsErasures == query.tellsErasures
         && Objects.equals(select, query.select);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(allowed, asked, select);
+    return Objects.hash(allowed, asked, select, tellsErasures);
   }
 }

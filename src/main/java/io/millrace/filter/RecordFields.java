@@ -1,6 +1,8 @@
 package io.millrace.filter;
 
 import io.millrace.protocol.stream.ContentDecoder;
+import io.millrace.record.Erasure;
+import io.millrace.record.ErasureMarker;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordReader;
@@ -27,6 +29,9 @@ public final class RecordFields {
   private final Content key;
   private final Content value;
   private final Map<Field, Datum> known = new HashMap<>(4);
+  private final @Nullable Erasure erasure;
+  private final boolean hasOwnKey;
+  private final boolean lacksKeySchema;
   private boolean hasMissed;
 
   RecordFields(RecordReader record, FieldPaths paths, ContentDecoder decoder) {
@@ -34,7 +39,10 @@ public final class RecordFields {
     this.timestampMs = record.timestampMs();
     this.headers = record.headers();
     this.decoder = decoder;
-    this.key = new Content(true, record.key(), paths.ofKey());
+    this.erasure = Erasure.of(record);
+    this.hasOwnKey = record.keySizeBytes() >= 0;
+    this.lacksKeySchema = erasure != null && erasure.lacksKeySchema(record);
+    this.key = new Content(true, Erasure.keyOf(record), paths.ofKey());
     this.value = new Content(false, record.value(), paths.ofValue());
   }
 
@@ -90,7 +98,26 @@ public final class RecordFields {
 
   /** The {@link RowChanges#rowOf} its key; null without a key. */
   public @Nullable String row() {
-    return key.stored == null ? null : RowChanges.rowOf(key.stored);
+    return key.stored == null || !hasOwnKey ? null : RowChanges.rowOf(key.stored);
+  }
+
+  /** Whether it is an erasure marker; then its key is that of the erased records. */
+  boolean isErasure() {
+    return erasure != null;
+  }
+
+  /** Whether a marker has this field as the records that it erases had it. */
+  boolean isKnownOfErased(Field field) {
+    return lacksKeySchema ? field.equals(Field.STORED_KEY) : field.isOfKey();
+  }
+
+  /** Adds the erasure marker to a batch. */
+  void appendErasureTo(RecordBatchBuilder batch, boolean showsKey) {
+    batch.appendErasureAt(
+        offset,
+        timestampMs,
+        showsKey && hasOwnKey ? key.stored : null,
+        showsKey ? headers : ErasureMarker.headersWithoutKey(Objects.requireNonNull(erasure)));
   }
 
   boolean isTombstone() {

@@ -216,6 +216,11 @@ public interface PartitionLog {
   /** The offset below which compaction has been through this log. */
   long compactedEndOffset();
 
+  /** The erasure markers of the log. */
+  default LogErasures erasures() {
+    return LogErasures.NONE;
+  }
+
   /** About the size of the records from this offset on; exact from a segment's boundary. */
   long sizeBytesFrom(long offset);
 

@@ -24,6 +24,8 @@ public enum AppendOrigin {
   VERIFIED_OLD_CLIENT,
   /** A queue: its dead letters, which need not have the schema that the topic demands. */
   DEAD_LETTERS,
+  /** An erasure, whose marker no client can write. It is sent only once all nodes know it. */
+  ERASURE,
 
   /**
    * A Kafka client outside transactions, with no refused or unanswered batch before this one on its

@@ -92,6 +92,8 @@ public enum Feature {
    * the producers of tickets apart.
    */
   PERSONAL_TICKETS(9),
+  /** Records can be erased. An older node would keep them, and ignore the markers. */
+  ERASURE(10),
 
   /**
    * Tiered topics keep their whole log on the nodes without being compacted. An older node would

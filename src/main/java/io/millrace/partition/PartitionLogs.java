@@ -14,7 +14,9 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.record.Erasure;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -169,6 +171,20 @@ public interface PartitionLogs {
   /** The folder of the node's key history indexes; empty if the logs are not on a disk. */
   default Optional<KeyHistoryFolder> keyHistory() {
     return Optional.empty();
+  }
+
+  /** The progress of the node's erasures; empty if the logs are not on a disk. */
+  default Optional<NodeErasures> erasures() {
+    return Optional.empty();
+  }
+
+  /**
+   * Durably removes erased records from the partition's trash and from the write-ahead log.
+   *
+   * @param durableNanos a monotonic time at which the markers were durable
+   */
+  default LogTask<?> eraseCopies(PartitionId id, List<Erasure> erasures, long durableNanos) {
+    return () -> id;
   }
 
   /** The node's journal; empty if it uses none. */

@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import io.millrace.model.InternalTopics;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.ErasureMarker;
 import java.nio.ByteBuffer;
 
 /**
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
  *       nobody could replace one that a power loss takes.
  *   <li>The offsets that a transaction commits. If only its records survived, its input would be
  *       processed twice.
+ *   <li>Erasure markers, whose loss would bring the records back.
  * </ul>
  */
 final class SyncedBatches {
@@ -20,8 +22,9 @@ final class SyncedBatches {
 
   static boolean includes(Partition partition, ByteBuffer batch, int at) {
     return BatchHeader.isTransactional(batch, at)
-        && (BatchHeader.isControl(batch, at)
-            || partition.name().topic().equals(InternalTopics.OFFSETS));
+        ? BatchHeader.isControl(batch, at)
+            || partition.name().topic().equals(InternalTopics.OFFSETS)
+        : ErasureMarker.isAt(batch, at);
   }
 
   /**

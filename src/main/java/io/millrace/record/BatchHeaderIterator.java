@@ -78,6 +78,10 @@ public final class BatchHeaderIterator {
     return BatchHeader.isControl(window, headerAt);
   }
 
+  public boolean isErasureMarker() {
+    return ErasureMarker.isAt(window, headerAt);
+  }
+
   public boolean isTransactional() {
     return BatchHeader.isTransactional(window, headerAt);
   }

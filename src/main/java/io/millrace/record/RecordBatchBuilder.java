@@ -23,6 +23,12 @@ public final class RecordBatchBuilder implements AutoCloseable {
   private static final int MAX_RECORD_OVERHEAD_BYTES =
       1 + 5 * Varints.MAX_INT_BYTES + Varints.MAX_LONG_BYTES;
 
+  /**
+   * The attributes of an erasure marker's record in a batch that is built for a reader. They count
+   * only without a leader epoch, so never in a producer's stored batch.
+   */
+  static final byte ERASURE_ATTRIBUTE = 1;
+
   private final CompressionType compression;
   private final RecordOutput output;
   private int recordCount;
@@ -108,6 +114,33 @@ public final class RecordBatchBuilder implements AutoCloseable {
       @Nullable ByteBuffer key,
       @Nullable ByteBuffer value,
       List<RecordHeader> headers) {
+    appendAt(offset, timestampMs, key, value, headers, false);
+  }
+
+  /** Adds a stored record as above, which stays an erasure marker if it is one. */
+  public void appendAt(RecordReader record) {
+    appendAt(
+        record.offset(),
+        record.timestampMs(),
+        record.key(),
+        record.value(),
+        record.headers(),
+        record.isErasure());
+  }
+
+  /** Adds the record of an erasure marker. */
+  public void appendErasureAt(
+      long offset, long timestampMs, @Nullable ByteBuffer key, List<RecordHeader> headers) {
+    appendAt(offset, timestampMs, key, null, headers, true);
+  }
+
+  private void appendAt(
+      long offset,
+      long timestampMs,
+      @Nullable ByteBuffer key,
+      @Nullable ByteBuffer value,
+      List<RecordHeader> headers,
+      boolean isErasure) {
     requireOpen();
     if (recordCount == 0) {
       baseOffset = offset;
@@ -121,7 +154,7 @@ public final class RecordBatchBuilder implements AutoCloseable {
     body = Math.addExact(body, headersSize);
     byte[] bytes = output.reserve(Math.addExact(body, Varints.MAX_INT_BYTES));
     int next = Varints.write(bytes, output.position(), body);
-    bytes[next++] = 0;
+    bytes[next++] = isErasure ? ERASURE_ATTRIBUTE : 0;
     next = Varints.write(bytes, next, delta);
     next = Varints.write(bytes, next, offsetDelta);
     next = writeField(bytes, next, key);

@@ -30,6 +30,8 @@ public final class RecordReader implements AutoCloseable {
   private final long logAppendTimeMs;
   private final boolean logAppendTime;
   private final int count;
+  private final boolean isErasureMarker;
+  private final boolean isRebuilt;
 
   private ByteBuffer data;
   private int at;
@@ -55,6 +57,8 @@ public final class RecordReader implements AutoCloseable {
     this.logAppendTimeMs = BatchHeader.maxTimestampMs(buffer, at);
     this.logAppendTime = BatchHeader.isLogAppendTime(buffer, at);
     this.count = BatchHeader.recordCount(buffer, at);
+    this.isErasureMarker = ErasureMarker.isAt(buffer, at);
+    this.isRebuilt = BatchHeader.leaderEpoch(buffer, at) < 0;
     if (count < 0) {
       throw corrupt("a batch claims to have " + count + " records");
     }
@@ -162,7 +166,7 @@ public final class RecordReader implements AutoCloseable {
   private void readRecord() {
     requireInRecord(1);
     bodyAt = at;
-    at++; // The attributes of a record are unused so far.
+    at++; // The attributes of a stored record are unused so far.
     timestampMs = baseTimestampMs + readLong();
     afterTimestampAt = at;
     int delta = readInt();
@@ -208,6 +212,12 @@ public final class RecordReader implements AutoCloseable {
   /** The producer's timestamp, or the broker's if the batch has LogAppendTime. */
   public long timestampMs() {
     return logAppendTime ? logAppendTimeMs : timestampMs;
+  }
+
+  /** Whether the record is that of an {@link ErasureMarker}, or a broker's copy of it. */
+  public boolean isErasure() {
+    return isErasureMarker
+        || (isRebuilt && data.get(bodyAt) == RecordBatchBuilder.ERASURE_ATTRIBUTE);
   }
 
   /** Bytes of the key, -1 for none. */

@@ -66,7 +66,10 @@ record Batch(
               header.recordCount(),
               header.position(),
               header.sizeBytes(),
-              isAborted || header.isControl() || header.recordCount() == 0,
+              isAborted
+                  || header.isControl()
+                  || header.isErasureMarker()
+                  || header.recordCount() == 0,
               null));
     }
     return batches;

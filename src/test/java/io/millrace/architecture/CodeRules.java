@@ -146,6 +146,7 @@ final class CodeRules {
           "log.directory.KeptDirectories",
           "log.directory.PartitionDirectories",
           "log.directory.Trash",
+          "log.directory.TrashErasure",
           "log.directory.TrashFolder",
           // The log, once the exit has taken its records or named their place.
           "log.segment.LogOpening",

@@ -111,7 +111,13 @@ final class PackagePlan {
               .importing("log", "log.keys", "replication", "tier", "record", "model.*"),
           row("partition.storage", "the partitions on disk: what is lost, deleted or set aside")
               .importing(
-                  "partition", "log", "log.segment", "log.journal", "log.directory", "model.*"),
+                  "partition",
+                  "log",
+                  "log.segment",
+                  "log.journal",
+                  "log.directory",
+                  "record",
+                  "model.*"),
           row("link", "what a mirror fetches and appends; which topics and ACLs come along")
               .importing("partition", "log", "schema", "schema.codec", "record", "model.*"),
           row("coordinator", "what all coordinators share: the port to their runtime")

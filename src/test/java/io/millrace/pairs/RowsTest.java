@@ -57,6 +57,8 @@ class RowsTest {
               Feature.ELIGIBLE_LEADERS,
               Feature.REPLICA_MARKS,
               Feature.SAFE_OPERATIONS),
+          "its markers are records that no client writes; ErasureIT tests it with other features",
+          List.of(TopicSettings.ERASURE_ENABLE, Feature.ERASURE),
           "it only adds a header before a batch is built",
           List.of(TopicSettings.TICKET_SUBJECT_HEADER),
           "it only concerns a producer that a partition has forgotten",

@@ -119,7 +119,7 @@ final class BlockSearch {
       BatchHeader.requireValid(batches, at);
       while (!isFull() && record.advance() && record.offset() < to) {
         contentBytes += Math.max(0, record.keySizeBytes()) + Math.max(0, record.valueSizeBytes());
-        if (record.offset() >= from) {
+        if (record.offset() >= from && !record.isErasure()) {
           search(record);
         }
       }

@@ -71,7 +71,7 @@ final class FilteredRead {
     long beganNanos = sessions.time().monotonicNanos();
     Scan scan =
         new Scan(
-            query.filter(),
+            query.filter().tellingErasures(),
             access,
             query.topic().name(),
             block,

@@ -4,6 +4,7 @@ import io.millrace.model.StreamException;
 import io.millrace.record.BatchFault;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
+import io.millrace.record.ErasureMarker;
 import io.millrace.record.PromotionMarker;
 import io.millrace.record.RecordReader;
 import java.io.IOException;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * key. A tombstone that stays gives its batch a delete horizon, now plus delete.retention.ms, once
  * the records before it are removed, and is removed when that time is past (KIP-534) and every
  * replica has it. Records without a key, which a topic may have from before it was compacted, are
- * removed. The header of the last batches of a known producer stays, without records.
+ * removed. The header of the last batches of a known producer stays, without records. Erasure
+ * markers stay.
  *
  * <p>Of an aborted transaction nothing stays, whatever its keys. A marker is treated like a
  * tombstone once nothing needs it, except for the last one of a known producer, and goes only after
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread at a time.
  */
-final class BatchCleaner {
+final class BatchCleaner implements SegmentGroupCleaner.Judge {
   private final OffsetMap map;
   private final long endOffset;
   private final long replicatedEnd;
@@ -86,7 +88,11 @@ final class BatchCleaner {
    *
    * @param isAborted as {@link io.millrace.log.segment.BatchInput#isAborted}
    */
-  Verdict judge(ByteBuffer buffer, int at, boolean isAborted) throws IOException {
+  @Override
+  public Verdict judge(ByteBuffer buffer, int at, boolean isAborted) throws IOException {
+    if (ErasureMarker.isAt(buffer, at)) {
+      return KEEP; // A replica that is behind, or a restore, may still have the records.
+    }
     if (BatchHeader.isControl(buffer, at)) {
       // Without it, a new replica would take the source's producers for this cluster's.
       return PromotionMarker.isAt(buffer, at) ? KEEP : judgeMarker(buffer, at, isAborted);

@@ -138,7 +138,7 @@ final class CompactionRun {
     };
   }
 
-  private static Replaced replace(LogTask<Replaced> replacing, SegmentGroupCleaner current)
+  static Replaced replace(LogTask<Replaced> replacing, SegmentGroupCleaner current)
       throws IOException {
     try {
       return replacing.run();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class SegmentGroupCleaner {
   private final List<ClosedSegment> group;
   private final LogTask<SegmentWriter> begin;
-  private final BatchCleaner cleaner;
+  private final Judge cleaner;
   private final Iterator<ClosedSegment> segments;
   private @Nullable SegmentWriter writer;
   private @Nullable BatchInput input;
@@ -43,11 +43,15 @@ final class SegmentGroupCleaner {
   private int gapEpoch;
   private long gapNewestMs;
 
+  /** The decision about each batch of the group, in their order. */
+  interface Judge {
+    Verdict judge(ByteBuffer buffer, int at, boolean isAborted) throws IOException;
+  }
+
   /** The verdict on the input's present batch, and a second input for the batches before it. */
   private record FirstChange(Verdict verdict, BatchInput unchanged) {}
 
-  SegmentGroupCleaner(
-      List<ClosedSegment> group, LogTask<SegmentWriter> begin, BatchCleaner cleaner) {
+  SegmentGroupCleaner(List<ClosedSegment> group, LogTask<SegmentWriter> begin, Judge cleaner) {
     this.group = group;
     this.begin = begin;
     this.cleaner = cleaner;

@@ -5,6 +5,7 @@ import io.millrace.log.Disk;
 import io.millrace.log.DiskFullException;
 import io.millrace.log.LogTask;
 import io.millrace.log.segment.CompactionCheckpoint;
+import io.millrace.log.segment.ErasureCheckpoint;
 import io.millrace.log.segment.PartitionMeta;
 import io.millrace.log.segment.StateFiles;
 import io.millrace.model.PartitionId;
@@ -37,12 +38,13 @@ final class PartitionDirectories {
   private static final String DELETED = ".deleted";
   private static final Pattern LOG_FILE =
       Pattern.compile(
-          "[0-9]{20}[.-].*|(%s|%s|%s|%s)(\\.tmp)?"
+          "[0-9]{20}[.-].*|(%s|%s|%s|%s|%s)(\\.tmp)?"
               .formatted(
                   PartitionMeta.FILE_NAME,
                   StateFiles.EPOCHS,
                   StateFiles.ABORTED,
-                  CompactionCheckpoint.FILE_NAME));
+                  CompactionCheckpoint.FILE_NAME,
+                  ErasureCheckpoint.FILE_NAME));
 
   private final Disk disk;
   private final Path root;

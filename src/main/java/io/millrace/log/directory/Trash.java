@@ -354,6 +354,15 @@ public final class Trash implements SpareSpace {
     }
   }
 
+  /** Durably puts a synced file in the place of an entry's segment, unless that was evicted. */
+  synchronized void replaceSegment(long number, long baseOffset, Path file, long sizeBytes)
+      throws IOException {
+    TrashFolder folder = folders.get(number);
+    if (folder != null) {
+      folder.replace(baseOffset, file, sizeBytes);
+    }
+  }
+
   /** Whether {@link #maintain} may have something to do. */
   public boolean needsMaintenance() {
     return rules != null && (!folders.isEmpty() || !leftovers.isEmpty() || delays.isChanged());

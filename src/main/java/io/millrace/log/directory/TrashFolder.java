@@ -106,6 +106,18 @@ final class TrashFolder {
     segmentSizes.forEach(this::add);
   }
 
+  /** Durably replaces a segment that is still here. Its indexes would point to other batches. */
+  void replace(long baseOffset, Path file, long sizeBytes) throws IOException {
+    Long formerBytes = sizesByOffset.get(baseOffset);
+    if (formerBytes != null) {
+      disk.delete(SegmentFiles.offsetIndex(entry.path(), baseOffset));
+      disk.delete(SegmentFiles.timeIndex(entry.path(), baseOffset));
+      AtomicFile.move(disk, file, SegmentFiles.log(entry.path(), baseOffset));
+      sizesByOffset.put(baseOffset, sizeBytes);
+      resize(sizeBytes - formerBytes);
+    }
+  }
+
   private void add(long baseOffset, long sizeBytes) {
     sizesByOffset.put(baseOffset, sizeBytes);
     resize(sizeBytes);

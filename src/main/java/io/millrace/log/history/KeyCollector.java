@@ -5,6 +5,7 @@ import io.millrace.log.segment.SegmentBatches;
 import io.millrace.log.segment.SegmentSnapshot;
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.Erasure;
 import io.millrace.record.RecordReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -89,7 +90,7 @@ final class KeyCollector {
     try (RecordReader record = RecordReader.of(batch.buffer(), batch.at(), decompressionBytes)) {
       while (!pairs.isFull() && record.advance()) {
         handledBytes += record.valueSizeBytes();
-        ByteBuffer key = record.key();
+        ByteBuffer key = Erasure.keyOf(record);
         if (key != null) {
           addTerm(Terms.KEY, key, address);
           isEncoded = isEncoded || Terms.isEncoded(record, key);

@@ -11,6 +11,8 @@ import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
 import io.millrace.record.BufferSlice;
 import io.millrace.record.CompressionType;
+import io.millrace.record.Erasure;
+import io.millrace.record.ErasureMarker;
 import io.millrace.record.IndexedRead;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordReader;
@@ -317,7 +319,8 @@ public final class KeyedRead {
             RecordReader.of(batch.buffer(), batch.at(), index.decompressionBytes());
         RecordBatchBuilder matches = new RecordBatchBuilder(CompressionType.NONE, 512)) {
       // Each decompressed record counts for the budget.
-      boolean readsAll = isCompressed || keyPrefix.length == 0;
+      boolean readsAll =
+          isCompressed || keyPrefix.length == 0 || ErasureMarker.isAt(batch.buffer(), batch.at());
       while (readsAll ? record.advance() : record.advanceTo(keyPrefix)) {
         budget.workBytes -= isCompressed ? record.valueSizeBytes() : 0;
         if (isWanted(record, keys)
@@ -327,12 +330,7 @@ public final class KeyedRead {
               > MAX_BATCH_MATCH_BYTES) {
             return false;
           }
-          matches.appendAt(
-              record.offset(),
-              record.timestampMs(),
-              record.key(),
-              record.value(),
-              record.headers());
+          matches.appendAt(record);
         }
       }
       if (matches.recordCount() > 0) {
@@ -349,7 +347,7 @@ public final class KeyedRead {
   }
 
   private static boolean isWanted(RecordReader record, KeyRanges keys) {
-    ByteBuffer key = record.key();
+    ByteBuffer key = Erasure.keyOf(record);
     return key != null
         && (keys.contains(key) || (keys.withEncoded() && Terms.isEncoded(record, key)));
   }

@@ -1,5 +1,6 @@
 package io.millrace.log.history;
 
+import io.millrace.record.Erasure;
 import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordReader;
 import io.millrace.schema.format.SchemaPrefix;
@@ -40,6 +41,10 @@ final class Terms {
 
   /** Whether a record's key names a schema, in its first bytes or in a header. */
   static boolean isEncoded(RecordReader record, ByteBuffer key) {
+    Erasure erasure = Erasure.of(record);
+    if (erasure != null && erasure.lacksKeySchema(record)) {
+      return true;
+    }
     List<RecordHeader> headers = record.headers();
     boolean mayBe = !headers.isEmpty() || (key.hasRemaining() && (key.get(0) & ~1) == 0);
     return mayBe && SchemaPrefix.of(true, headers, key).isPresent();

@@ -8,6 +8,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
+import io.millrace.record.ErasureMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,7 @@ final class FollowerAppender {
       if (checkValid(batches, at) != null
           || checkOrder(batches, at, nextOffset, epoch, leaderEpoch) != null
           || BatchHeader.isControl(batches, at)
+          || ErasureMarker.isAt(batches, at)
           || BatchHeader.recordCount(batches, at) == 0
           || !appender.fits(batches, at, count, at - from)) {
         break;

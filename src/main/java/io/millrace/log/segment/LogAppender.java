@@ -41,9 +41,9 @@ final class LogAppender {
           "leader epoch " + leaderEpoch + " is older than the log's, " + state.epochs().latest());
     }
     int position = batch.position();
-    AppendOutcome wrong = origin.isMarker() ? checkMarker(batch, origin) : check(batch, origin);
-    RecordPreparation records =
-        wrong != null || origin.isMarker() ? null : current(prepared, batch);
+    boolean isOfServer = origin.isMarker() || origin == AppendOrigin.ERASURE;
+    AppendOutcome wrong = isOfServer ? checkMarker(batch, origin) : check(batch, origin);
+    RecordPreparation records = wrong != null || isOfServer ? null : current(prepared, batch);
     if (records != null) {
       wrong = records.finish();
     }
@@ -88,7 +88,7 @@ final class LogAppender {
   /** Checks a marker, to which the topic's limits do not apply. */
   private @Nullable AppendOutcome checkMarker(ByteBuffer batch, AppendOrigin origin) {
     Refused wrong = AppendValidator.whole(batch);
-    return wrong == null
+    return wrong == null && origin.isMarker()
         ? transactions().marker(batch, batch.position(), origin, state.time().monotonicNanos())
         : wrong;
   }
@@ -123,6 +123,7 @@ final class LogAppender {
   /** Writes one checked batch, whose header is final, at the log's end. */
   void store(ByteBuffer batch) throws IOException {
     int at = batch.position();
+    state.erasures().beforeAppend(batch, state.endOffset());
     if (state.segments().active().sizeBytes() > 0 && !fits(batch, at, 0, 0)) {
       roll();
     }
@@ -164,6 +165,7 @@ final class LogAppender {
     if (BatchHeader.isControl(batch, at)) {
       state.markerAppended(base);
     }
+    state.erasures().appended(batch, at, size);
     state.pending().appended(size);
   }
 

@@ -20,6 +20,7 @@ record LogConfig(
     long timestampBeforeMaxMs,
     long timestampAfterMaxMs,
     boolean validateRecords,
+    boolean isErasable,
     Optional<CompressionType> compression,
     int segmentBytes,
     long segmentMs,
@@ -39,6 +40,7 @@ record LogConfig(
         topic.get(TopicSettings.MESSAGE_TIMESTAMP_AFTER_MAX_MS),
         // An index would miss the keys of records that cannot be read.
         topic.get(TopicSettings.VALIDATE_RECORDS) || topic.get(TopicSettings.KEY_INDEX_ENABLE),
+        topic.get(TopicSettings.ERASURE_ENABLE),
         stored(topic.get(TopicSettings.COMPRESSION_TYPE)),
         TopicSettings.segmentBytes(topic),
         compaction.compacts()

@@ -42,6 +42,7 @@ final class LogReset {
       state.disk().delete(SegmentFiles.producers(state.directory(), snapshot));
     }
     state.disk().delete(state.directory().resolve(CompactionCheckpoint.FILE_NAME));
+    state.erasures().truncateTo(offset);
     state.aborted().truncateTo(0); // The files are deleted with their segments.
     // Deletes from the oldest segment on, each durably, so that after a crash the rest still has
     // the same end.

@@ -24,6 +24,7 @@ final class LogState {
   private ProducerState producers;
   private final AtomicInteger truncations = new AtomicInteger();
   private final AbortedIndex aborted;
+  private final ErasureState erasures;
   private LogConfig config;
   private final Optional<LogRecovered> recovered;
   private long startOffset;
@@ -32,8 +33,10 @@ final class LogState {
   private CompactionCheckpoint compacted;
   private boolean segmentsPinned;
 
-  LogState(OpenRequest request, Opened opened, CompactionCheckpoint compacted) {
+  LogState(
+      OpenRequest request, Opened opened, CompactionCheckpoint compacted, ErasureState erasures) {
     this.compacted = compacted;
+    this.erasures = erasures;
     this.request = request;
     this.segments = opened.segments();
     this.epochs = opened.epochs();
@@ -127,6 +130,10 @@ final class LogState {
   /** The aborted transactions. */
   AbortedIndex aborted() {
     return aborted;
+  }
+
+  ErasureState erasures() {
+    return erasures;
   }
 
   LogConfig config() {

@@ -6,6 +6,8 @@ import io.millrace.model.RecordError;
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressedFrame;
+import io.millrace.record.ErasureMarker;
+import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -34,6 +36,9 @@ final class RecordValidator {
   private static final String NO_KEY =
       "has no key; the topic is compacted (cleanup.policy), so every record needs one";
 
+  private static final String RESERVED_HEADER =
+      "has the header " + ErasureMarker.HEADER + ", which only the broker writes to this topic";
+
   private final LogConfig config;
   private final long nowMs;
   private final List<RecordError> errors = new ArrayList<>(0);
@@ -49,6 +54,7 @@ final class RecordValidator {
   /** Whether the topic's settings or the batch's header require a check of every record. */
   static boolean isNeeded(ByteBuffer batch, LogConfig config, long nowMs) {
     return config.validateRecords()
+        || config.isErasable()
         || config.compaction().compacts()
         || config.logAppendTime()
         || AppendValidator.mustRewrite(batch, config)
@@ -104,11 +110,23 @@ final class RecordValidator {
       newestMs = Math.max(newestMs, timestampMs);
       if (config.compaction().compacts() && reader.keySizeBytes() < 0) {
         refuse(index, NO_KEY);
+      } else if (config.isErasable() && hasErasureHeader(reader)) {
+        refuse(index, RESERVED_HEADER);
       } else if (!config.logAppendTime() && !isAllowed(timestampMs, config, nowMs)) {
         error = ErrorCode.INVALID_TIMESTAMP;
         refuse(index, outOfBounds(timestampMs, config, nowMs));
       }
     }
+  }
+
+  /** Such a record would erase nothing, but Kafka's consumers could not tell it from a marker. */
+  private static boolean hasErasureHeader(RecordReader reader) {
+    for (RecordHeader header : reader.headers()) {
+      if (header.key().equals(ErasureMarker.HEADER)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void refuse(int index, String reason) {

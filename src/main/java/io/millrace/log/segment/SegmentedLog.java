@@ -80,7 +80,8 @@ public final class SegmentedLog implements PartitionLog {
     CompactionCheckpoint compacted =
         CompactionCheckpoint.read(
             request.disk(), request.directory(), opened.segments().active().nextOffset());
-    return new SegmentedLog(new LogState(request, opened, compacted));
+    return new SegmentedLog(
+        new LogState(request, opened, compacted, ErasureState.open(request, opened)));
   }
 
   /** The statistics of the recovery; empty if the log is new or was closed cleanly. */
@@ -408,6 +409,25 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public long retentionDueMs() {
     return closed || truncation.isRunning() ? 0 : retention.dueMs();
+  }
+
+  @Override
+  public ErasureState erasures() {
+    return state.erasures();
+  }
+
+  /** The task that saves the pending erasures, or lists further ones. */
+  public LogTask<?> maintainErasures() {
+    return compactable().isUnavailable()
+        ? () -> false
+        : state.erasures().maintenance(views(), state.endOffset());
+  }
+
+  /** Rolls the active segment if it has this offset, so that it can be rewritten. */
+  public void closeSegmentWith(long offset) throws IOException {
+    if (offset >= state.segments().active().baseOffset()) {
+      appender.roll();
+    }
   }
 
   /** The log as compaction uses it. */

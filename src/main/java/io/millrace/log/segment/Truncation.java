@@ -50,6 +50,7 @@ final class Truncation {
     BatchPosition end = placeIn(segments.get(index));
     // Before the log: an entry without its marker would hide the records that are appended next.
     state.aborted().truncateTo(offset);
+    state.erasures().truncateTo(end.offset());
     long formerEnd = state.endOffset();
     List<Segment> behind = new ArrayList<>(segments.removeAfter(index));
     Collections.reverse(behind); // Newest first, so that a crash leaves no gap.

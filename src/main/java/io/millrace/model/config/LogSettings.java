@@ -135,6 +135,18 @@ public final class LogSettings {
           .live(SettingScope.NODE)
           .doc("Maximum read and write throughput of each compaction thread.");
 
+  public static final Setting<Long> LOG_ERASURE_INTERVAL_MS =
+      Setting.longInteger("log.erasure.interval.ms", 3_600_000, 0, Long.MAX_VALUE)
+          .doc(
+              "Minimum time between two rewrites of a replica that remove erased records, unless"
+                  + " a client waits for one.");
+
+  public static final Setting<Long> LOG_ERASURE_PENDING_BYTES =
+      Setting.longInteger("log.erasure.pending.bytes", 2 << 20, 1_024, 8 << 20)
+          .doc(
+              "Memory for the erasures of a partition that wait for its rewrite; each takes 160"
+                  + " bytes and its key. At half of it the rewrite starts early.");
+
   static final List<Setting<?>> ALL = Setting.constantsOf(LogSettings.class);
 
   private LogSettings() {}

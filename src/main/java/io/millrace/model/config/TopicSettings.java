@@ -241,6 +241,15 @@ public final class TopicSettings {
           .withoutBrokerDefault()
           .doc("Whether an index on disk lets reads by key or key prefix skip the other records.");
 
+  public static final Setting<Boolean> ERASURE_ENABLE =
+      Setting.bool("erasure.enable", false)
+          .in(KEEPING)
+          .since(Feature.ERASURE)
+          .notInKafka()
+          .notMirrored()
+          .withoutBrokerDefault()
+          .doc("Whether the records of a key, or single records, can be erased.");
+
   public static final Setting<String> TICKET_SUBJECT_HEADER =
       Setting.text("ticket.subject.header", "")
           .in(RECORDS)

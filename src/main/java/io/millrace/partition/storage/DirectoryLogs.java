@@ -11,6 +11,7 @@ import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.KeptDirectories.Kept;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
+import io.millrace.log.directory.TrashErasure;
 import io.millrace.log.segment.BatchLookup;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.log.segment.LogSurvey;
@@ -29,8 +30,10 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.partition.NodeErasures;
 import io.millrace.partition.PartitionLogs;
 import io.millrace.partition.RetainedRange;
+import io.millrace.record.Erasure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -68,6 +71,9 @@ public final class DirectoryLogs implements PartitionLogs {
   private final Set<PartitionId> damaged = ConcurrentHashMap.newKeySet();
 
   private final OpeningWatch watch;
+  private final NodeErasures erasures;
+  private final Object purging = new Object();
+  private long journalPurgedNanos;
 
   /** The observer of the opening of logs, which may take long. */
   public interface OpeningWatch {
@@ -86,6 +92,8 @@ public final class DirectoryLogs implements PartitionLogs {
     this.limits = limits;
     this.time = time;
     this.watch = watch;
+    this.erasures = new NodeErasures(time);
+    this.journalPurgedNanos = time.monotonicNanos();
   }
 
   /** The summary of the recoveries of all logs that were opened so far. */
@@ -212,6 +220,27 @@ public final class DirectoryLogs implements PartitionLogs {
   @Override
   public Set<PartitionId> awaitingSpace() {
     return directory.kept().awaitingSpace();
+  }
+
+  @Override
+  public Optional<NodeErasures> erasures() {
+    return Optional.of(erasures);
+  }
+
+  @Override
+  public LogTask<?> eraseCopies(PartitionId id, List<Erasure> erased, long durableNanos) {
+    return () -> {
+      new TrashErasure(directory, limits.decompressionBytes()).erase(id, erased);
+      // One purge serves all partitions whose markers were durable before it began.
+      synchronized (purging) {
+        if (journalPurgedNanos - durableNanos <= 0) {
+          long beganNanos = time.monotonicNanos();
+          directory.purge(entry -> false);
+          journalPurgedNanos = beganNanos;
+        }
+      }
+      return id;
+    };
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.millrace.protocol.stream;
 
+import io.millrace.record.Erasure;
 import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordReader;
 import io.netty.buffer.ByteBuf;
@@ -48,6 +49,22 @@ public final class JsonRecordWriter {
     target.writeByte(',');
     writeContent(false, record.value(), record, target);
     writeHeaders(record, target);
+    Erasure erasure = Erasure.of(record);
+    if (erasure != null) {
+      writeErasure(erasure, record, target);
+    }
+  }
+
+  /** Without a key that the reader can compare, the object is empty. */
+  private void writeErasure(Erasure erasure, RecordReader marker, ByteBuf target) {
+    ByteBufUtil.writeAscii(target, ",\"erased\":{");
+    if (!erasure.isOfWholeKey()) {
+      ByteBufUtil.writeAscii(target, "\"offset\":");
+      JsonText.writeQuotedLong(target, erasure.erasedOffset());
+    } else if (erasure.key() != null && !erasure.lacksKeySchema(marker)) {
+      writeContent(true, erasure.key(), marker, target);
+    }
+    target.writeByte('}');
   }
 
   private void writeContent(

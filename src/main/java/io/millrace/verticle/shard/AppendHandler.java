@@ -11,10 +11,12 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionVersion;
+import io.millrace.partition.ErasureRules;
 import io.millrace.partition.Partition;
 import io.millrace.partition.TransactionalAppend;
 import io.millrace.record.BatchHeader;
@@ -54,6 +56,7 @@ final class AppendHandler {
   private final BatchCheck check;
   private final NodeKeyIndexes keyIndexes;
   private final LongConsumer onWrite;
+  private final long maxErasureBytes;
 
   /**
    * @param onWrite receives the duration of each write in nanoseconds
@@ -73,6 +76,7 @@ final class AppendHandler {
     this.check = environment.check();
     this.keyIndexes = environment.keyIndexes();
     this.onWrite = onWrite;
+    this.maxErasureBytes = environment.settings().get(LogSettings.LOG_ERASURE_PENDING_BYTES);
   }
 
   void handle(ShardRequest.Append request) {
@@ -110,7 +114,10 @@ final class AppendHandler {
     public long begin() {
       isOwned = entry.batch().take();
       HostedPartition hosted = partitions.get(entry.partition()).orElse(null);
-      if (!isOwned || hosted == null || isOfServer(hosted, entry)) {
+      if (!isOwned
+          || hosted == null
+          || isOfServer(hosted, entry)
+          || entry.origin() == AppendOrigin.ERASURE) {
         return 0;
       }
       try {
@@ -255,6 +262,8 @@ final class AppendHandler {
           ErrorCode.INVALID_REQUIRED_ACKS, ErrorCode.INVALID_REQUIRED_ACKS.sentence());
     } else if (entry.clientCondition().isPresent() && request.acks() != Acks.ALL) {
       return BatchResult.failed(ErrorCode.INVALID_REQUEST, "a conditional append needs acks=all");
+    } else if (entry.origin() == AppendOrigin.ERASURE) {
+      return ErasureRules.refuse(hosted.partition(), entry.batch().bytes(), maxErasureBytes);
     }
     return isOfServer || entry.origin() == AppendOrigin.DEAD_LETTERS
         ? null

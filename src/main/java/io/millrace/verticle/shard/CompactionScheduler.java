@@ -53,7 +53,7 @@ final class CompactionScheduler {
    */
   private long limit(PartitionId id) {
     HostedPartition partition = hosted.get(id);
-    if (partition == null) {
+    if (partition == null || partition.isErasing()) {
       return 0;
     }
     long end = Math.min(partition.partition().lastStableOffset(), checkpointedEnds.applyAsLong(id));

@@ -10,6 +10,7 @@ import io.millrace.model.image.TierPointer;
 import io.millrace.partition.FetchWatch;
 import io.millrace.partition.OffsetLookup;
 import io.millrace.partition.Partition;
+import io.millrace.record.ErasureFilter;
 import io.millrace.record.ReadResult;
 import io.millrace.share.ShareLog;
 import java.io.IOException;
@@ -33,6 +34,7 @@ final class HostedLog implements ShareLog {
   private final Executor afterwards;
   private final QueueReadCache cache;
   private @Nullable FetchWatch watch;
+  private ErasureFilter cachedWith = ErasureFilter.NONE;
 
   /**
    * @param afterwards runs tasks after the present event
@@ -78,6 +80,10 @@ final class HostedLog implements ShareLog {
   }
 
   private @Nullable ReadResult cached(FetchRequest.Entry entry, long lastOffset) {
+    if (!erasures().equals(cachedWith)) {
+      cachedWith = erasures();
+      cache.drop();
+    }
     OffsetResult start = partition.reader().earliest();
     try {
       return start.error() == ErrorCode.NONE && entry.offset() >= start.offset()
@@ -86,6 +92,10 @@ final class HostedLog implements ShareLog {
     } catch (IOException e) {
       return ReadResult.unreadable(e);
     }
+  }
+
+  private ErasureFilter erasures() {
+    return partition.log().erasures().filter(partition.highWatermark());
   }
 
   private ReadResult keep(FetchRequest.Entry entry, long lastOffset, ReadResult result) {
@@ -98,12 +108,13 @@ final class HostedLog implements ShareLog {
 
   private void read(
       FetchRequest.Entry entry, long lastOffset, int waits, Consumer<ReadResult> whenRead) {
+    ErasureFilter readWith = erasures();
     Consumer<ReadPass> whenDone =
         pass -> {
           ReadResult result = pass.results().get(0);
           if (result.isPending() && waits > 0) {
             partition.tier().afterDownload(() -> read(entry, lastOffset, waits - 1, whenRead));
-          } else if (pass.hasReadDisk()) {
+          } else if (pass.hasReadDisk() && readWith.equals(cachedWith)) {
             whenRead.accept(keep(entry, lastOffset, result.unlessPending()));
           } else {
             whenRead.accept(result.unlessPending());

@@ -26,6 +26,7 @@ final class HostedPartition {
   private boolean hasStartFailed;
   private boolean flushing;
   private boolean closing;
+  private boolean isErasing;
   private long meteredSizeBytes;
   private @Nullable KeyHistoryIndex keyHistory;
 
@@ -50,6 +51,15 @@ final class HostedPartition {
 
   void setKeyHistory(@Nullable KeyHistoryIndex index) {
     keyHistory = index;
+  }
+
+  /** Whether an erasure rewrites a segment, or waits to do so; then no compaction begins. */
+  boolean isErasing() {
+    return isErasing;
+  }
+
+  void setErasing(boolean isSo) {
+    isErasing = isSo;
   }
 
   boolean isClosing() {

@@ -123,7 +123,7 @@ final class QueueReadCache {
     drop();
   }
 
-  private void drop() {
+  void drop() {
     if (kept != null) {
       kept.slice.release();
       kept = null;

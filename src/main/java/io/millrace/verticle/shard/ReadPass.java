@@ -52,6 +52,9 @@ final class ReadPass {
   /** The results that key history indexes have found, by entry; null before they were asked. */
   private @Nullable Map<Integer, ReadResult> indexed;
 
+  /** The results that may have erased records; null if there are none. */
+  private @Nullable ErasedReads erased;
+
   ReadPass(
       ShardPartitions partitions,
       Tasks tasks,
@@ -101,9 +104,45 @@ final class ReadPass {
         return;
       }
     }
-    if (!budget.hasRunningReads()) {
-      whenDone.accept(this);
+    if (budget.hasRunningReads()) {
+      return;
     }
+    ErasedReads unfiltered = erased;
+    erased = null;
+    if (unfiltered == null || unfiltered.positions().isEmpty()) {
+      whenDone.accept(this);
+    } else {
+      hideErased(unfiltered);
+    }
+  }
+
+  private void hideErased(ErasedReads reads) {
+    if (!tasks.hasRoom(Tasks.Pool.READ)) {
+      ReadResult refusal = ReadResult.failed(ErrorCode.THROTTLED, OffsetsHandler.TOO_MANY_READS);
+      reads.positions().forEach(position -> replace(position, refusal));
+      whenDone.accept(this);
+      return;
+    }
+    readDisk = true;
+    tasks.run(
+        Tasks.Pool.READ,
+        reads,
+        changed -> {
+          changed.forEach(this::replace);
+          whenDone.accept(this);
+        },
+        failure -> {
+          for (int position : reads.positions()) {
+            replace(position, coldFailed(entries.get(position).partition(), failure));
+          }
+          whenDone.accept(this);
+        });
+  }
+
+  private void replace(int position, ReadResult result) {
+    results.get(position).releaseRecords();
+    isCutShort |= result.isCutShort(entries.get(position).offset());
+    set(position, result);
   }
 
   List<ReadResult> results() {
@@ -360,6 +399,10 @@ final class ReadPass {
           .read(
               slice.sizeBytes(),
               read.indexed().isPresent() ? read.indexed().get().records() : offsets);
+      if (hosted.partition().log().erasures().hasPendingAbove(slice.baseOffset())) {
+        erased = erased == null ? new ErasedReads() : erased;
+        erased.add(position, hosted.partition(), read, slice);
+      }
       if (hosted.keyHistory() == null && entries.get(position).hint().isPresent()) {
         hosted.meters().keyScans().add(hosted.partition().id().partition(), slice);
       }

@@ -130,6 +130,9 @@ final class Shard {
     logs.keyHistory()
         .ifPresent(
             folder -> parts.add(new KeyHistoryScheduler(environment, folder, tasks, partitions)));
+    logs.erasures()
+        .ifPresent(
+            node -> parts.add(new ErasureScheduler(environment, node, tasks, flushes, upkeep)));
     parts.add(new UnconfirmedRetention(environment, partitions));
     if (!environment.isAlone()) {
       parts.add(new CleanStop(environment, partitions::latestImage));

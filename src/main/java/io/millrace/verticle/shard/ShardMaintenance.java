@@ -108,7 +108,7 @@ final class ShardMaintenance implements ShardListener {
     return ms > Long.MAX_VALUE / 4_000_000 ? Long.MAX_VALUE / 4 : ms * 1_000_000;
   }
 
-  private long checkpointedEnd(PartitionId id) {
+  long checkpointedEnd(PartitionId id) {
     PartitionLogs.Progress progress = checkpointed.get(id);
     return progress == null ? 0 : progress.durableEndOffset();
   }

@@ -36,6 +36,7 @@ final class StreamFilter {
   private final StreamSession session;
   private final SessionLoop loop;
   private final Query query;
+  private final Query searched;
   private final ClientAccess access;
   private final boolean tellsProgress;
   private final KeyHints hints;
@@ -59,7 +60,8 @@ final class StreamFilter {
     this.cursors = cursors;
     this.session = stream.session();
     this.loop = session.loop();
-    this.query = query;
+    this.query = query.tellingErasures();
+    this.searched = query;
     this.access = access;
     this.hints = new KeyHints(loop, access, query);
     this.tellsProgress = tellsProgress;
@@ -71,7 +73,7 @@ final class StreamFilter {
 
   /** A search for the records that the stream would get. */
   MatchSearch newSearch() {
-    return new MatchSearch(loop, access, query, session.isolation(), loop.requestDeadline());
+    return new MatchSearch(loop, access, searched, session.isolation(), loop.requestDeadline());
   }
 
   KeyHints hints() {
