@@ -1,5 +1,6 @@
 // What several pages ask for.
 import {html, useAnswer, Warn} from './ui.js';
+import {request} from './api.js';
 import {count, duration} from './format.js';
 
 /** The topics that match, as the server finds and sorts them. */
@@ -12,6 +13,24 @@ export const kept = (t) => t.compact ? 'latest of each key' : duration(t.retenti
 /** The number of a topic's records. Compaction leaves fewer than its offsets. */
 export const recordCount = (t) => `${t.compact && t.recordCount > 0 ? '≤ ' : ''}${count(t.recordCount)}`;
 
+let mayDescribeCluster = false;
+
+/**
+ * Asks for the cluster, unless the user may not see it: the operators would be told of each such request as a rejected client.
+ * @param {string} url
+ */
+async function askCluster(url) {
+  if (!mayDescribeCluster) {
+    const login = await request('GET', 'v1/whoami');
+    mayDescribeCluster = login.mayDescribeCluster !== false;
+    // The refusal of an anonymous user opens the log-in.
+    if (!mayDescribeCluster && !login.user.endsWith('ANONYMOUS')) throw Object.assign(new Error('You may not describe the cluster.'), {status: 403, name: 'CLUSTER_AUTHORIZATION_FAILED'});
+  }
+  return request('GET', url);
+}
+
+/** @param {number} everyMs */
+export const useCluster = (everyMs) => useAnswer('v1/cluster', everyMs, askCluster);
 export const useGroups = () => useAnswer('v1/groups', 5000);
 export const useProblems = () => useAnswer('v1/problems', 5000);
 

@@ -1,6 +1,6 @@
 // The frame: sections, keys, finding things, the log-in, and the state of the connection.
 import {html, render, useEffect, useRef, useState, useAnswer, useSubmit, Dialog, Failed, Text, groupAddress, say, topicAddress} from './ui.js';
-import {useProblems, useTopics} from './answers.js';
+import {useCluster, useProblems, useTopics} from './answers.js';
 import {isLoggedIn, later, logIn, logOut} from './api.js';
 import {applyTheme, clock, duration, plural, setView, view} from './format.js';
 
@@ -166,7 +166,7 @@ function App() {
   const [locked, setLocked] = useState(false);
   const [more, setMore] = useState(false);
   const [, redraw] = useState(0);
-  const cluster = useAnswer('v1/cluster', 60000);
+  const cluster = useCluster(60000);
   const reach = useReach();
   const prefix = useRef(0);
 

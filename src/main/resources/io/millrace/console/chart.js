@@ -68,8 +68,9 @@ const span = (times, marks) => {
 /** On the chart of a group its own name is not needed, and a client's name says more than the id of its member. */
 const short = (text, of) => text.replace(`${of.slice(6)}: `, '').replace(/member \S+ \(client ([^()]*) at [^()]*\)/g, '$1');
 
-export function Chart({title, of, format, height = 150, minutes = 60, steps}) {
-  const {answer, error} = useAnswer(`v1/history?of=${encodeURIComponent(of)}&minutes=${minutes}`, 20000);
+/** With `denied`, the chart shows this reason in place of its lines. */
+export function Chart({title, of, format, height = 150, minutes = 60, steps, denied}) {
+  const {answer, error} = useAnswer(!denied && `v1/history?of=${encodeURIComponent(of)}&minutes=${minutes}`, 20000);
   const place = useRef();
   const plot = useRef();
   const [at, setAt] = useState(null);
@@ -122,9 +123,10 @@ export function Chart({title, of, format, height = 150, minutes = 60, steps}) {
     return `${s.label}: now ${format(s.values[last])}, between ${format(Math.min(...values))} and ${format(Math.max(...values))}`;
   }).join('; ');
   const without = answer?.missing.length > 0 ? `without node ${answer.missing.join(', ')}, ` : '';
+  if (denied) return html`<figure class="chart"><figcaption><h2>${title}</h2></figcaption><p class="denied h${height}">${denied}</p></figure>`;
   return html`<figure class="chart">
     <figcaption><h2>${title}</h2>${answer?.series.map((s, i) => html`<span class="key" key=${s.label}><i class="ink${i}"></i>${s.label} <b>${format(s.values[at ?? last])}</b></span>`)}
-      <span class="at">${at !== null && answer ? clock(answer.times[at] * 1000, false, false) : `${without}${isShort ? `since ${clock(answer.times[0] * 1000, false, false)}` : 'last hour'}`}</span></figcaption>
+      <span class="at">${at !== null && answer ? clock(answer.times[at] * 1000, false, false) : `${without}${isShort ? `since ${clock(answer.times[0] * 1000, false, false)}` : answer?.times.length === 0 ? 'no data yet' : 'last hour'}`}</span></figcaption>
     <div ref=${place} class="plot h${height}" role="img" aria-label=${`${title}, last hour. ${words || ''}`}></div>
     ${!answer && html`<${Failed} error=${error} />`}
   </figure>`;

@@ -1,6 +1,6 @@
 // Is all well, what needs somebody, how much flows.
-import {html, useState, useAnswer, Awaited, Copy, Failed, GroupLink, Missing, Problems, Table, TopicLink, useLate} from './ui.js';
-import {behind, useGroups, useProblems, useTopics} from './answers.js';
+import {html, useState, Awaited, Copy, Failed, GroupLink, Missing, Problems, Table, TopicLink, useLate} from './ui.js';
+import {behind, useCluster, useGroups, useProblems, useTopics} from './answers.js';
 import {Chart} from './chart.js';
 import {CreateTopic} from './create.js';
 import {ago, bytes, plural, short} from './format.js';
@@ -19,7 +19,7 @@ function FirstSteps() {
 
 export default function Overview() {
   const health = useProblems();
-  const cluster = useAnswer('v1/cluster', 5000);
+  const cluster = useCluster(5000);
   const topics = useTopics({limit: 6, sort: '-recordsInPerSecond'}, 5000);
   const groups = useGroups();
   const c = cluster.answer;
@@ -27,14 +27,15 @@ export default function Overview() {
   const lacks = (one) => !one.answer && !one.error;
   if (lacks(cluster) || (!isLate && [health, topics, groups].some(lacks))) return html`<${Awaited} title=" " />`;
   const late = (groups.answer?.groups || []).slice().sort((a, b) => (b.behindMs || 0) - (a.behindMs || 0)).slice(0, 6);
+  const denied = !c && (cluster.error.status === 403 ? 'This chart covers all topics, so it needs the DESCRIBE permission on the cluster. Each of your topics has a chart under Partitions.' : cluster.error.message);
   const started = c && Math.min(...c.brokers.map((b) => b.startedMs ?? Infinity));
   return html`
-    <div class="title"><h1 tabindex="-1">${health.answer?.sentence || 'The state of the cluster is not known'}</h1>
+    <div class="title"><h1 tabindex="-1">${health.answer?.headline || health.answer?.sentence || 'The state of the cluster is not known'}</h1>
       <p class="soft">${c && html`${plural(c.brokers.length, 'node')} · <a href="#/topics">${plural(topics.answer?.count ?? c.topicCount, 'topic')}</a> · ${plural(topics.answer?.partitionCount ?? c.partitionCount, 'partition')}${Number.isFinite(started) && ` · up for ${ago(started)}`}`}</p></div>
     <${Failed} error=${health.error} /><${Missing} nodes=${topics.answer?.missing} away=${c?.brokers} />
-    ${health.answer?.problems.length > 0 && html`<section aria-label="Needs attention"><${Problems} problems=${health.answer.problems} /></section>`}
+    ${health.answer?.problems.length > 0 && html`<section aria-label="Needs attention"><${Problems} problems=${health.answer.problems.toSorted((a, b) => b.rejectsClients - a.rejectsClients)} /></section>`}
     ${topics.answer?.count === 0 ? html`<${FirstSteps} />` : html`
-      <div class="pair"><${Chart} title="Records per second" of="records" format=${short} /><${Chart} title="Bytes per second" of="bytes" format=${bytes} /></div>
+      <div class="pair"><${Chart} title="Records per second" of="records" format=${short} denied=${denied} /><${Chart} title="Bytes per second" of="bytes" format=${bytes} denied=${denied} /></div>
       <div class="pair">
         <section><h2><a href="#/topics">Busiest topics</a></h2><${Failed} error=${topics.error} /><${Table} rows=${topics.answer?.topics || []} columns=${[['Topic', '', (t) => html`<${TopicLink} name=${t.name} />`], ['Records/s', 'num', (t) => short(t.recordsInPerSecond)], ['Bytes/s', 'num', (t) => bytes(t.bytesInPerSecond)]]} /></section>
         <section><h2><a href="#/groups">Highest consumer lag</a></h2><${Failed} error=${groups.error} />${groups.answer?.notExamined > 0 && html`<p class="note">Not examined: ${plural(groups.answer.notExamined, 'group')}.</p>`}${late.length === 0 ? html`<p class="empty">${groups.answer ? 'No consumer groups yet.' : 'Consumer groups are unavailable.'}</p>` : html`<${Table} rows=${late} columns=${[['Group', '', (g) => html`<${GroupLink} name=${g.name} />`], ['Lag', 'num', (g) => short(g.lag)], ['Time lag', 'num', behind]]} />`}</section>

@@ -1,5 +1,5 @@
 // The records of a topic: as they come, by time or offset, with a text; one of them opened.
-import {html, useEffect, useRef, useState, Copy, Failed, OnDemand, Text, say, topicAddress} from './ui.js';
+import {html, useEffect, useRef, useState, Copy, Failed, OnDemand, Text, say, timelineAddress, topicAddress} from './ui.js';
 import {later, request} from './api.js';
 import {bytes, clock, count, instant, plural, short} from './format.js';
 import {follow} from './live.js';
@@ -84,6 +84,7 @@ export function Records({topic, query, writeLike}) {
   const [asked, setAsked] = useState(typed);
   const {match, where, select} = asked;
   const narrowed = match || where;
+  const searchedKey = /(?:^|\s)key:(\S+)/.exec(match)?.[1];
   const [state, setState] = useState({records: [], busy: true});
   const [live, setLive] = useState({});
   const [open, setOpen] = useState(null);
@@ -221,12 +222,13 @@ export function Records({topic, query, writeLike}) {
       ${way === 'timestamp' && html`<label key="time"><span class="hidden">Time</span><input class="offset" value=${at.timestamp} aria-invalid=${!instant(at.timestamp)} onInput=${(e) => setTime(e.target.value)} /></label>`}
       ${way === 'offset' && html`<label key="offset"><span class="hidden">Offset</span><input class="offset" inputmode="numeric" value=${at.offset} onChange=${(e) => setAt({...at, offset: e.target.value.replace(/\D/g, '')})} /></label>`}
       <label key="partition"><span class="hidden">Partition</span><select value=${partition} onChange=${(e) => setPartition(e.target.value)}><option value="">All partitions</option>${topic.partitions.map((p) => html`<option value=${p.partition}>Partition ${p.partition}</option>`)}</select></label>
-      ${field('match', 'Search in key, value or headers', 'Text, key:MR441 or from:FRA')}
+      ${field('match', 'Search in key, value or headers', 'Text or from:FRA')}
       <button>Search</button>
       <div class="bar query">${field('where', 'Where', "key = 'PHX' AND value.delay > 15")}${field('select', 'Select', 'delay,gate.name')}</div>
     </form>
     <div class="status-line">${way === 'live' && html`<button class="quiet pause" disabled=${!!open} onClick=${() => setPaused(!paused)}>${paused ? 'Resume' : 'Pause'}</button>`}<span role="status">${status()}</span>${way !== 'live' && pager('Pages')}<button class="quiet" onClick=${() => setDownloads(true)}>Download…</button></div>
     ${downloads && html`<${OnDemand} file="download" topic=${name} url="${findWhole}&from=${from}" which=${which} close=${() => setDownloads(false)} />`}
+    ${searchedKey && topic.keyHistory && html`<p class="note">A search scans the whole topic. The <a href=${timelineAddress(name, new TextEncoder().encode(searchedKey))}>timeline of <${Text} of=${searchedKey} /></a> uses its index.</p>`}
     <${Failed} error=${state.error} />${state.missing?.map((m) => html`<p class="note">Partition ${m.partition} was not searched: <${Text} of=${m.message} /></p>`)}
     <div class="split ${open ? 'opened' : ''}" onKeyDown=${keys}>
       <div class="rows">
@@ -250,8 +252,7 @@ const MAX_LINKED_KEY_BYTES = 1024;
 function KeyLink({topic, record, children, fallback = null, tabindex}) {
   const key = decode(record, 'key');
   if (!key.size || key.size > MAX_LINKED_KEY_BYTES || record.keyBytes) return fallback;
-  const address = topicAddress(topic, `/timeline?key=${encodeURIComponent(btoa(String.fromCharCode(...key.bytes)))}`);
-  return html`<a href=${address} tabindex=${tabindex} onClick=${(e) => e.stopPropagation()}>${children}</a>`;
+  return html`<a href=${timelineAddress(topic, key.bytes)} tabindex=${tabindex} onClick=${(e) => e.stopPropagation()}>${children}</a>`;
 }
 
 const Row = ({topic, record: r, current, choose}) => html`<tr class=${current ? 'current' : ''} onClick=${() => choose(r)}>

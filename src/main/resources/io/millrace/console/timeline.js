@@ -1,5 +1,5 @@
 // The timeline of one key: its records from all partitions, the newest first. New ones arrive at the top.
-import {html, useEffect, useRef, useState, Failed, Text, recordAddress, topicAddress} from './ui.js';
+import {html, useEffect, useRef, useState, Failed, Text, recordAddress, timelineAddress, topicAddress} from './ui.js';
 import {later, request} from './api.js';
 import {bytes, clock, plural} from './format.js';
 import {decode, toRow} from './value.js';
@@ -84,8 +84,33 @@ function follow(url, show) {
   return {loadOlder, stop: () => { isOver = true; cancel(); }};
 }
 
+/**
+ * A field that opens the timeline of a typed key.
+ * @param {{topic: string}} props
+ */
+export function KeyField({topic}) {
+  const [key, setKey] = useState('');
+  const open = (/** @type {Event} */ event) => {
+    event.preventDefault();
+    location.hash = timelineAddress(topic, new TextEncoder().encode(key));
+  };
+  return html`<form class="key-field" onSubmit=${open}><input type="search" name="timeline" aria-label="Key" placeholder="Key" required maxlength="1024" spellcheck=${false} autocapitalize="off"
+    value=${key} onInput=${(/** @type {any} */ e) => setKey(e.target.value)} /><button>Open timeline</button></form>`;
+}
+
+/**
+ * The key of an address as a line of text, or of bytes if it is not UTF-8.
+ * @param {string} keyBase64
+ */
+function keyLine(keyBase64) {
+  if (!/^([A-Za-z\d+/]{4})*([A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/.test(keyBase64)) return keyBase64;
+  const stored = decode({keyBase64}, 'key');
+  const text = new TextDecoder().decode(stored.bytes);
+  return text.includes('\ufffd') ? stored.line : text;
+}
+
 /** @param {{topic: Json, keyBase64: string}} props */
-export function Timeline({topic: {name}, keyBase64}) {
+export function Timeline({topic: {name, keyHistory}, keyBase64}) {
   const [state, setState] = useState(LOADING);
   const reader = useRef();
   useEffect(() => {
@@ -94,16 +119,19 @@ export function Timeline({topic: {name}, keyBase64}) {
   }, []);
   const {pages, isBusy, hasOlder, error} = /** @type {State} */ (state);
   const rows = rowsOf(pages);
+  const key = rows.length > 0 ? decode(rows[0], 'key').line : keyLine(keyBase64);
   const status = isBusy ? 'Searching' : `${plural(rows.length, 'record')}${hasOlder ? ' so far' : ''}. New ones appear at the top.`;
   return html`
-    <h2 class="timeline">Timeline${rows.length > 0 && html` of <${Text} of=${decode(rows[0], 'key').line} />`}</h2>
+    <h2 class="timeline">Timeline of <${Text} of=${key} /></h2>
     <div class="status-line"><span role="status">${status}</span><a href=${topicAddress(name)}>All keys</a></div>
     <${Failed} error=${error} />
+    ${keyHistory === false && html`<p class="soft">This topic has no key history index, so the timeline scans it. Set key.history.enable to make it fast.</p>`}
     ${pages.flatMap((page) => page.gaps).map((gap) => html`<p class="note">Partition ${gap.partition} could not be searched from offset ${gap.fromOffset} to ${gap.toOffset} (${gap.cause}).</p>`)}
     <table class="records"><thead><tr><th class="time">Time</th><th class="num part p2">Part.</th><th class="num offset p2">Offset</th><th>Value</th><th class="num size p3">Size</th></tr></thead>
       <tbody>${rows.map((r) => html`<tr key=${r.id}>
         <td class="time"><a href=${recordAddress(name, r.partition, r.offset)}>${clock(r.timestampMs)}<span class="hidden">, partition ${r.partition}, offset ${r.offset}</span></a></td>
         <td class="num part p2">${r.partition}</td><td class="num offset p2">${r.offset}</td>
         <td class="value"><bdi>${r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi></td><td class="num size p3">${bytes(r.size)}</td></tr>`)}</tbody></table>
+    ${!hasOlder && rows.length === 0 && html`<p class="empty">No record has the key "<span class="one"><${Text} of=${key} /></span>". Case and spaces must match.</p>`}
     ${hasOlder && pages.length > 0 && html`<p class="more"><button disabled=${isBusy} onClick=${() => reader.current.loadOlder()}>Older</button></p>`}`;
 }

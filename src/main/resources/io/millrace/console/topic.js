@@ -6,7 +6,7 @@ import {bytes, count, duration, plural, short} from './format.js';
 import {GroupTable} from './groups.js';
 import {Records} from './records.js';
 import {Settings} from './settings.js';
-import {Timeline} from './timeline.js';
+import {KeyField, Timeline} from './timeline.js';
 
 /** Topics whose names have the longest part of this one. */
 function Near({name}) {
@@ -24,8 +24,8 @@ export default function Topic({name, tab = 'records', query, turn}) {
   const replicas = t.replicationFactor;
   const tabs = [['records', 'Records', ''], ['partitions', 'Partitions', '/partitions'], ...(groups ? [['groups', `Groups ${groups.length}`, '/groups']] : []), ...(t.settings ? [['settings', 'Settings', '/settings']] : [])];
   return html`
-    <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>${t.mirror ? html`<p class="soft">A read-only mirror of <${Text} of=${t.mirror.sourceTopic} />${t.mirror.source && html` at <${Text} of=${t.mirror.source} />`}, by the link <a href=${linkAddress(t.mirror.link)}><${Text} of=${t.mirror.link} /></a>: <${Warn} when=${t.mirror.state !== 'copying'}>${t.mirror.state}<//>.</p>`
-      : html`<button onClick=${() => setLike({})}>Write a record</button>`}</div>
+    <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>${t.mirror && html`<p class="soft">A read-only mirror of <${Text} of=${t.mirror.sourceTopic} />${t.mirror.source && html` at <${Text} of=${t.mirror.source} />`}, by the link <a href=${linkAddress(t.mirror.link)}><${Text} of=${t.mirror.link} /></a>: <${Warn} when=${t.mirror.state !== 'copying'}>${t.mirror.state}<//>.</p>`}
+      <div class="actions">${!t.mirror && html`<button onClick=${() => setLike({})}>Write a record</button>`}<${KeyField} topic=${name} /></div></div>
     <${Facts} facts=${[['Records', recordCount(t)], ['Records/s', short(t.recordsInPerSecond)], ['Bytes/s', bytes(t.bytesInPerSecond)], ['Size', bytes(t.sizeBytes)], ['Retention', kept(t)], ['Partitions', `${t.partitionCount} × ${plural(replicas, 'replica')}`]]} />
     <${Tabs} label="About this topic" current=${tab === 'timeline' ? 'records' : tab} tabs=${tabs.map(([id, label, rest]) => [id, label, topicAddress(name, rest)])} />
     <${Failed} error=${error} again=${again} />

@@ -4,7 +4,7 @@ import {useEffect, useRef, useState} from './lib/hooks.js';
 import htm from './lib/htm.js';
 import {later, request} from './api.js';
 import {UNKNOWN, ago} from './format.js';
-import {oneLine} from './value.js';
+import {oneLine, toBase64} from './value.js';
 
 export const html = htm.bind(h);
 export {render, useEffect, useRef, useState};
@@ -69,6 +69,8 @@ export const groupAddress = (name, rest = '') => `#/groups/${encodeURIComponent(
 export const linkAddress = (name) => `#/links/${encodeURIComponent(name)}`;
 /** @type {(topic: string, partition: number, offset: string) => string} */
 export const recordAddress = (topic, partition, offset) => topicAddress(topic, `/records?from=offset&at=${offset}&partition=${partition}&open=${partition}:${offset}`);
+/** @type {(topic: string, key: Uint8Array) => string} */
+export const timelineAddress = (topic, key) => topicAddress(topic, `/timeline?key=${encodeURIComponent(toBase64(key))}`);
 export const TopicLink = ({name}) => html`<a href=${topicAddress(name)}><${Text} of=${name} /></a>`;
 export const GroupLink = ({name}) => html`<a href=${groupAddress(name)}><${Text} of=${name} /></a>`;
 

@@ -27,6 +27,8 @@ function isJson(text) {
 }
 
 const fromBase64 = (text) => Uint8Array.from(atob(text), (c) => c.charCodeAt(0));
+/** @param {Uint8Array} bytes */
+export const toBase64 = (bytes) => btoa(String.fromCharCode(...bytes));
 
 /** The key or value of a record: its kind (null, text or bytes), its size, its beginning on one line, and the whole. */
 export function decode(record, part = 'value') {

@@ -1137,6 +1137,7 @@ paths:
                   user: {type: string}
                   groups: {type: array, items: {type: string}}
                   superUser: {type: boolean}
+                  mayDescribeCluster: {type: boolean, description: Whether the client has DESCRIBE on the cluster.}
                   ticket: {type: boolean}
                   expiresInMs: {$ref: '#/components/schemas/Long', description: 0 for never.}
         default: {$ref: '#/components/responses/Failure'}
@@ -1628,6 +1629,7 @@ paths:
                 required: [sentence, problems, missing]
                 properties:
                   sentence: {type: string}
+                  headline: {type: string, description: 'The same summary, beginning with the problems that reject clients.'}
                   problems: {type: array, items: {$ref: '#/components/schemas/Problem'}}
                   missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
         default: {$ref: '#/components/responses/Failure'}
@@ -2276,6 +2278,7 @@ components:
           items: {type: array, items: {type: string}}
           description: Pairs of a name and a value.
         todo: {type: string}
+        rejectsClients: {type: boolean, description: Whether requests of clients fail while the problem lasts. Only in /v1/problems.}
         command: {type: string}
         record:
           $ref: '#/components/schemas/RecordOffset'
@@ -2413,6 +2416,8 @@ components:
         underReplicated: {type: integer}
         retentionMs: {$ref: '#/components/schemas/Long'}
         compact: {type: boolean}
+        keyIndex: {type: boolean, description: The setting key.index.enable.}
+        keyHistory: {type: boolean, description: The setting key.history.enable.}
         partitions: {type: array, items: {$ref: '#/components/schemas/Partition'}, description: Not in lists.}
         settings:
           type: object

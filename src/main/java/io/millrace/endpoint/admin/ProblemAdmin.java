@@ -37,9 +37,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The questions about what is wrong in the cluster and what has changed, answered from the reports
@@ -60,6 +62,25 @@ public final class ProblemAdmin {
   public static final int MAX_EVENTS = 1_000;
   private static final int MAX_PROBLEMS = 50;
 
+  /**
+   * The places in a full list that go to problems that reject clients, however severe others are.
+   */
+  private static final int RESERVED_FOR_REJECTIONS = 10;
+
+  /** The kinds of problems during which requests of clients fail. */
+  private static final Set<Kind> REJECTING =
+      Set.of(
+          Kind.NO_CONTROLLER,
+          Kind.DECISION_FAILED,
+          Kind.FAILOVER_UNFINISHED,
+          Kind.NO_LEADER,
+          Kind.NO_LEASE,
+          Kind.TOO_FEW_REPLICAS,
+          Kind.KEY_INDEX_FULL,
+          Kind.KEY_INDEX_INCOMPLETE,
+          Kind.CLIENT_REFUSED,
+          Kind.RECORDS_REFUSED);
+
   private final AdminServices services;
   private final ClientAccess access;
 
@@ -72,10 +93,17 @@ public final class ProblemAdmin {
    * The answer to a question about problems.
    *
    * @param sentence sums up the cluster
+   * @param headline the same, beginning with the problems that reject clients
+   * @param rejecting the ids of the problems that reject clients
    * @param findings the most severe first; exactly one if a subject was asked for
    * @param missing the nodes that did not answer
    */
-  public record Diagnosis(String sentence, List<Finding> findings, List<NodeId> missing) {}
+  public record Diagnosis(
+      String sentence,
+      String headline,
+      Set<String> rejecting,
+      List<Finding> findings,
+      List<NodeId> missing) {}
 
   /**
    * A {@link Problem} as clients see it, or the statement that there is none.
@@ -199,7 +227,8 @@ public final class ProblemAdmin {
       ProblemSubject.requireTopic(topic, access);
       answer = removals.addTo(found.findings().get(0));
     }
-    return new Diagnosis(found.sentence(), List.of(answer), found.missing());
+    return new Diagnosis(
+        found.sentence(), found.headline(), found.rejecting(), List.of(answer), found.missing());
   }
 
   private Diagnosis diagnosis(String about, Reports<ProblemReport> reports, List<Entry> notes) {
@@ -217,21 +246,32 @@ public final class ProblemAdmin {
     boolean isCut =
         problems.size() > MAX_PROBLEMS
             || reports.byNode().values().stream().anyMatch(ProblemReport::truncated);
-    String sentence =
-        lapse
-            .map(found -> found.text() + " Other information may be stale or missing.")
-            .orElseGet(
-                () ->
-                    sentence(problems) + (isCut ? " There are more problems than are shown." : ""));
+    Optional<String> stale =
+        lapse.map(found -> found.text() + " Other information may be stale or missing.");
+    String more = isCut ? " There are more problems than are shown." : "";
     return new Diagnosis(
-        sentence,
+        stale.orElseGet(() -> sentence(problems, kind -> false) + more),
+        stale.orElseGet(() -> sentence(problems, REJECTING::contains) + more),
+        problems.stream()
+            .filter(each -> REJECTING.contains(each.kind()))
+            .map(Entry::id)
+            .collect(Collectors.toSet()),
         about.isEmpty()
-            ? problems.stream()
-                .limit(MAX_PROBLEMS)
-                .map(each -> Finding.of(each, each.evidence()))
-                .toList()
+            ? listed(problems).map(each -> Finding.of(each, each.evidence())).toList()
             : List.of(answer(about, problems)),
         reports.missing());
+  }
+
+  /** The sorted problems that fit into an answer. */
+  private static Stream<Entry> listed(List<Entry> problems) {
+    int first = MAX_PROBLEMS - RESERVED_FOR_REJECTIONS;
+    return Stream.concat(
+        problems.stream().limit(first),
+        problems.stream()
+            .skip(first)
+            .sorted(Comparator.comparing(each -> !REJECTING.contains(each.kind())))
+            .limit(RESERVED_FOR_REJECTIONS)
+            .sorted(Comparator.comparing(Entry::kind)));
   }
 
   private Optional<Entry> lapse(Reports<ProblemReport> reports) {
@@ -313,7 +353,11 @@ public final class ProblemAdmin {
     return new Finding("", "none", 0L, about, text, text, List.of(), "", "");
   }
 
-  private String sentence(List<Entry> problems) {
+  /**
+   * @param leads chooses the kinds that come before the state of the partitions, unless one is
+   *     offline
+   */
+  private String sentence(List<Entry> problems, Predicate<Kind> leads) {
     Collection<TopicImage> topics = access.with(TO_COUNT, "DescribeProblems").topics(DESCRIBE);
     Map<Kind, Integer> counts = new TreeMap<>();
     problems.forEach(problem -> counts.merge(problem.kind(), 1, Integer::sum));
@@ -336,9 +380,15 @@ public final class ProblemAdmin {
                         || counts.containsKey(Kind.FAILOVER_UNFINISHED)
                     ? "Every partition has a leader"
                     : "Every partition is served";
+    List<String> leading = new ArrayList<>();
     List<String> others = new ArrayList<>();
-    counts.forEach((kind, count) -> others.add(kind.phrase(count)));
-    return first + (others.isEmpty() ? "." : ". " + capital(String.join(", ", others)) + ".");
+    counts.forEach((kind, count) -> (leads.test(kind) ? leading : others).add(kind.phrase(count)));
+    String lead = String.join(", ", leading);
+    return Stream.of(
+            unserved > 0 ? first : lead, unserved > 0 ? lead : first, String.join(", ", others))
+        .filter(part -> !part.isEmpty())
+        .map(part -> capital(part) + ".")
+        .collect(Collectors.joining(" "));
   }
 
   private static String capital(String phrase) {

@@ -72,11 +72,14 @@ final class DiagnosisRoutes implements HttpRoutes {
   }
 
   private static JsonObject json(Diagnosis found) {
+    JsonArray problems = new JsonArray();
+    for (Finding each : found.findings()) {
+      problems.add(json(each).put("rejectsClients", found.rejecting().contains(each.id())));
+    }
     return new JsonObject()
         .put("sentence", found.sentence())
-        .put(
-            "problems",
-            new JsonArray(found.findings().stream().map(DiagnosisRoutes::json).toList()))
+        .put("headline", found.headline())
+        .put("problems", problems)
         .put("missing", JsonReply.nodes(found.missing()));
   }
 

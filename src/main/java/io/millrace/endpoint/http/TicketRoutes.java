@@ -4,12 +4,15 @@ import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
+import io.millrace.endpoint.access.NamedResources;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourcePattern;
+import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.Scope;
 import io.millrace.model.access.TicketHolder;
 import io.vertx.core.http.HttpMethod;
@@ -69,7 +72,15 @@ final class TicketRoutes implements HttpRoutes {
   }
 
   private static void whoami(RoutingContext context, ClientAccess access) {
-    JsonReply.send(context, 200, new JsonObject(access.describeLogin().members()));
+    JsonReply.send(
+        context,
+        200,
+        new JsonObject(access.describeLogin().members())
+            .copy()
+            .put(
+                "mayDescribeCluster",
+                NamedResources.isVisible(
+                    ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME, access)));
   }
 
   private void issue(RoutingContext context, ClientAccess access) {

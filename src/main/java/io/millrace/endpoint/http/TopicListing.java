@@ -150,6 +150,8 @@ final class TopicListing {
       json.put("retentionMs", JsonReply.number(settings.get(TopicSettings.RETENTION_MS)));
     }
     return json.put(
-        "compact", settings.get(TopicSettings.CLEANUP_POLICY).contains(CleanupPolicy.COMPACT));
+            "compact", settings.get(TopicSettings.CLEANUP_POLICY).contains(CleanupPolicy.COMPACT))
+        .put("keyIndex", settings.get(TopicSettings.KEY_INDEX_ENABLE))
+        .put("keyHistory", settings.get(TopicSettings.KEY_HISTORY_ENABLE));
   }
 }

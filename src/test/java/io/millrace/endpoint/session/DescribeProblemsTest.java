@@ -56,6 +56,23 @@ class DescribeProblemsTest {
   }
 
   @Test
+  void shouldListARejectedClientHoweverManyProblemsAreMoreSevere() {
+    // given
+    JsonObject report = report(7, "CLIENT_REFUSED");
+    for (int i = 0; i < 60; i++) {
+      report.getJsonArray("problems").add(first(report(7, "GROUP_BEHIND")).put("id", "group " + i));
+    }
+
+    // when
+    JsonArray problems =
+        ask("", fixture -> fixture.reports.put(new NodeId(1), report)).getJsonArray("problems");
+
+    // then
+    assertThat(problems).hasSize(50);
+    assertThat(problems.getJsonObject(49).getString("id")).isEqualTo("CLIENT_REFUSED");
+  }
+
+  @Test
   void shouldHideWhatTheClientMayNotDescribe() {
     // when // then
     assertThat(describe("security.mode", "enforce").getJsonArray("problems")).isEmpty();

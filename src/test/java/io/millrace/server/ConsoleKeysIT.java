@@ -1,0 +1,143 @@
+package io.millrace.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cli.TerminalRun;
+import io.millrace.endpoint.Listener;
+import io.millrace.testing.Await;
+import io.millrace.testing.BrowserPage;
+import io.millrace.testing.Tools;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console's pages for keyed topics, and its overview, in a real browser. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class ConsoleKeysIT {
+  private static final String KEY = "<b>r\u00e4ume/../?</b>";
+
+  @TempDir private static Path folder;
+  private static GuardedBroker broker;
+  private static ConsolePage console;
+  private static BrowserPage page;
+
+  @BeforeAll
+  static void logIn() throws Exception {
+    Tools.require(BrowserPage.CHROMIUM);
+    broker = new GuardedBroker(folder.resolve("data"), "problem.delay.ms", "100");
+    console = ConsolePage.open(folder.resolve("profile"), broker);
+    page = console.page();
+    console.logIn("admin", broker.password());
+    var unused = page.errors(); // The browser reports the 401 before the log-in.
+  }
+
+  @AfterAll
+  static void stop() {
+    if (page != null) {
+      page.close();
+    }
+    if (broker != null) {
+      broker.close();
+    }
+  }
+
+  private static void create(String topic, Map<String, ?> settings) throws Exception {
+    broker.post(
+        "/v1/topics/" + topic, JsonObject.of("partitions", 2, "settings", settings).encode());
+  }
+
+  /** Writes records that are given as a key, an equals sign and a value. */
+  private static void write(String topic, String... pairs) throws Exception {
+    JsonArray records = new JsonArray();
+    for (String pair : pairs) {
+      records.add(JsonObject.of("key", pair.split("=")[0], "value", pair.split("=")[1]));
+    }
+    broker.post("/v1/topics/" + topic + "/records", records.encode());
+  }
+
+  private static void awaitValues(String... values) {
+    String expected = String.join(",", values);
+    Await.until(
+        () -> {
+          Object shown =
+              page.eval(
+                  "[...document.querySelectorAll('td.value')].map((e) => e.textContent).join()");
+          Await.require(expected.equals(shown), "shown: " + shown);
+          return shown;
+        });
+  }
+
+  private static void command(String words) {
+    String login = " --login " + folder.resolve("data/admin.properties");
+    TerminalRun.run((words + login + " -b " + broker.address(Listener.TCP)).split(" "));
+  }
+
+  @Test
+  void shouldOpenTheTimelineOfATypedKey() throws Exception {
+    // given
+    create("events", Map.of("key.history.enable", true));
+    write("events", KEY + "=first", "ann=noise", KEY + "=second");
+    console.visit("#/topics/events");
+
+    // when
+    console.fill("[name=timeline]", KEY);
+    console.click("Open timeline");
+
+    // then
+    awaitValues("second", "first");
+    console.assertUsable("key field");
+    console.fill("[name=timeline]", "Ann");
+    console.click("Open timeline");
+    page.awaitText("No record has the key \"Ann\"");
+    console.visit("#/topics/events/records?match=key%3Aann");
+    console.click("timeline of ann");
+    page.awaitText("Timeline of ann");
+    awaitValues("noise");
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 1)
+  void shouldLeadTheOverviewWithWhatRejectsClients() throws Exception {
+    // given
+    create("small", Map.of("max.message.bytes", 200));
+    String large = JsonObject.of("value", "x".repeat(500)).encode();
+
+    // when
+    assertThat(broker.send("POST", "/v1/topics/small/records", large).statusCode()).isEqualTo(413);
+    console.visit("#/");
+
+    // then
+    page.awaitText("ecords are rejected. Every partition is served.");
+    assertThat(broker.get("/v1/problems").getString("sentence")).startsWith("Every partition");
+    console.assertUsable("rejecting");
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 2)
+  void shouldTellAReadOnlyUserWhyTheChartsAreEmpty() throws Exception {
+    // given
+    create("public", Map.of());
+    Path password = Files.writeString(folder.resolve("password"), "a secret of guest");
+    command("user create guest --password-file " + password);
+    command("acl add guest read public");
+
+    // when
+    console.click("Log out");
+    console.logIn("guest", "a secret of guest");
+    console.visit("#/");
+
+    // then
+    page.awaitText("needs the DESCRIBE permission on the cluster");
+    assertThat(page.errors()).allMatch(error -> error.contains("401"));
+    console.assertUsable("read only");
+  }
+}
