@@ -100,7 +100,7 @@ public enum CompressionType {
    *     or CODEC_UNAVAILABLE
    * @throws IOException if the frame's header is invalid
    */
-  InputStream decompress(ByteBuffer compressed, long budgetBytes) throws IOException {
+  public InputStream decompress(ByteBuffer compressed, long budgetBytes) throws IOException {
     if (this == SNAPPY) {
       SnappyFrame.requireWithin(compressed, budgetBytes);
     } else if (this == ZSTD) {

@@ -295,6 +295,9 @@ final class PackagePlan {
           row("protocol.stream", "the stream protocol: bytes to messages and back")
               .importing("avro", "protocol.stream.message", "record", "model.*")
               .using(AVRO, JSON, NETTY_BUFFER),
+          row("input", "events as senders have them: JSON, lines, gzip, file signatures")
+              .importing("model")
+              .using(JSON),
           row("filter", "the queries of readers: conditions on records, parts of values")
               .importing("protocol.stream", "schema.format", "record", "model.*")
               .using(JSON),
@@ -384,6 +387,7 @@ final class PackagePlan {
           row("endpoint.http", "REST, server-sent events, health and metrics")
               .importing(
                   "filter",
+                  "input",
                   "endpoint",
                   "endpoint.access",
                   "endpoint.admin",
@@ -471,8 +475,8 @@ final class PackagePlan {
               .importing("checker", "client", "model.*")
               .using(VERTX_CORE, KAFKA_CLIENTS),
           row("cli.input", "parses input files into records")
-              .importing("model")
-              .using(JSON, CSV, ZSTD),
+              .importing("input", "schema.format", "record", "model")
+              .using(AVRO, JSON, CSV, ZSTD),
           row("cli.kafka", "Kafka's tools, for the image")
               .importing("model.*")
               .using(TERMINAL, KAFKA_CLIENTS),

@@ -1,12 +1,13 @@
 package io.millrace.cli.input;
 
 import com.github.luben.zstd.ZstdInputStream;
-import io.millrace.model.ErrorCode;
-import io.millrace.model.StreamException;
+import io.millrace.input.BinaryFile;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 
@@ -14,8 +15,7 @@ import java.util.zip.GZIPInputStream;
 final class Decompression {
   private static final byte[] GZIP = {0x1f, (byte) 0x8b, 8};
   private static final byte[] ZSTD = {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd};
-  private static final byte[] ZIP = {'P', 'K', 3, 4};
-  private static final byte[] OLD_EXCEL = {(byte) 0xd0, (byte) 0xcf, 0x11, (byte) 0xe0};
+  private static final int SHORTEST_SIGNATURE_BYTES = 4;
 
   private Decompression() {}
 
@@ -36,13 +36,20 @@ final class Decompression {
     return input;
   }
 
-  /** Refuses a spreadsheet's own file, which would only seem to be in another encoding. */
-  static void refuseWorkbook(BufferedInputStream input) throws IOException {
-    if (startsWith(input, ZIP) || startsWith(input, OLD_EXCEL)) {
-      throw new StreamException(
-          ErrorCode.INVALID_RECORD,
-          "this is a workbook, as of Excel, or a ZIP archive; save it as CSV, or unpack it");
+  /**
+   * The kind of binary file that the input is, if any. It waits for only a few bytes, since the
+   * input may be a pipe whose first line is short.
+   */
+  static Optional<BinaryFile> kindOf(PushbackInputStream input) throws IOException {
+    byte[] first = new byte[BinaryFile.SIGNATURE_BYTES];
+    int length = 0;
+    for (int added = 0;
+        added >= 0 && length < SHORTEST_SIGNATURE_BYTES;
+        length += Math.max(0, added)) {
+      added = input.read(first, length, first.length - length);
     }
+    input.unread(first, 0, length);
+    return BinaryFile.of(first, 0, length);
   }
 
   private static void noteUnless(boolean isExpected, String note, Consumer<String> notes) {

@@ -1,10 +1,12 @@
 package io.millrace.cli.input;
 
+import io.millrace.input.BinaryFile;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -46,22 +48,40 @@ public record InputFormat(
     if (raw) {
       return new LineRecords(new LineReader(input, maxBytes, true), key, notes, true);
     }
-    BufferedInputStream bytes = new BufferedInputStream(input);
-    if (form == InputType.CSV || form == InputType.JSON) {
-      Decompression.refuseWorkbook(bytes);
-    }
-    InputStream plain = Decompression.of(bytes, name, notes);
+    InputStream plain = Decompression.of(new BufferedInputStream(input), name, notes);
     if (form == InputType.FILE) {
       return new WholeInput(plain, maxBytes);
     }
-    InputStream text = TextEncoding.toUtf8(plain, encoding, name, notes);
+    PushbackInputStream content = new PushbackInputStream(plain, BinaryFile.SIGNATURE_BYTES);
+    Optional<BinaryFile> binary = Decompression.kindOf(content);
+    if (binary.isPresent()) {
+      return openBinary(binary.get(), content, name, notes);
+    }
+    InputStream text = TextEncoding.toUtf8(content, encoding, name, notes);
     return switch (form) {
       case LINES -> new LineRecords(new LineReader(text, maxBytes, false), key, notes, false);
-      case JSON -> new JsonRecords(checked(text), key, maxBytes);
+      case JSON -> new JsonRecords(checked(text), key, maxBytes, notes);
       case CSV -> new CsvRecords(checked(text), this, notes);
       case RECORDS -> new SavedRecords(new LineReader(text, savedMaxBytes(), false));
       case FILE -> throw new IllegalStateException("a whole file has no text");
     };
+  }
+
+  private RecordReader openBinary(
+      BinaryFile kind, InputStream content, String name, Consumer<String> notes) {
+    if (kind != BinaryFile.AVRO) {
+      throw new StreamException(
+          ErrorCode.INVALID_RECORD,
+          "this " + kind.refusal() + ", or send it as one record with --input file");
+    } else if (form == InputType.CSV
+        || form == InputType.RECORDS
+        || key instanceof RecordKey.Separated) {
+      throw new StreamException(
+          ErrorCode.INVALID_RECORD, "this is an Avro data file; omit --input and --key-separator");
+    }
+    RecordReader records = new AvroRecords(content, key, maxBytes);
+    notes.accept(name + " is an Avro data file; each of its records is sent as a line of JSON");
+    return records;
   }
 
   /** Parsers decode far ahead of the record that they read, and so name the wrong line. */

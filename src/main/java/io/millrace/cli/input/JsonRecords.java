@@ -4,8 +4,10 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.millrace.input.Json;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +18,15 @@ final class JsonRecords implements RecordReader {
   private final JsonParser parser;
   private final RecordKey key;
   private final int maxBytes;
+  private final Consumer<String> notes;
   private long line;
+  private long arrays;
+  private boolean hasWarned;
   private boolean isInArray;
 
-  JsonRecords(InputStream text, RecordKey key, int maxBytes) throws IOException {
+  JsonRecords(InputStream text, RecordKey key, int maxBytes, Consumer<String> notes)
+      throws IOException {
+    this.notes = notes;
     this.parser = Json.FACTORY.createParser(text);
     this.key = key;
     this.maxBytes = maxBytes;
@@ -31,12 +38,19 @@ final class JsonRecords implements RecordReader {
       JsonToken token = parser.nextToken();
       while (token == (isInArray ? JsonToken.END_ARRAY : JsonToken.START_ARRAY)) {
         isInArray = !isInArray;
+        arrays += isInArray ? 1 : 0;
         token = parser.nextToken();
       }
       if (token == null) {
         return null;
       }
       line = parser.currentTokenLocation().getLineNr();
+      if (isInArray && arrays > 1 && token != JsonToken.START_OBJECT && !hasWarned) {
+        hasWarned = true;
+        notes.accept(
+            "line %s is in a further array, and each element of each array becomes a record; if each line is one record, use --input lines"
+                .formatted(line));
+      }
       return key.split(element(), line);
     } catch (JsonProcessingException e) {
       long at = e.getLocation() == null ? line : e.getLocation().getLineNr();

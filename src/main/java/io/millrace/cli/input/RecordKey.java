@@ -3,7 +3,6 @@ package io.millrace.cli.input;
 import io.millrace.model.StreamException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
 
 /** The rule by which a line, or a JSON object, gets its record key. */
 public sealed interface RecordKey {
@@ -26,7 +25,10 @@ public sealed interface RecordKey {
   record Fixed(String text) implements RecordKey {
     @Override
     public InputRecord split(byte[] line, long lineNumber) {
-      return new InputRecord(lineNumber, utf8(text), ByteBuffer.wrap(line));
+      return new InputRecord(
+          lineNumber,
+          ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)),
+          ByteBuffer.wrap(line));
     }
   }
 
@@ -58,12 +60,8 @@ public sealed interface RecordKey {
   record Field(String name) implements RecordKey {
     @Override
     public InputRecord split(byte[] line, long lineNumber) {
-      String text = JsonField.find(line, name, lineNumber);
-      return new InputRecord(lineNumber, utf8(text), ByteBuffer.wrap(line));
+      return new InputRecord(
+          lineNumber, JsonField.find(line, name, lineNumber), ByteBuffer.wrap(line));
     }
-  }
-
-  private static @Nullable ByteBuffer utf8(@Nullable String text) {
-    return text == null ? null : ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -179,7 +179,7 @@ final class AvroSchema implements ParsedSchema {
   }
 
   /** Made when it is first needed; made twice, it is the same. */
-  private AvroForm form() {
+  AvroForm form() {
     AvroForm known = form;
     if (known == null) {
       known = new AvroTypes(false).of(schema);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.luben.zstd.Zstd;
+import io.millrace.input.GzipTest;
 import io.millrace.model.StreamException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -12,10 +13,18 @@ import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
+import org.apache.avro.Schema;
+import org.apache.avro.file.CodecFactory;
+import org.apache.avro.file.DataFileWriter;
+import org.apache.avro.generic.GenericDatumWriter;
+import org.apache.avro.generic.GenericRecord;
+import org.apache.avro.generic.GenericRecordBuilder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -437,5 +446,92 @@ class InputFormatTest {
     assertThatThrownBy(() -> read(format, utf8(input)))
         .isInstanceOf(StreamException.class)
         .hasMessageContainingAll(texts);
+  }
+
+  /** A file of Avro's own writer, with a block for each of two records. */
+  private static byte[] avroFile(String codec) throws IOException {
+    Schema schema =
+        new Schema.Parser()
+            .parse(
+                "{'type':'record','name':'U','fields':[{'name':'id','type':'long'},{'name':'city','type':['null','string']}]}"
+                    .replace('\'', '"'));
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    try (DataFileWriter<GenericRecord> writer = new DataFileWriter<>(new GenericDatumWriter<>())) {
+      writer.setCodec(CodecFactory.fromString(codec)).create(schema, file);
+      writer.append(new GenericRecordBuilder(schema).set("id", 5L).set("city", "Zü\n").build());
+      writer.sync();
+      writer.append(new GenericRecordBuilder(schema).set("id", 6L).set("city", null).build());
+    }
+    return file.toByteArray();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"null", "deflate", "snappy", "zstandard"})
+  void shouldReadTheRecordsOfAnAvroFileAsJson(String codec) throws IOException {
+    assertThat(read(lines(new RecordKey.Field("id")), avroFile(codec)))
+        .containsExactly("5={\"id\":\"5\",\"city\":\"Zü\\n\"}", "6={\"id\":\"6\",\"city\":null}");
+    assertThat(notes).singleElement().asString().contains("Avro data file");
+  }
+
+  @Test
+  void shouldNotTakeATruncatedAvroFileForAWholeOne() throws IOException {
+    // given: the last block has 20 bytes
+    byte[] file = avroFile("null");
+
+    // then
+    for (int missing = 1; missing < 20; missing++) {
+      byte[] truncated = Arrays.copyOf(file, file.length - missing);
+      assertThatThrownBy(() -> read(lines(new RecordKey.None()), truncated))
+          .hasMessage("the Avro file cannot be read: it is truncated");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "504152311500, Parquet",
+    "425a6839314159265359, bzip2",
+    "fd377a585a00, xz",
+    "04224d18, lz4",
+    "504b0304, ZIP",
+    "377abcaf271c, 7z",
+    "4f52430a0300, ORC"
+  })
+  void shouldRefuseABinaryFileByName(String start, String name) throws IOException {
+    // given
+    byte[] file = HexFormat.of().parseHex(start + "0a41");
+
+    // then
+    for (InputType form : List.of(InputType.LINES, InputType.JSON, InputType.CSV)) {
+      assertThatThrownBy(() -> read(format(form, new RecordKey.None()), file))
+          .hasMessageContaining(name);
+    }
+    assertThat(read(format(InputType.FILE, new RecordKey.None()), file)).hasSize(1);
+  }
+
+  @Test
+  void shouldRefuseACompressedTarArchiveAndNoTextThatResemblesASignature() throws IOException {
+    // given
+    InputFormat format = lines(new RecordKey.None());
+    byte[] archive = GzipTest.gzip("a.log" + "\0".repeat(252) + "ustar\0");
+
+    // then
+    assertThatThrownBy(() -> read(format, archive)).hasMessageContaining("tar archive");
+    for (String line : List.of("PAR1", "ORC", "BZh9", "PK", "Obj", "x".repeat(257) + "ustar")) {
+      assertThat(read(format, utf8(line + "\nnext"))).containsExactly(line, "next");
+    }
+  }
+
+  @Test
+  void shouldWarnOnceOfFurtherArraysOfPlainValues() throws IOException {
+    // given
+    InputFormat format = format(InputType.JSON, new RecordKey.None());
+
+    // when
+    read(format, utf8("[1,2]"));
+    read(format, utf8("[{}]\n[{}]"));
+    read(format, utf8("[1,2]\n[3,4]\n[5,6]"));
+
+    // then
+    assertThat(notes).singleElement().asString().startsWith("line 2 ").contains("--input lines");
   }
 }

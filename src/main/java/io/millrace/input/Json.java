@@ -1,4 +1,4 @@
-package io.millrace.cli.input;
+package io.millrace.input;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -12,8 +12,8 @@ import java.io.IOException;
  * Factory of JSON parsers and generators, without the library's limits of length: only the size of
  * a record is limited.
  */
-final class Json {
-  static final JsonFactory FACTORY =
+public final class Json {
+  public static final JsonFactory FACTORY =
       JsonFactory.builder()
           .streamReadConstraints(
               StreamReadConstraints.builder()
@@ -25,14 +25,22 @@ final class Json {
 
   private Json() {}
 
+  /** A factory for one untrusted input, so that its field names do not stay in memory. */
+  static JsonFactory forOneRequest() {
+    return JsonFactory.builder()
+        .streamReadConstraints(FACTORY.streamReadConstraints())
+        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+        .build();
+  }
+
   /** The parser's sentence, up to where it names features of the library. */
-  static String reason(JsonProcessingException e) {
+  public static String reason(JsonProcessingException e) {
     return String.valueOf(e.getOriginalMessage())
         .split(": enable `| \\((start marker|not recognized)", 2)[0];
   }
 
   /** Copies the value that begins at the parser's token, with its numbers as they are written. */
-  static void copy(JsonParser from, JsonGenerator to) throws IOException {
+  public static void copy(JsonParser from, JsonGenerator to) throws IOException {
     int depth = 0;
     do {
       JsonToken token = from.currentToken();

@@ -1,0 +1,209 @@
+package io.millrace.input;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The division of a request's body into events. Each value is a view of the body, so it keeps its
+ * bytes. Line ends, empty lines, a byte order mark and the white space around JSON values are not
+ * part of any event.
+ */
+public final class EventSplitter {
+  private static final int MARK_BYTES = 3;
+  private static final int ENCODING_BYTES = 4;
+
+  private final byte[] body;
+  private final int start;
+  private final EventFormat format;
+  private final @Nullable KeyField keyField;
+  private final int maxEvents;
+  private final List<Event> events = new ArrayList<>();
+
+  /** Of the JSON value that is being read; 0 between values. */
+  private int line;
+
+  /**
+   * One event.
+   *
+   * @param line where it begins, from 1
+   */
+  public record Event(int line, @Nullable ByteBuffer key, ByteBuffer value) {}
+
+  private EventSplitter(byte[] body, EventFormat format, @Nullable String keyField, int maxEvents) {
+    this.body = body;
+    this.start = firstBytes(body, 0).startsWith("efbbbf") ? MARK_BYTES : 0;
+    this.format = format;
+    this.keyField = keyField == null ? null : new KeyField(keyField);
+    this.maxEvents = maxEvents;
+  }
+
+  /**
+   * All events of a body, in order.
+   *
+   * @param keyField see {@link KeyField}; with it, each event must be a JSON object
+   * @throws StreamException INVALID_RECORD that names the first bad line, UNSUPPORTED_MEDIA_TYPE if
+   *     the body is not text in UTF-8, or MESSAGE_TOO_LARGE beyond {@code maxEvents}
+   */
+  public static List<Event> split(
+      byte[] body, EventFormat format, @Nullable String keyField, int maxEvents) {
+    EventSplitter splitter = new EventSplitter(body, format, keyField, maxEvents);
+    splitter.requireText();
+    if (format == EventFormat.LINES && keyField == null) {
+      splitter.readLines();
+    } else {
+      splitter.readJson();
+    }
+    return splitter.events;
+  }
+
+  private static String firstBytes(byte[] body, int from) {
+    return HexFormat.of().formatHex(body, from, Math.min(body.length, from + ENCODING_BYTES));
+  }
+
+  /** ASCII in UTF-16 and UTF-32 has zeros beside each character. */
+  private void requireText() {
+    Optional<String> refusal = BinaryFile.of(body, 0, body.length).map(BinaryFile::refusal);
+    String first = firstBytes(body, 0);
+    if (refusal.isEmpty()
+        && !first.equals("00000000")
+        && (first.startsWith("fffe")
+            || first.startsWith("feff")
+            || first.equals("0000feff")
+            || (first.length() == 2 * ENCODING_BYTES
+                && ((body[0] == 0 && body[2] == 0) || (body[1] == 0 && body[3] == 0))))) {
+      refusal = Optional.of("is UTF-16 or UTF-32; send it as UTF-8");
+    }
+    if (refusal.isPresent()) {
+      throw new StreamException(ErrorCode.UNSUPPORTED_MEDIA_TYPE, "the body " + refusal.get());
+    }
+  }
+
+  private void readLines() {
+    int from = start;
+    for (int number = 1; from < body.length; number++) {
+      int end = from;
+      while (end < body.length && body[end] != '\n') {
+        end++;
+      }
+      int valueEnd = end > from && body[end - 1] == '\r' ? end - 1 : end;
+      if (valueEnd > from) {
+        add(number, null, from, valueEnd);
+      }
+      from = end + 1;
+    }
+  }
+
+  private void readJson() {
+    requireJsonStart();
+    try (JsonParser parser = Json.forOneRequest().createParser(body, start, body.length - start)) {
+      if (format == EventFormat.JSON) {
+        readDocument(parser);
+      } else {
+        readJsonLines(parser);
+      }
+    } catch (JsonProcessingException e) {
+      // The parser notices a truncated line only in the next one.
+      boolean isAtValue = e.getLocation() == null || (line > 0 && format != EventFormat.JSON);
+      throw invalid(
+          isAtValue ? line : e.getLocation().getLineNr(), "is not JSON: " + Json.reason(e));
+    } catch (IOException e) {
+      throw new UncheckedIOException("bytes in memory cannot be read", e);
+    }
+  }
+
+  /** The parser would guess another encoding from such bytes, and then report no byte offsets. */
+  private void requireJsonStart() {
+    for (int at = start; at < Math.min(body.length, start + ENCODING_BYTES); at++) {
+      if (body[at] == 0 || (at == start && body[at] < 0)) {
+        throw invalid(1, "is not JSON in UTF-8");
+      }
+    }
+  }
+
+  private void readDocument(JsonParser parser) throws IOException {
+    boolean isArray = parser.nextToken() == JsonToken.START_ARRAY;
+    if (isArray) {
+      while (parser.nextToken() != JsonToken.END_ARRAY) {
+        readValue(parser);
+      }
+      parser.nextToken();
+    }
+    for (; parser.hasCurrentToken(); parser.nextToken()) {
+      if (isArray || !parser.hasToken(JsonToken.START_OBJECT)) {
+        throw invalid(
+            parser.currentTokenLocation().getLineNr(),
+            (isArray ? "follows the array of events" : "is not a JSON object")
+                + "; if each line is one event, send them as application/x-ndjson");
+      }
+      readValue(parser);
+    }
+  }
+
+  private void readJsonLines(JsonParser parser) throws IOException {
+    int previousLine = 0;
+    while (parser.nextToken() != null) {
+      boolean isStructure = parser.currentToken().isStructStart();
+      int first = readValue(parser);
+      if (first == previousLine) {
+        throw invalid(first, "has more than one JSON value");
+      } else if (isStructure && parser.currentLocation().getLineNr() != first) {
+        throw invalid(
+            first, "is not a whole JSON value; send values of several lines as application/json");
+      }
+      previousLine = first;
+    }
+  }
+
+  /** Adds the value at whose start the parser is, and returns its line. */
+  private int readValue(JsonParser parser) throws IOException {
+    JsonLocation first = parser.currentTokenLocation();
+    line = first.getLineNr();
+    ByteBuffer key = null;
+    if (keyField == null) {
+      parser.skipChildren();
+      parser.finishToken();
+    } else if (parser.hasToken(JsonToken.START_OBJECT)) {
+      keyField.read(parser);
+      Optional<String> problem = keyField.problem();
+      if (problem.isPresent()) {
+        throw invalid(line, problem.get());
+      }
+      key = keyField.key();
+    } else {
+      throw invalid(line, "is not a JSON object, which keyField needs");
+    }
+    int end = start + (int) parser.currentLocation().getByteOffset();
+    while (body[end - 1] <= ' ') {
+      end--; // The parser has consumed the character after a number.
+    }
+    add(line, key, start + (int) first.getByteOffset(), end);
+    line = 0;
+    return first.getLineNr();
+  }
+
+  private void add(int number, @Nullable ByteBuffer key, int from, int endExclusive) {
+    if (events.size() == maxEvents) {
+      throw new StreamException(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "the body has more than " + maxEvents + " events; send fewer in each request");
+    }
+    events.add(new Event(number, key, ByteBuffer.wrap(body, from, endExclusive - from).slice()));
+  }
+
+  private StreamException invalid(int number, String predicate) {
+    return new StreamException(
+        ErrorCode.INVALID_RECORD, format.place(events.size(), number) + " " + predicate);
+  }
+}
