@@ -13,11 +13,12 @@ import io.netty.buffer.CompositeByteBuf;
  *
  * <p>Threading: as any buffer; references may be released on any thread.
  */
-final class ReservedFrame extends CompositeByteBuf {
+public final class ReservedFrame extends CompositeByteBuf {
   private final MemoryBudget.Reservation reservation;
 
   /** Takes over one reference of the bytes. */
-  ReservedFrame(ByteBufAllocator allocator, ByteBuf bytes, MemoryBudget.Reservation reservation) {
+  public ReservedFrame(
+      ByteBufAllocator allocator, ByteBuf bytes, MemoryBudget.Reservation reservation) {
     super(allocator, bytes.isDirect(), 1);
     this.reservation = reservation;
     addComponent(true, bytes);

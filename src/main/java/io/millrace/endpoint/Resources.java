@@ -145,6 +145,12 @@ public final class Resources {
       return register(method, needs, true, handler);
     }
 
+    /** Adds a handler that runs before those of {@link #on}; call it before that. */
+    public Resource first(HttpMethod method, Handler<RoutingContext> handler) {
+      router.route(method, path).handler(handler);
+      return this;
+    }
+
     /** Names the query parameters of the method that was added last; without this it has none. */
     public Resource taking(String... parameters) {
       return declare(List.of(parameters), false, false);

@@ -234,6 +234,61 @@ paths:
         '416': {$ref: '#/components/responses/Failure', description: The cursor is beyond the end of a partition.}
         default: {$ref: '#/components/responses/Failure'}
 
+  /v1/topics/{topic}/events:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+    post:
+      operationId: writeEvents
+      tags: [records]
+      summary: Produce events as JSON, NDJSON or lines
+      description: Each event becomes the value of one record, with its bytes unchanged. The body may be compressed with gzip. If an event is invalid, the error names its line and
+        nothing is stored. A web page may send its ticket as the first line of the body.
+      parameters:
+        - name: format
+          in: query
+          description: How the body is divided into events. The default follows the Content-Type.
+          schema: {type: string, enum: [json, ndjson, lines]}
+        - name: keyField
+          in: query
+          description: The field of each JSON object that becomes its key. Write a.b for a nested field.
+          schema: {type: string}
+        - {name: key, in: query, description: 'The key of all events, in UTF-8.', schema: {type: string}}
+        - {name: partition, in: query, description: The partition of all events., schema: {type: integer, minimum: 0}}
+        - name: encode
+          in: query
+          description: With schema, events are validated and serialized with the latest schema of TOPIC-value, and keys with that of TOPIC-key if it exists.
+          schema: {type: string, enum: [none, schema], default: none}
+        - name: schemaId
+          in: query
+          description: Like encode=schema, but with this schema for the values.
+          schema: {type: integer, minimum: 0}
+        - name: acks
+          in: query
+          description: The acknowledgements to wait for, from all in-sync replicas, from the leader, or none.
+          schema: {type: string, enum: [all, '-1', '1', '0'], default: all}
+        - {$ref: '#/components/parameters/timeoutMs'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              oneOf:
+                - {type: object, additionalProperties: true}
+                - {type: array, items: {}}
+            example:
+              - {host: web-1, message: started}
+          application/x-ndjson: {}
+          text/plain: {}
+      responses:
+        '200':
+          description: The partitions and offsets of the written records.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Written'}}
+        '202':
+          description: With acks=0. There are no offsets.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Written'}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/topics/{topic}/find:
     parameters:
       - {$ref: '#/components/parameters/topic'}

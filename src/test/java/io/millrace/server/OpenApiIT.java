@@ -53,8 +53,9 @@ class OpenApiIT {
           "abortHangingTransaction",
           "openSession");
 
-  /** The stream protocol's decoder reads these bodies, and its errors list no members. */
-  private static final Set<String> DECODED = Set.of("writeRecords", "writeTransaction");
+  /** Events have any members. The stream protocol's decoder reads the others, and lists none. */
+  private static final Set<String> DECODED =
+      Set.of("writeEvents", "writeRecords", "writeTransaction");
 
   private static GuardedBroker broker;
   private static ApiDescription api;
@@ -211,6 +212,7 @@ class OpenApiIT {
     call("getLatest", "{}", 404);
     call("writeRecords");
     call("writeRecords?acks=0", "{}", 202);
+    call("writeEvents?keyField=host");
     call("writeRecords?ifKeyOffset=-1", "{}", 409);
     broker.post(
         "/registry/subjects/orders-value/versions", "{\"schemaType\":\"JSON\",\"schema\":\"{}\"}");

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The authentication of HTTP requests before their bodies are read: by user name and password (RFC
  * 7617), by a token (RFC 6750, or among the sub-protocols of a WebSocket), or by the certificate of
- * their connection. While nobody can log in, credentials are ignored.
+ * their connection. While nobody can log in, credentials are ignored. {@link Beacons} are
+ * authenticated later, by their bodies.
  *
  * <p>Threading: its endpoint's event loop.
  */
@@ -53,6 +54,10 @@ final class HttpAuthentication implements Handler<RoutingContext> {
 
   @Override
   public void handle(RoutingContext context) {
+    if (Beacons.isBeacon(context)) {
+      context.next();
+      return;
+    }
     HttpServerRequest request = context.request();
     String socketToken = socketToken(context);
     String header =
@@ -108,8 +113,12 @@ final class HttpAuthentication implements Handler<RoutingContext> {
         : "";
   }
 
+  static boolean isBearer(String header) {
+    return header.regionMatches(true, 0, BEARER, 0, BEARER.length());
+  }
+
   private Future<Identity> check(String header, String address) {
-    if (header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+    if (isBearer(header)) {
       return logins.check(header.substring(BEARER.length()).trim(), address);
     }
     String[] nameAndPassword = decoded(header);
@@ -138,7 +147,7 @@ final class HttpAuthentication implements Handler<RoutingContext> {
         || headers.contains(HttpHeaders.CONTENT_LENGTH);
   }
 
-  private static void accept(RoutingContext context, Identity identity) {
+  static void accept(RoutingContext context, Identity identity) {
     ClientLogins.authenticated(context, identity);
     context.next();
   }
@@ -147,7 +156,7 @@ final class HttpAuthentication implements Handler<RoutingContext> {
    * Names the scheme to use, but not Basic to pages: a password that is typed into the browser's
    * own dialog would be attached to requests of other pages from then on.
    */
-  private static void refuse(RoutingContext context, StreamException refusal) {
+  static void refuse(RoutingContext context, StreamException refusal) {
     MultiMap headers = context.request().headers();
     boolean page = headers.contains(HttpHeaders.ORIGIN) || headers.contains("Sec-Fetch-Mode");
     context

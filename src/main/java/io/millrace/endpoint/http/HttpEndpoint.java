@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * connections once started; {@link io.millrace.endpoint.NodeState} decides whether requests are
  * served. When it stops, it closes what its routes have open, then its connections.
  *
- * <p>HTTP/1.1 only, so that there is one set of limits to reason about; bodies and responses are
- * not compressed.
+ * <p>HTTP/1.1 only, so that there is one set of limits to reason about; responses are not
+ * compressed.
  *
  * <p>Threading: its event loop.
  */
@@ -182,6 +182,7 @@ public final class HttpEndpoint extends ListenerVerticle {
             deletions,
             bodies,
             BodyLimit.of(settings, ListenerSettings.SOCKET_REQUEST_MAX_BYTES)));
+    routes.add(new EventRoutes(loop, bodies, listener.logins(), settings));
     routes.add(new KeyRoutes(loop, listener.memory().outgoing()));
     routes.add(new WorkerRoutes(loop, bodies, listener.memory().outgoing()));
     routes.add(new ConnectionRoutes(loop.admin()));

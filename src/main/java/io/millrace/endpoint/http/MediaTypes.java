@@ -10,7 +10,7 @@ import java.util.Locale;
 /**
  * The check of a request's Content-Type. Only media types that an HTML form cannot send are
  * accepted, so a page of another origin must first send a CORS preflight, which the origin rules
- * refuse.
+ * refuse. The one exception is the route of {@link Beacons}.
  */
 final class MediaTypes {
   static final String JSON = "application/json";

@@ -102,7 +102,7 @@ final class RecordWrites {
         .onComplete(done -> bytes.release());
   }
 
-  private void writeRecords(
+  void writeRecords(
       RoutingContext context,
       ClientAccess access,
       TopicImage topic,
@@ -136,7 +136,7 @@ final class RecordWrites {
   }
 
   /** Refuses a key, partition or condition in a place where this write does not look for it. */
-  private static void refuseMisplaced(HttpServerRequest request, boolean isBytes) {
+  static void refuseMisplaced(HttpServerRequest request, boolean isBytes) {
     for (String name : List.of("key", "partition")) {
       if (!isBytes && request.getParam(name) != null) {
         throw IgnoredInputs.refusal(name, "in the query", "with JSON, it belongs in each record");
@@ -246,7 +246,7 @@ final class RecordWrites {
   /**
    * The key's UTF-8 as it was sent; invalid UTF-8 is refused, so that it never becomes another key.
    */
-  private static byte @Nullable [] key(HttpServerRequest request) {
+  static byte @Nullable [] key(HttpServerRequest request) {
     String parameter = request.getParam("key");
     String header = request.getHeader(RequestFilter.KEY_HEADER);
     if (parameter == null && header == null) {
@@ -320,7 +320,7 @@ final class RecordWrites {
             + " them");
   }
 
-  private static int acks(String text) {
+  static int acks(String text) {
     return switch (text) {
       case "all", "-1" -> -1;
       case "1" -> 1;

@@ -65,6 +65,9 @@ final class RequestFilter implements Handler<RoutingContext> {
       response
           .putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, origin)
           .putHeader(HttpHeaders.VARY, HttpHeaders.ORIGIN);
+      if (Beacons.isForEvents(context)) {
+        response.putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");
+      }
       if (request.method().equals(HttpMethod.OPTIONS)) {
         allowPreflight(response);
         return;
@@ -108,7 +111,7 @@ final class RequestFilter implements Handler<RoutingContext> {
         .putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_METHODS, METHODS)
         .putHeader(
             HttpHeaders.ACCESS_CONTROL_ALLOW_HEADERS,
-            "Authorization, Content-Type, Last-Event-ID, " + KEY_HEADER)
+            "Authorization, Content-Type, Content-Encoding, Last-Event-ID, " + KEY_HEADER)
         .putHeader(HttpHeaders.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_AGE_SECONDS)
         .end();
   }

@@ -1,0 +1,54 @@
+package io.millrace.endpoint.http;
+
+import static io.millrace.model.access.Operation.WRITE;
+import static io.millrace.model.access.ResourceType.TOPIC;
+
+import io.millrace.endpoint.HttpRoutes;
+import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.ClientLogins;
+import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.SecuritySettings;
+import io.millrace.model.config.SecuritySettings.SecurityMode;
+import io.millrace.model.config.SettingValues;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.web.RoutingContext;
+
+/** The route that takes events as log shippers, webhooks and beacons send them. */
+final class EventRoutes implements HttpRoutes {
+  private final BodyReader reader;
+  private final BodyReader readerBeforeLogin;
+  private final Beacons beacons;
+  private final EventWrites writes;
+
+  EventRoutes(SessionLoop loop, RequestBodies bodies, ClientLogins logins, SettingValues settings) {
+    BodyLimit limit = BodyLimit.of(settings, ListenerSettings.SOCKET_REQUEST_MAX_BYTES);
+    BodyLimit beforeLogin = BodyLimit.of(settings, ListenerSettings.HANDSHAKE_MAX_BYTES);
+    this.reader = new BodyReader(bodies, limit);
+    this.readerBeforeLogin =
+        new BodyReader(bodies, beforeLogin.bytes() < limit.bytes() ? beforeLogin : limit);
+    this.beacons =
+        new Beacons(
+            logins,
+            bodies.connections(),
+            settings.get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE);
+    this.writes =
+        new EventWrites(loop, new EventBodies(bodies, loop.services().decodeMemory(), limit));
+  }
+
+  @Override
+  public void mount(Resources resources) {
+    resources
+        .at("/v1/topics/:topic/events")
+        .first(HttpMethod.POST, this::readBody)
+        .on(HttpMethod.POST, Needs.to(WRITE, TOPIC), beacons::authenticate, writes::handle)
+        .taking("format", "keyField", "key", "partition", "encode", "schemaId", "acks", "timeoutMs")
+        .end();
+  }
+
+  private void readBody(RoutingContext context) {
+    EventBodies.requireSupported(context.request());
+    (beacons.isUnproven(context) ? readerBeforeLogin : reader).handle(context);
+  }
+}

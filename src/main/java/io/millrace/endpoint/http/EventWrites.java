@@ -1,0 +1,151 @@
+package io.millrace.endpoint.http;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.write.RecordEncoder;
+import io.millrace.endpoint.session.write.RecordRules;
+import io.millrace.input.EventFormat;
+import io.millrace.input.EventSplitter;
+import io.millrace.input.EventSplitter.Event;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.access.Operation;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.quota.QuotaKey;
+import io.millrace.protocol.stream.ContentDecoder;
+import io.millrace.protocol.stream.DecodeLimits;
+import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.protocol.stream.message.ProduceRecords;
+import io.netty.buffer.ByteBuf;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.RoutingContext;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The handler of {@code POST /v1/topics/{topic}/events}. It makes a record of each event, checks
+ * all of them, and only then writes them as {@link RecordWrites} does.
+ *
+ * <p>Threading: one event loop.
+ */
+final class EventWrites {
+  /** The way in which the checks of all endpoints name a record of a request. */
+  private static final Pattern RECORD = Pattern.compile("record (\\d+)");
+
+  private final SessionLoop loop;
+  private final EventBodies bodies;
+  private final RecordWrites writes;
+
+  EventWrites(SessionLoop loop, EventBodies bodies) {
+    this.loop = loop;
+    this.bodies = bodies;
+    this.writes = new RecordWrites(loop);
+  }
+
+  /** The parameters of a request. */
+  private record Options(
+      EventFormat format,
+      @Nullable String keyField,
+      @Nullable ByteBuffer key,
+      @Nullable Integer partition,
+      int schemaId,
+      boolean encodes,
+      int acks,
+      int timeoutMs) {
+    static Options of(HttpServerRequest request) {
+      RecordWrites.refuseMisplaced(request, true);
+      String keyField = request.getParam("keyField");
+      byte[] key = RecordWrites.key(request);
+      if (keyField != null && (key != null || keyField.isEmpty())) {
+        throw new StreamException(
+            ErrorCode.INVALID_REQUEST, "keyField must name a field, and cannot be used with key");
+      }
+      int partition = ReadQuery.number(request, "partition", -1, Integer.MAX_VALUE);
+      int schemaId = ReadQuery.number(request, "schemaId", 0, Integer.MAX_VALUE);
+      return new Options(
+          EventBodies.format(request),
+          keyField,
+          key == null ? null : ByteBuffer.wrap(key),
+          partition < 0 ? null : partition,
+          schemaId,
+          ContentDecoder.isAsked("encode", request.getParam("encode")) || schemaId > 0,
+          RecordWrites.acks(request.getParam("acks", "all")),
+          ReadQuery.number(request, "timeoutMs", 0, RecordWrites.MAX_TIMEOUT_MS));
+    }
+  }
+
+  void handle(RoutingContext context, ClientAccess access) {
+    Options options = Options.of(context.request());
+    TopicImage topic = TopicRoutes.topic(context, Operation.WRITE, access.filteringKeys());
+    access.quotas().require(QuotaKey.PRODUCER_BYTE_RATE);
+    EventBodies.Content content = bodies.content(context);
+    try {
+      List<Event> events = split(content.bytes().array(), options);
+      if (events.isEmpty()) {
+        JsonReply.send(context, 200, new JsonObject().put("results", List.of()));
+      } else {
+        write(context, access, topic, options, events, content.frame());
+      }
+    } finally {
+      content.frame().release();
+    }
+  }
+
+  private List<Event> split(byte[] body, Options options) {
+    int maxEvents = DecodeLimits.DEFAULT.maxItems();
+    return loop.services()
+        .decodeMemory()
+        .decode(
+            body.length,
+            () -> EventSplitter.split(body, options.format(), options.keyField(), maxEvents));
+  }
+
+  private void write(
+      RoutingContext context,
+      ClientAccess access,
+      TopicImage topic,
+      Options options,
+      List<Event> events,
+      ByteBuf frame) {
+    List<PlainRecord> plain = new ArrayList<>(events.size());
+    for (Event event : events) {
+      ByteBuffer key = options.key() == null ? event.key() : options.key().duplicate();
+      plain.add(new PlainRecord(key, event.value(), List.of(), null, options.partition()));
+    }
+    Future<List<PlainRecord>> encoded =
+        options.encodes()
+            ? new RecordEncoder(loop, access, topic)
+                .encode(plain, options.schemaId(), options.timeoutMs())
+            : Future.succeededFuture(plain);
+    frame.retain();
+    encoded
+        .map(
+            records -> {
+              RecordRules.require(loop, access, topic, records);
+              ProduceRecords message =
+                  new ProduceRecords(
+                      0L, topic.name().value(), records, options.acks(), options.timeoutMs());
+              writes.writeRecords(context, access, topic, message, frame);
+              return message;
+            })
+        .onFailure(cause -> context.fail(namingLine(cause, options.format(), events)))
+        .onComplete(passedOn -> frame.release());
+  }
+
+  /** The sender knows lines, and not the positions of records. */
+  private static Throwable namingLine(Throwable cause, EventFormat format, List<Event> events) {
+    Matcher record = RECORD.matcher(String.valueOf(cause.getMessage()));
+    if (!(cause instanceof StreamException refusal) || !record.lookingAt()) {
+      return cause;
+    }
+    int index = Integer.parseInt(record.group(1));
+    String place = format.place(index, events.get(index).line());
+    return new StreamException(refusal.code(), record.replaceFirst(place), refusal);
+  }
+}

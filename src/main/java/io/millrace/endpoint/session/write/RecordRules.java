@@ -1,0 +1,59 @@
+package io.millrace.endpoint.session.write;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.config.TopicSettings.CleanupPolicy;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.record.BatchHeader;
+import io.millrace.record.RecordBatchBuilder;
+import java.util.List;
+
+/**
+ * The rules for single records, checked for a whole request in advance. Partitions check them batch
+ * by batch, and by then other records of the request may be stored.
+ */
+public final class RecordRules {
+  /** An upper bound for the headers that the broker adds, without a ticket's subject. */
+  private static final int OWN_HEADER_BYTES = 128;
+
+  private RecordRules() {}
+
+  /**
+   * Checks that the client may write each record, and that the topic takes it.
+   *
+   * @throws StreamException that names the first other record
+   */
+  public static void require(
+      SessionLoop loop, ClientAccess access, TopicImage topic, List<PlainRecord> records) {
+    WrittenKeys.requireTopic(access, topic.name().value(), records);
+    SettingValues settings = loop.settings().ofTopic(topic);
+    boolean needsKeys = settings.get(TopicSettings.CLEANUP_POLICY).contains(CleanupPolicy.COMPACT);
+    int maxBytes = settings.get(TopicSettings.MAX_MESSAGE_BYTES);
+    int overheadBytes =
+        BatchHeader.SIZE_BYTES
+            + OWN_HEADER_BYTES
+            + SubjectStamp.sizeBytes(topic, access.identity().holder());
+    for (int index = 0; index < records.size(); index++) {
+      PlainRecord record = records.get(index);
+      long sizeBytes =
+          overheadBytes
+              + RecordBatchBuilder.recordSizeUpperBoundBytes(
+                  record.getKey(), record.getValue(), PlainBatch.headers(record));
+      if (sizeBytes > maxBytes) {
+        throw new StreamException(
+            ErrorCode.MESSAGE_TOO_LARGE,
+            "record %s needs up to %s bytes, and the topic's max.message.bytes is %s"
+                .formatted(index, sizeBytes, maxBytes));
+      } else if (needsKeys && record.getKey() == null) {
+        throw new StreamException(
+            ErrorCode.INVALID_RECORD,
+            "record %s has no key, which a compacted topic needs".formatted(index));
+      }
+    }
+  }
+}
