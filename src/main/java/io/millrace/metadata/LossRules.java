@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.model.config.TieredTopics;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
@@ -173,7 +174,9 @@ final class LossRules {
       return " The mirror stops: delete the topic to copy it again, or fail it over.";
     }
     if (image.tiers().hasPointers(topic)) {
-      return " Unless the topic is compacted, uploaded records are still read from the object store.";
+      return TieredTopics.isBackupOnly(topic.settings())
+          ? " The topic reads nothing from the object store; 'millrace topic restore' with --before and --as copies it from a backup."
+          : " Unless the topic is compacted, uploaded records are still read from the object store.";
     }
     return topic.name().equals(InternalTopics.TRANSACTIONS)
         ? " Transactions whose outcome is among the lost records may be aborted in part, or stay open."

@@ -81,11 +81,7 @@ final class MirrorRules {
     if (partitions > topic(name).partitions().size()) {
       draft.add(topics.addPartitions(draft.image(), name, partitions));
     }
-    draft.add(
-        topics.alter(
-            draft.state(),
-            name,
-            link.settingChanges(name, topic(name).settings(), source.settings())));
+    alter(name, link.settingChanges(name, topic(name).settings(), source.settings()));
     raiseEpochs(
         topic(name),
         partition -> {
@@ -180,9 +176,19 @@ final class MirrorRules {
       MirrorImage mirror = topic.readOnlyMirror().orElse(null);
       if (mirror != null) {
         store(topic, mirror.of(link.name(), link.overrides().keySet()));
-        draft.add(topics.alter(draft.state(), topic.name(), link.overridesOf(topic.name())));
+        alter(topic.name(), link.overridesOf(topic.name()));
       }
     }
+  }
+
+  /** Only a change of the topic itself asks the replicas which records they have. */
+  private void alter(TopicName name, Map<String, String> changes) {
+    if (!new WholeLogGuard(name, changes).replicas(draft.image()).isEmpty()) {
+      throw refused(
+          "these settings need all records of the tiered mirror '%1$s' on its nodes; set them with 'millrace topic alter %1$s' first"
+              .formatted(name));
+    }
+    draft.add(topics.alter(draft.state(), name, changes));
   }
 
   private void note(NoteMirror note) {

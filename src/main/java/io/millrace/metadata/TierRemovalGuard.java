@@ -54,7 +54,7 @@ public record TierRemovalGuard(SettingValues broker, TopicName name, Map<String,
   }
 
   private boolean dropsHistory(ClusterImage image, TopicImage topic) {
-    if (!image.tiers().hasPointers(topic) || TieredTopics.isCompacted(topic.settings())) {
+    if (!image.tiers().hasPointers(topic) || TieredTopics.keepsWholeLog(topic.settings())) {
       return false;
     }
     Map<String, String> switches = new HashMap<>(changes);

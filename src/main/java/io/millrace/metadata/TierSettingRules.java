@@ -46,7 +46,9 @@ final class TierSettingRules {
     boolean hasPointers =
         now.get(REMOTE_STORAGE_ENABLE)
             && image.topic(name).filter(image.tiers()::hasPointers).isPresent();
-    SettingValues next = TieredTopics.afterChanges(name, now, changes, defaults);
+    int version = image.metadataVersion();
+    SettingValues before = TieredTopics.inForce(name, now, defaults, version);
+    SettingValues next = TieredTopics.afterChanges(name, now, changes, defaults, version);
     if (!next.get(REMOTE_STORAGE_ENABLE)) {
       if (now.get(REMOTE_STORAGE_ENABLE) && !next.get(REMOTE_LOG_DELETE_ON_DISABLE)) {
         throw invalid(
@@ -62,7 +64,7 @@ final class TierSettingRules {
     if (own.get(REMOTE_STORAGE_ENABLE) && !now.get(REMOTE_STORAGE_ENABLE)) {
       requireStore(image, broker);
     }
-    Optional<String> obstacle = TieredTopics.obstacle(name, next);
+    Optional<String> obstacle = TieredTopics.obstacle(name, next, version);
     if (obstacle.isPresent()) {
       throw invalid(
           "topic '%s' cannot have %s=true: %s"
@@ -70,7 +72,7 @@ final class TierSettingRules {
     }
     if (hasPointers
         && TieredTopics.isCompacted(next)
-            != TieredTopics.isCompacted(TieredTopics.inForce(name, now, defaults))) {
+            != TieredTopics.isCompacted(before)) {
       throw invalid(
           "compaction cannot be turned on or off while topic '%s' has records in the object store; turning %s off first would delete those that only the store has"
               .formatted(name, REMOTE_STORAGE_ENABLE));
@@ -79,6 +81,12 @@ final class TierSettingRules {
     checkLocal(next, changes, TopicSettings.LOCAL_RETENTION_BYTES, TopicSettings.RETENTION_BYTES);
     if (hasPointers || own.get(REMOTE_STORAGE_ENABLE)) {
       changes.putAll(pinned(own, next));
+    }
+    // Local retention begins only on request, and not because the index is off for a moment.
+    if (before.get(REMOTE_STORAGE_ENABLE)
+        && TieredTopics.isBackupOnly(before)
+        && !TieredTopics.keepsWholeLog(next)) {
+      changes.putIfAbsent(TopicSettings.REMOTE_BACKUP_ONLY.name(), "true");
     }
   }
 

@@ -184,7 +184,8 @@ final class TopicRules {
           ErrorCode.INVALID_PARTITIONS,
           String.format(
               "topic '%s' keeps its %s partitions while it has %s: with more, keys would be written"
-                  + " to other partitions than their earlier records",
+                  + " to other partitions than their earlier records. Stop its writers, turn the"
+                  + " index off, add the partitions, and turn it on again",
               name, present, TopicSettings.KEY_INDEX_ENABLE));
     }
     if (totalPartitions <= present) {

@@ -1,5 +1,6 @@
 package io.millrace.partition;
 
+import io.millrace.model.config.TieredTopics;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.PartitionLog.TimestampOffset;
@@ -32,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The side of a partition that has a pointer into the object store. Its log then starts where the
- * pointer does, and the local log holds only the end of it. A compacted topic stays whole on disk,
- * and its objects are only a backup. Without a pointer, all is as the local log says.
+ * pointer does, and the local log holds only the end of it. A topic that {@link #keepsWholeLog keeps its whole log} has
+ * its objects only as a backup. Without a pointer, all is as the local log says.
  *
  * <p>Invariants: no replica deletes a record by local retention or compaction that is not below the
  * pointer's end; a replica leads only if it has the last uploaded record, or starts behind it.
@@ -143,11 +144,7 @@ public final class PartitionTier {
   }
 
   private boolean hasLocalLimits() {
-    SettingValues settings = partition.settings();
-    return keepsHistory()
-        && !isLocalOnly()
-        && (settings.get(TopicSettings.LOCAL_RETENTION_MS) != TopicSettings.AS_RETENTION
-            || settings.get(TopicSettings.LOCAL_RETENTION_BYTES) != TopicSettings.AS_RETENTION);
+    return keepsHistory() && !isLocalOnly() && TieredTopics.hasLocalRetention(partition.settings());
   }
 
   /** Whether a local limit asks for the deletion of a segment that is uploaded. */
@@ -176,9 +173,14 @@ public final class PartitionTier {
     return Optional.ofNullable(pointer);
   }
 
+  /** Whether every replica has all records, as that of a compacted or indexed topic does. */
+  boolean keepsWholeLog() {
+    return TieredTopics.keepsWholeLog(partition.settings());
+  }
+
   /** Whether the pointer says where the log starts, and records are read from the store. */
   public boolean keepsHistory() {
-    return pointer != null && !partition.isCompacted();
+    return pointer != null && !keepsWholeLog();
   }
 
   /**
@@ -187,12 +189,12 @@ public final class PartitionTier {
   private boolean isLocalOnly() {
     return pointer == null
         || (partition.settings().get(TopicSettings.REMOTE_LOG_COPY_DISABLE)
-            && (partition.isCompacted() || !pointer.hasRecords()));
+            && (keepsWholeLog() || !pointer.hasRecords()));
   }
 
   /** See {@link Partition#logStartOffset}. */
   long startOffset() {
-    if (pointer == null || partition.isCompacted()) {
+    if (pointer == null || keepsWholeLog()) {
       return log.startOffset();
     }
     return pointer.hasRecords()

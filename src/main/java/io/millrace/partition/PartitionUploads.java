@@ -111,7 +111,7 @@ final class PartitionUploads {
     this.firstOwnOffset = partition.tier().pointer().map(TierPointer::endOffset).orElse(0L);
     if (partition.logStartOffset() < firstOwnOffset
         && firstOwnOffset < log.startOffset()
-        && !partition.isCompacted()) {
+        && !partition.tier().keepsWholeLog()) {
       LOG.warn(
           "neither the object store's pointer nor the log has these offsets, so readers skip them: topic={} partition={} fromOffset={} toOffset={}",
           partition.name().topic(),
@@ -173,10 +173,14 @@ final class PartitionUploads {
     return hasNewRecords() || backoff.failure() != null || wantedStart() > pointer().startOffset();
   }
 
-  /** Checks and rounds alternate if both are always due. */
+  /**
+   * Checks and rounds alternate if both are always due. A whole log is checked first, since a round
+   * would hide that its objects are those of the topic from which it was restored.
+   */
   private void beginNext() {
     boolean wantsRound = host.ownsStore() && (isRoundDue() || (isUntidy && !hasNewRecords()));
-    if (isCheckDue() && !(wantsRound && wasCheckLast)) {
+    boolean mustCheck = checkedNanos.isEmpty() && partition.tier().keepsWholeLog();
+    if (isCheckDue() && (mustCheck || !(wantsRound && wasCheckLast))) {
       wasCheckLast = true;
       check();
     } else if (wantsRound) {
@@ -309,7 +313,7 @@ final class PartitionUploads {
               checkedNanos = OptionalLong.of(now());
               wantStart(found.startOffset());
               isUntidy = found.isUntidy();
-              isOutdated = partition.isCompacted() && found.isOutdated();
+              isOutdated = partition.tier().keepsWholeLog() && found.isOutdated();
               onSucceeded();
             },
             failure -> {

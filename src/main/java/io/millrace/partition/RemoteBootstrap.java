@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * The start of a replica from the object store, which brings its log to the pointer's end. A
  * follower starts over there if it is empty, or if its leader no longer has what would continue its
  * log. An elected replica that lacks the last uploaded record, after a restore or an unclean
- * election, does so before it leads; that of a compacted topic downloads the records instead.
+ * election, does so before it leads; one that keeps the whole log downloads the records instead.
  *
  * <p>Threading: the partition's owner thread.
  */
@@ -42,7 +42,7 @@ final class RemoteBootstrap {
   private boolean isLeftBehind;
   private @Nullable Start start;
 
-  /** The leader epoch in which this replica has begun to download a compacted log. */
+  /** The leader epoch in which this replica has begun to download the whole log. */
   private int fillingEpoch = -1;
 
   /** An offset to start over at, and the snapshot of the producers there. */
@@ -151,7 +151,7 @@ final class RemoteBootstrap {
           found -> start = found);
     } else if (pointer.startOffset() > pointer.endOffset() || pointer.manifest().isEmpty()) {
       moveEndTo(pointer.startOffset(), ByteBuffer.allocate(0));
-    } else if (partition.isCompacted() && pointer.hasRecords()) {
+    } else if (partition.tier().keepsWholeLog() && pointer.hasRecords()) {
       download(() -> stored.from(end), asElected(piece -> fill(pointer, piece)));
     } else if (end < pointer.endOffset()) {
       download(
@@ -177,7 +177,7 @@ final class RemoteBootstrap {
     };
   }
 
-  /** Appends to a compacted log, after setting it aside if it may differ from the uploaded one. */
+  /** Appends to a whole log, after setting it aside if it may differ from the uploaded one. */
   private void fill(TierPointer pointer, StoredLog.Piece piece) {
     boolean isFirst = fillingEpoch != partition.leaderEpoch();
     fillingEpoch = partition.leaderEpoch();

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
  * @param startOffset where the log starts by retention; at least the pointer's
  * @param isUntidy whether objects below that are still named, which a round would drop
  * @param isOutdated whether the objects are those of a topic from which this one was restored, or
- *     the first is older than a week: a compacted topic then replaces them, and so their removed
- *     values
+ *     the first of a compacted topic is older than a week, and may have removed values. A topic
+ *     that keeps its whole log then replaces them
  */
 public record ManifestCheck(long startOffset, boolean isUntidy, boolean isOutdated) {
   private static final long MAX_AGE_MS = TimeUnit.DAYS.toMillis(7);
@@ -61,13 +61,13 @@ public record ManifestCheck(long startOffset, boolean isUntidy, boolean isOutdat
         start,
         !parts.isEmpty() && parts.get(0).nextOffset() <= start,
         !manifest.topicId().equals(topicId)
-            || (!parts.isEmpty() && nowMs - parts.get(0).writtenMs() > MAX_AGE_MS));
+            || (TieredTopics.isCompacted(settings) && !parts.isEmpty() && nowMs - parts.get(0).writtenMs() > MAX_AGE_MS));
   }
 
-  /** The local log of a compacted topic decides for its objects. */
+  /** A local log that is whole decides for its objects. */
   private static RetentionLimits limits(SettingValues settings, long neededOffset) {
     return settings.get(TopicSettings.CLEANUP_POLICY).contains(TopicSettings.CleanupPolicy.DELETE)
-            && !TieredTopics.isCompacted(settings)
+            && !TieredTopics.keepsWholeLog(settings)
         ? new RetentionLimits(
             settings.get(TopicSettings.RETENTION_MS),
             settings.get(TopicSettings.RETENTION_BYTES),

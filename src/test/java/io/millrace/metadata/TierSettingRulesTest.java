@@ -41,8 +41,7 @@ class TierSettingRulesTest {
         "local.retention.ms=-1 | local.retention.ms would be -1",
         "retention.bytes=10 local.retention.bytes=11 | local.retention.bytes would be 11",
         "remote.log.copy.disable=true local.retention.bytes=5 | expected -1 (retention.bytes) or -2",
-        "cleanup.policy=compact,delete | compaction cannot be turned on or off",
-        "key.index.enable=true | its key index"
+        "cleanup.policy=compact,delete | compaction cannot be turned on or off"
       })
   void shouldRefuseWhatDoesNotFitATieredTopic(String changes, String reason) {
     // given
@@ -61,7 +60,8 @@ class TierSettingRulesTest {
       strings = {
         "retention.ms=-1 local.retention.ms=-1 local.retention.bytes=5",
         "retention.ms=10 local.retention.ms=10 remote.log.copy.disable=true",
-        "cleanup.policy=compact key.index.enable=true"
+        "cleanup.policy=compact key.index.enable=true",
+        "key.index.enable=true local.retention.bytes=5"
       })
   void shouldTakeWhatFits(String settings) {
     assertThat(new TierFixture("").create(TIERED + " " + settings))

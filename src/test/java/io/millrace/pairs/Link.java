@@ -52,6 +52,9 @@ final class Link {
             TopicSettings.LOCAL_RETENTION_BYTES)) {
       trial.given(own).ifPresent(value -> overrides.put(own.name(), value));
     }
+    if (new Tiers(trial).isBackupOnly()) {
+      overrides.put(TopicSettings.REMOTE_BACKUP_ONLY.name(), "true");
+    }
     http().call("PUT", path, JsonObject.of("settings", settings, "overrides", overrides));
     awaitCopied();
   }

@@ -304,6 +304,7 @@ enum Row {
   TIERS(
       Feature.TIERED_STORAGE,
       Feature.WHOLE_LOG_BACKUPS,
+      TopicSettings.REMOTE_BACKUP_ONLY,
       TopicSettings.REMOTE_STORAGE_ENABLE,
       TopicSettings.LOCAL_RETENTION_BYTES) {
     @Override

@@ -3,7 +3,6 @@ package io.millrace.pairs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.diagnosis.Problem.Kind;
-import io.millrace.model.ErrorCode;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.pairs.Client.Read;
 import io.millrace.pairs.Message.Stored;
@@ -15,39 +14,36 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The object store of a {@link Trial}, and the reads of what only it has. */
 record Tiers(Trial trial) {
-  /** A key index needs all records on the nodes. */
-  boolean isPossible() {
-    return trial.has(Row.COMPACTION) || !trial.has(Row.KEYS);
+  private boolean keepsWholeLog() {
+    return trial.has(Row.COMPACTION) || trial.has(Row.KEYS);
   }
 
   void enable() {
-    if (isPossible()) {
-      trial.set(TopicSettings.REMOTE_STORAGE_ENABLE, true);
-      trial.set(TopicSettings.LOCAL_RETENTION_BYTES, 0);
-    }
+    trial.set(TopicSettings.REMOTE_STORAGE_ENABLE, true);
+    trial.set(TopicSettings.LOCAL_RETENTION_BYTES, 0);
+  }
+
+  /** Whether the topic keeps its whole log although it is not compacted. */
+  boolean isBackupOnly() {
+    return trial.has(Row.TIERS) && keepsWholeLog() && !trial.has(Row.COMPACTION);
   }
 
   /** The worst problem that an open transaction leads to: it also holds uploads back. */
   Kind ofOpenTransaction() {
-    return trial.has(Row.TIERS) && isPossible() ? Kind.UPLOADS_LATE : Kind.OPEN_TRANSACTION;
+    return trial.has(Row.TIERS) ? Kind.UPLOADS_LATE : Kind.OPEN_TRANSACTION;
   }
 
   /** Makes the next record begin an object, if the topic is tiered, and returns it. */
   Message inNextObject(Model model, Message next) {
-    if (trial.has(Row.TIERS) && isPossible()) {
+    if (trial.has(Row.TIERS)) {
       await(model, OffsetSpec.earliestPendingUpload(), model.end());
     }
     return next;
   }
 
-  /** Leaves only one record of each partition on the nodes, unless the topic is compacted. */
+  /** Leaves only one record of each partition on the nodes, unless the topic keeps its whole log. */
   void dropLocalRecords() throws Exception {
-    if (!isPossible()) {
-      Trial.assertRefused(
-          () -> trial.alter(TopicSettings.REMOTE_STORAGE_ENABLE, true), ErrorCode.INVALID_CONFIG);
-      return;
-    }
-    for (Model model : trial.has(Row.COMPACTION) ? List.<Model>of() : trial.models()) {
+    for (Model model : keepsWholeLog() ? List.<Model>of() : trial.models()) {
       trial.roll(model, UnaryOperator.identity());
       model.dropLocalRecords();
     }

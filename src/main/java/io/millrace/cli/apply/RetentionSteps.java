@@ -1,5 +1,6 @@
 package io.millrace.cli.apply;
 
+import io.millrace.model.Feature;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.RetentionChange;
 import io.millrace.model.config.SettingValues;
@@ -59,11 +60,11 @@ record RetentionSteps(
   }
 
   private SettingValues unchanged(SettingValues defaults) {
-    return TieredTopics.inForce(topic, TopicSettings.of(own.before()), defaults);
+    return TieredTopics.inForce(topic, TopicSettings.of(own.before()), defaults, Feature.latestVersion());
   }
 
   private SettingValues changed(SettingValues defaults) {
     return TieredTopics.afterChanges(
-        topic, TopicSettings.of(own.before()), own.changes(), defaults);
+        topic, TopicSettings.of(own.before()), own.changes(), defaults, Feature.latestVersion());
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.cli.apply;
 
+import io.millrace.model.Feature;
 import static io.millrace.cli.apply.TopicsSection.NOT_GIVEN;
 import static io.millrace.cli.apply.TopicsSection.PARTITIONS;
 import static io.millrace.cli.apply.TopicsSection.REPLICAS;
@@ -127,6 +128,7 @@ final class TopicPlanner {
     if ("true".equals(present.settings().get(tiered))
         && "true".equals(wanted.computeIfAbsent(tiered, absent -> "true"))) {
       wanted.computeIfAbsent(policy, present.settings()::get);
+      wanted.computeIfAbsent(TopicSettings.REMOTE_BACKUP_ONLY.name(), present.settings()::get);
     }
     return wanted;
   }
@@ -164,7 +166,7 @@ final class TopicPlanner {
               .formatted(topic.name(), now));
     } else if (TopicSettings.of(present.settings()).get(TopicSettings.KEY_INDEX_ENABLE)) {
       throw at.invalid(
-          "topic %s keeps its %s partitions while it has a key index".formatted(topic.name(), now));
+          "topic %s keeps its %s partitions while it has a key index; stop its writers, turn the index off, add the partitions, and turn it on again".formatted(topic.name(), now));
     }
     requireNoMirror(topic);
     at.run(() -> count(now, topic.partitions()));
@@ -236,7 +238,7 @@ final class TopicPlanner {
 
   private void requireConfirmedEndOfTiering(Topic topic, SettingChanges own) {
     SettingValues now = TopicSettings.of(own.before());
-    SettingValues next = TieredTopics.afterChanges(topic.name(), now, own.changes(), newDefaults);
+    SettingValues next = TieredTopics.afterChanges(topic.name(), now, own.changes(), newDefaults, Feature.latestVersion());
     if (knowsDefaults
         && now.get(TopicSettings.REMOTE_STORAGE_ENABLE)
         && !next.get(TopicSettings.REMOTE_STORAGE_ENABLE)

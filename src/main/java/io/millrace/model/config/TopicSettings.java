@@ -185,6 +185,16 @@ public final class TopicSettings {
           .doc(
               "Local size of a partition above which uploaded segments are deleted from disk; -1"
                   + " for no limit, -2 for retention.bytes.");
+  public static final Setting<Boolean> REMOTE_BACKUP_ONLY =
+      Setting.bool("remote.backup.only", false)
+          .in(TIERS)
+          .since(Feature.WHOLE_LOG_BACKUPS)
+          .notInKafka()
+          .notMirrored()
+          .withoutBrokerDefault()
+          .doc(
+              "Keeps all records of a tiered topic on its nodes, as a key index does. The object"
+                  + " store is then only a backup.");
   public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
       Setting.bool("remote.log.copy.disable", false)
           .in(TIERS)

@@ -1,5 +1,6 @@
 package io.millrace.verticle.controller;
 
+import io.millrace.bus.client.ReplicaStartClient;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.BusPartitionClient;
@@ -66,9 +67,15 @@ public final class MetadataVerticle extends VerticleBase {
             },
             environment.onFailure());
     int sessionMs = settings.get(ControllerSettings.BROKER_SESSION_TIMEOUT_MS);
+    ReplicaStartClient starts =
+        new ReplicaStartClient(
+            opened, environment.membership().nodeId(), environment.shards(), driver::committed);
     ControllerService service =
         new ControllerService(
-            driver, new BrokerSupervisor(driver, sessionMs, sessionMs), environment.time());
+            driver,
+            new BrokerSupervisor(driver, sessionMs, sessionMs),
+            environment.time(),
+            new TierRemovals(settings, driver::committed, starts)::check);
     MetadataRequestHandler requests =
         new MetadataRequestHandler(
             withPositions(service, driver, opened),

@@ -1,5 +1,7 @@
 package io.millrace.verticle.controller;
 
+import java.util.ArrayList;
+import io.millrace.metadata.WholeLogGuard;
 import io.millrace.bus.client.ReplicaStartClient;
 import io.millrace.metadata.TierRemovalGuard;
 import io.millrace.metadata.TierRemovalGuard.Replica;
@@ -16,20 +18,26 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The questions to the replicas that {@link TierRemovalGuard} needs answered.
+ * The questions to the replicas that {@link TierRemovalGuard} and {@link WholeLogGuard} need answered.
  *
  * <p>Threading: the metadata verticle's context.
  */
 record TierRemovals(
     SettingValues broker, Supplier<ClusterImage> committed, ReplicaStartClient client) {
-  /** Succeeds if the change may be decided; at once unless it turns tiering off. */
+  /** Succeeds if the change may be decided; at once unless a guard has questions. */
   Future<?> check(ControllerCommand.AlterTopic alter) {
     TierRemovalGuard guard = new TierRemovalGuard(broker, alter.name(), alter.changes());
-    List<Replica> replicas = guard.replicas(committed.get());
+    WholeLogGuard wholeLog = new WholeLogGuard(alter.name(), alter.changes());
+    List<Replica> replicas = new ArrayList<>(guard.replicas(committed.get()));
+    replicas.addAll(wholeLog.replicas(committed.get()));
     Map<Replica, Long> starts = new HashMap<>();
     List<NodeId> nodes = replicas.stream().map(Replica::node).distinct().toList();
     return Future.all(nodes.stream().map(node -> ask(node, replicas, starts)).toList())
-        .andThen(answered -> guard.check(committed.get(), starts));
+        .andThen(
+            answered -> {
+              guard.check(committed.get(), starts);
+              wholeLog.check(committed.get(), broker, starts);
+            });
   }
 
   private Future<?> ask(NodeId node, List<Replica> replicas, Map<Replica, Long> starts) {
