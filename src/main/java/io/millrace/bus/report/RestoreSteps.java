@@ -1,5 +1,10 @@
 package io.millrace.bus.report;
 
+import io.millrace.model.PartitionId;
+import io.vertx.core.json.JsonArray;
+import java.util.Base64;
+import java.nio.ByteBuffer;
+import io.millrace.model.Buffers;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.restore.CopiedLog;
@@ -24,6 +29,9 @@ public final class RestoreSteps {
 
   /** Exempts all that the trash has now from its limits of space. */
   public static final String PIN = "restore.pin";
+
+  /** Tells the erasure markers of one segment; see {@link MarkersFrom}. */
+  public static final String MARKERS = "restore.markers";
 
   /** Begins a {@link CopyOrder}. */
   public static final String COPY = "restore.copy";
@@ -64,6 +72,52 @@ public final class RestoreSteps {
           json.getLong("imageVersion"),
           json.getLong("sinceMs"));
     }
+  }
+
+  /** The subject of {@link #MARKERS}. */
+  public record MarkersFrom(PartitionId partition, long offset) {
+    public String encode() {
+      return JsonObject.of(
+              "topicId",
+              partition.topicId().toString(),
+              "partition",
+              partition.partition(),
+              "offset",
+              offset)
+          .encode();
+    }
+
+    public static MarkersFrom decode(String text) {
+      JsonObject json = new JsonObject(text);
+      return new MarkersFrom(
+          new PartitionId(TopicId.parse(json.getString("topicId")), json.getInteger("partition")),
+          json.getLong("offset"));
+    }
+  }
+
+  /**
+   * @param nextOffset the offset to ask from next; negative after the last segment
+   */
+  public static JsonObject ofMarkers(List<ByteBuffer> markers, long nextOffset) {
+    return JsonObject.of("markers", ofBatches(markers), "nextOffset", nextOffset);
+  }
+
+  private static JsonArray ofBatches(List<ByteBuffer> batches) {
+    return new JsonArray(
+        batches.stream()
+            .map(batch -> Base64.getEncoder().encodeToString(Buffers.toArray(batch)))
+            .toList());
+  }
+
+  /** The markers of a reply or of a part of an order; earlier releases send none. */
+  public static List<ByteBuffer> markers(JsonObject json) {
+    return json.getJsonArray("markers", new JsonArray()).stream()
+        .map(text -> ByteBuffer.wrap(Base64.getDecoder().decode((String) text)))
+        .toList();
+  }
+
+  public static long nextOffset(JsonObject json) {
+    return json.getLong("nextOffset");
   }
 
   public static JsonObject ofTopics(List<KeptTopic> topics) {
@@ -149,12 +203,13 @@ public final class RestoreSteps {
   private static JsonObject ofPart(CopyOrder.Part part) {
     return ofSpan(part.span())
         .put("partition", part.partition())
-        .put("lastEpoch", part.lastEpoch());
+        .put("lastEpoch", part.lastEpoch())
+        .put("markers", ofBatches(part.markers()));
   }
 
   private static CopyOrder.Part part(JsonObject json) {
     return new CopyOrder.Part(
-        json.getInteger("partition"), span(json), json.getInteger("lastEpoch"));
+        json.getInteger("partition"), span(json), json.getInteger("lastEpoch"), markers(json));
   }
 
   public static JsonObject ofCopies(List<CopiedLog> copies) {

@@ -1,5 +1,7 @@
 package io.millrace.log.segment;
 
+import io.millrace.record.ErasureMarker;
+import io.millrace.record.Erasure;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.segment.BatchScanner.Step;
@@ -32,6 +34,9 @@ import java.util.function.BooleanSupplier;
  * batch, because a gap could hide the outcome of a transaction. Transactions that are open at the
  * end are aborted.
  *
+ * <p>Erasure markers behind the copied records are appended, and all markers are pending in the new
+ * log. So it hides and removes erased records that the segments still have.
+ *
  * <p>Producer ids get {@link #RESTORED_PRODUCER}. A running producer begins with sequence 0 in the
  * new topic, and its batches would otherwise be dropped as repetitions.
  *
@@ -55,6 +60,7 @@ public final class LogAssembly {
   private final NavigableMap<Long, Path> directoryByBase = new TreeMap<>();
   private final Map<Long, Short> openTransactions = new LinkedHashMap<>();
   private long end;
+  private boolean hasErasures;
   private int epoch = EpochTable.NO_EPOCH;
 
   /**
@@ -87,7 +93,7 @@ public final class LogAssembly {
         damaged = copySegment();
       }
     }
-    abortOpenTransactions(time.wallClockMs());
+    appendMarkers(time.wallClockMs());
     index(id, name, time);
     return new CopiedLog(part.partition(), epoch, openTransactions.size(), damaged);
   }
@@ -188,6 +194,7 @@ public final class LogAssembly {
     batches.clear();
     for (int at = 0; at < batches.limit(); at += BatchHeader.sizeBytes(batches, at)) {
       BatchHeader.requireValid(batches, at); // The new CRC must not cover up a bad second read.
+      hasErasures |= ErasureMarker.isAt(batches, at);
       if (BatchHeader.producerId(batches, at) >= 0) {
         long producer = BatchHeader.producerId(batches, at) | RESTORED_PRODUCER;
         short producerEpoch = BatchHeader.producerEpoch(batches, at);
@@ -204,15 +211,47 @@ public final class LogAssembly {
   }
 
   /** The markers get a segment of their own, so that opening the log has little to read. */
-  private void abortOpenTransactions(long nowMs) throws IOException {
+  private void appendMarkers(long nowMs) throws IOException {
+    long copiedEnd = end;
     try (DiskFile last = disk.open(SegmentFiles.log(target, end), true)) {
       for (Map.Entry<Long, Short> open : openTransactions.entrySet()) {
-        ByteBuffer marker = PromotionMarker.abort(open.getKey(), open.getValue(), nowMs);
-        BatchHeader.setBaseOffset(marker, marker.position(), end++);
-        BatchHeader.setLeaderEpoch(marker, marker.position(), epoch);
-        last.write(marker, last.size());
+        append(PromotionMarker.abort(open.getKey(), open.getValue(), nowMs), last);
+      }
+      if (copiedEnd > part.span().start()) {
+        appendErasures(part.markers(), copiedEnd, last);
+        for (long offset = copiedEnd; offset != StoredMarkers.END; ) {
+          StoredMarkers own = ownMarkers(offset);
+          appendErasures(own.batches(), copiedEnd, last);
+          offset = own.nextOffset();
+        }
       }
     }
+  }
+
+  private StoredMarkers ownMarkers(long fromOffset) throws IOException {
+    try {
+      return StoredMarkers.search(disk, sources.directories(), fromOffset);
+    } catch (NoSuchFileException e) {
+      // Retention has moved the segment from the log to the trash.
+      return StoredMarkers.search(disk, sources.directories(), fromOffset);
+    }
+  }
+
+  private void appendErasures(List<ByteBuffer> markers, long copiedEnd, DiskFile last)
+      throws IOException {
+    for (ByteBuffer marker : markers) {
+      Erasure erasure = ErasureMarker.read(marker, 0);
+      if (erasure != null && erasure.erasedOffset() < copiedEnd) {
+        hasErasures = true;
+        append(marker.duplicate(), last);
+      }
+    }
+  }
+
+  private void append(ByteBuffer marker, DiskFile last) throws IOException {
+    BatchHeader.setBaseOffset(marker, marker.position(), end++);
+    BatchHeader.setLeaderEpoch(marker, marker.position(), epoch);
+    last.write(marker, last.size());
   }
 
   /**
@@ -227,13 +266,19 @@ public final class LogAssembly {
                 target,
                 new TopicPartition(name, part.partition()),
                 id,
-                TopicSettings.of(Map.of()),
+                TopicSettings.of(Map.of(TopicSettings.ERASURE_ENABLE.name(), "" + hasErasures)),
                 LogLimits.DEFAULTS,
                 time,
                 LastStop.PROCESS_DIED,
                 end,
                 part.span().start()));
-    log.close().run();
+    try {
+      if (hasErasures) {
+        log.maintainErasures().run();
+      }
+    } finally {
+      log.close().run();
+    }
     if (log.damage().isPresent()) {
       throw new IOException("the copy in " + target + " is corrupt: " + log.damage().get());
     }

@@ -1,5 +1,6 @@
 package io.millrace.model.restore;
 
+import java.nio.ByteBuffer;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import java.util.List;
@@ -15,8 +16,13 @@ public record CopyOrder(TopicId source, TopicId id, TopicName name, List<Part> p
    *
    * @param lastEpoch the newest leader epoch that the node had told of; a later one among these
    *     offsets means that the log was truncated since
+   * @param markers the batches of the erasure markers that other nodes have behind the span
    */
-  public record Part(int partition, OffsetSpan span, int lastEpoch) {}
+  public record Part(int partition, OffsetSpan span, int lastEpoch, List<ByteBuffer> markers) {
+    public Part(int partition, OffsetSpan span, int lastEpoch) {
+      this(partition, span, lastEpoch, List.of());
+    }
+  }
 
   public CopyOrder {
     parts = List.copyOf(parts);

@@ -1,5 +1,6 @@
 package io.millrace.partition.storage;
 
+import io.millrace.log.segment.StoredMarkers;
 import io.millrace.log.Disk;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.PartitionCheckpoint;
@@ -184,6 +185,11 @@ public final class TrashCopies {
                 .map(TrashEntry::path),
             directory.partition(id).map(PartitionDirectory::path).stream())
         .toList();
+  }
+
+  /** See {@link StoredMarkers#search}. */
+  public StoredMarkers markers(PartitionId id, long fromOffset) throws IOException {
+    return StoredMarkers.search(disk, folders(id), fromOffset);
   }
 
   /** See {@link RestoredCopies#deleteSuperseded}. */

@@ -93,6 +93,16 @@ final class PartitionChoice {
     return offers.stream().max(rank);
   }
 
+  /** The other nodes that have records behind an offer. */
+  List<NodeId> othersBeyond(Offer offer) {
+    return offers.stream()
+        .filter(other -> !other.node().equals(offer.node()))
+        .filter(other -> other.span().end() > offer.span().end())
+        .map(Offer::node)
+        .distinct()
+        .toList();
+  }
+
   /** Takes offsets out of the offers of a node. */
   void onDamage(NodeId node, OffsetSpan damaged) {
     List<Offer> left = new ArrayList<>();

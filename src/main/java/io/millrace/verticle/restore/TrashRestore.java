@@ -1,5 +1,7 @@
 package io.millrace.verticle.restore;
 
+import io.millrace.model.Feature;
+import java.nio.ByteBuffer;
 import io.millrace.bus.report.RestoreSteps;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
@@ -152,12 +154,15 @@ final class TrashRestore {
   /** Copies the best offers, and adds their nodes to {@code copying}. */
   private List<Copy> copy(TrashPlan plan, TopicId id, Set<NodeId> copying) {
     Map<NodeId, List<CopyOrder.Part>> orders = new HashMap<>();
+    LaterErasures erasures = new LaterErasures(nodes, plan.source());
+    boolean mayHaveErasures = calls.image().supports(Feature.ERASURE);
     for (PartitionChoice choice : plan.partitions()) {
       Offer best = choice.best().orElse(null);
       if (best != null) {
+        List<ByteBuffer> markers = mayHaveErasures ? erasures.behind(choice, best) : List.of();
         orders
             .computeIfAbsent(best.node(), first -> new ArrayList<>())
-            .add(new CopyOrder.Part(choice.partition(), best.span(), best.lastEpoch()));
+            .add(new CopyOrder.Part(choice.partition(), best.span(), best.lastEpoch(), markers));
       }
     }
     orders.forEach(

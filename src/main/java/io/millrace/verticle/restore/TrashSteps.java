@@ -1,5 +1,6 @@
 package io.millrace.verticle.restore;
 
+import java.nio.file.NoSuchFileException;
 import io.millrace.bus.report.RestoreSteps;
 import io.millrace.bus.report.RestoreSteps.Subject;
 import io.millrace.model.TimeSource;
@@ -72,6 +73,7 @@ public final class TrashSteps {
     return Map.of(
         RestoreSteps.SURVEY, about -> onWorker(about, this::survey),
         RestoreSteps.PIN, about -> onWorker(about, (subject, now) -> pin()),
+        RestoreSteps.MARKERS, about -> markers(RestoreSteps.MarkersFrom.decode(about)),
         RestoreSteps.COPY, about -> Future.succeededFuture(begin(RestoreSteps.order(about))),
         RestoreSteps.STATUS, id -> ask(id, CopyJob::status),
         RestoreSteps.PLACE, id -> ask(id, CopyJob::place),
@@ -95,6 +97,17 @@ public final class TrashSteps {
         .survey(subject.topic(), subject.sinceMs(), now)
         .map(RestoreSteps::ofTopics)
         .orElseGet(() -> JsonObject.of(RestoreSteps.PENDING, "it is still removing records"));
+  }
+
+  private Future<JsonObject> markers(RestoreSteps.MarkersFrom from) {
+    return vertx
+        .executeBlocking(() -> copies.markers(from.partition(), from.offset()), false)
+        .map(found -> RestoreSteps.ofMarkers(found.batches(), found.nextOffset()))
+        .otherwise(
+            cause ->
+                cause instanceof NoSuchFileException
+                    ? JsonObject.of(RestoreSteps.PENDING, "it is still removing records")
+                    : JsonObject.of(RestoreSteps.ERROR, "cannot use its files: " + cause));
   }
 
   private JsonObject pin() throws IOException {

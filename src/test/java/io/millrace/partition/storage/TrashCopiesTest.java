@@ -1,5 +1,9 @@
 package io.millrace.partition.storage;
 
+import static org.assertj.core.api.Assertions.tuple;
+import io.millrace.bus.report.RestoreSteps;
+import io.millrace.record.ErasureMarker;
+import io.millrace.record.Erasure;
 import static io.millrace.partition.storage.StorageNode.EPOCH;
 import static io.millrace.partition.storage.StorageNode.ID;
 import static io.millrace.partition.storage.StorageNode.NAME;
@@ -171,6 +175,52 @@ class TrashCopiesTest {
       assertThat(valuesAfterPowerLoss(SECOND)).isEqualTo(values(0, 35));
       assertThat(node.valuesBelow(ROOT)).as("in the trash and the new log").hasSize(70);
     }
+  }
+
+  private static ByteBuffer marker(long erasedOffset, long offset) {
+    ByteBuffer marker = ErasureMarker.ofOffset(erasedOffset, null, List.of(), 1);
+    BatchHeader.setBaseOffset(marker, 0, offset);
+    BatchHeader.setLeaderEpoch(marker, 0, EPOCH);
+    return marker;
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {10, 36})
+  void shouldKeepAnErasurePendingWhetherOrNotTheCopyReachesItsMarker(long end) throws IOException {
+    // given
+    node.log(ID).appendAsFollower(marker(3, 35), EPOCH);
+    Batches.flush(node.log(ID));
+    trim(20);
+    node.remove(DELETED);
+
+    // when
+    restore(FIRST, new OffsetSpan(0, end), () -> false);
+    node.losePower();
+
+    // then
+    assertThat(node.start(created(FIRST)).erasures().pending())
+        .extracting(Erasure::erasedOffset)
+        .containsExactly(3L);
+  }
+
+  @Test
+  void shouldRepeatTheErasuresOfOtherNodesThatNameCopiedRecords() throws IOException {
+    // given
+    node.remove(DELETED);
+    CopyOrder.Part part = new CopyOrder.Part(0, ALL, EPOCH, List.of(marker(40, 50), marker(7, 51)));
+    CopyOrder order = new CopyOrder(ID.topicId(), FIRST, NAME.topic(), List.of(part));
+
+    // when
+    try (TrashCopies.Copying copying =
+        copies().begin(RestoreSteps.order(RestoreSteps.ofOrder(order)))) {
+      copying.copy(() -> false);
+      copying.place();
+    }
+
+    // then
+    assertThat(node.open(new PartitionId(FIRST, 0), created(FIRST)).erasures().pending())
+        .extracting(Erasure::markerOffset, Erasure::erasedOffset)
+        .containsExactly(tuple(35L, 7L));
   }
 
   @Test
