@@ -1,10 +1,10 @@
 package io.millrace.metadata;
 
-import io.millrace.model.config.TieredTopics;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.config.TieredTopics;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.ReplicaPosition;

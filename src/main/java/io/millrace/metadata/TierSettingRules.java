@@ -70,9 +70,7 @@ final class TierSettingRules {
           "topic '%s' cannot have %s=true: %s"
               .formatted(name, REMOTE_STORAGE_ENABLE, obstacle.get()));
     }
-    if (hasPointers
-        && TieredTopics.isCompacted(next)
-            != TieredTopics.isCompacted(before)) {
+    if (hasPointers && TieredTopics.isCompacted(next) != TieredTopics.isCompacted(before)) {
       throw invalid(
           "compaction cannot be turned on or off while topic '%s' has records in the object store; turning %s off first would delete those that only the store has"
               .formatted(name, REMOTE_STORAGE_ENABLE));

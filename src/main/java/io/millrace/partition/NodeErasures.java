@@ -28,9 +28,14 @@ public final class NodeErasures {
    * @param storeErasedBelow the same for the partition's objects in the store, as far as this
    *     replica is responsible for them
    * @param obstacle why the next marker is not applied yet, as the rest of a sentence
+   * @param storeObstacle the same for the objects
    */
   public record Progress(
-      long firstOffset, long erasedBelow, long storeErasedBelow, String obstacle) {}
+      long firstOffset,
+      long erasedBelow,
+      long storeErasedBelow,
+      String obstacle,
+      String storeObstacle) {}
 
   public NodeErasures(TimeSource time) {
     this.time = time;

@@ -1,6 +1,5 @@
 package io.millrace.partition;
 
-import io.millrace.model.config.TieredTopics;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.PartitionLog.TimestampOffset;
@@ -12,6 +11,7 @@ import io.millrace.model.OffsetResult;
 import io.millrace.model.StoreStall;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TieredTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The side of a partition that has a pointer into the object store. Its log then starts where the
- * pointer does, and the local log holds only the end of it. A topic that {@link #keepsWholeLog keeps its whole log} has
- * its objects only as a backup. Without a pointer, all is as the local log says.
+ * pointer does, and the local log holds only the end of it. A topic that {@link #keepsWholeLog
+ * keeps its whole log} has its objects only as a backup. Without a pointer, all is as the local log
+ * says.
  *
  * <p>Invariants: no replica deletes a record by local retention or compaction that is not below the
  * pointer's end; a replica leads only if it has the last uploaded record, or starts behind it.
@@ -57,6 +58,9 @@ public final class PartitionTier {
    * before it leads.
    */
   private long formerEnd;
+
+  /** The folder from which reads may have cached blocks. */
+  private Optional<String> readFolder = Optional.empty();
 
   private @Nullable Attached attached;
   private @Nullable PartitionUploads uploads;
@@ -118,6 +122,11 @@ public final class PartitionTier {
         && !next.map(TierPointer::folder).equals(pointer().map(TierPointer::folder))) {
       attached.visibility.forget();
     }
+    long erasedBelow = erasedBelow();
+    if (erasedBelow <= log.erasures().lastMarkerOffset()
+        && next.filter(at -> at.erasedBelow() > erasedBelow).isPresent()) {
+      dropCachedBlocks();
+    }
     long start = startOffset();
     formerEnd = pointer == null ? 0 : pointer.nextOffset();
     pointer = next.orElse(null);
@@ -141,6 +150,35 @@ public final class PartitionTier {
       settings = settings.with(Map.of(TopicSettings.QUEUE_RETENTION_MS.name(), "0"));
     }
     log.configure(settings);
+    if (!keepsHistory()) {
+      dropCachedBlocks();
+    }
+    readFolder = keepsHistory() ? pointer().map(TierPointer::folder) : Optional.empty();
+  }
+
+  private void dropCachedBlocks() {
+    if (attached != null) {
+      readFolder.ifPresent(attached.host.shard().reads()::dropCached);
+    }
+  }
+
+  /** The offset below which no marker names a record that the committed objects have. */
+  public long erasedBelow() {
+    if (pointer == null) {
+      return Long.MAX_VALUE;
+    }
+    boolean staysEmpty =
+        pointer.manifest().isEmpty()
+            && partition.settings().get(TopicSettings.REMOTE_LOG_COPY_DISABLE)
+            && (uploads == null || !uploads.isInRound());
+    return staysEmpty ? Long.MAX_VALUE : pointer.erasedBelow();
+  }
+
+  /** The reason why {@link #erasedBelow} lags behind the local log. */
+  public String erasureObstacle() {
+    return uploads == null || !uploads.isCurrent()
+        ? "its objects in the store are about to be replaced"
+        : uploads.erasureObstacle();
   }
 
   private boolean hasLocalLimits() {

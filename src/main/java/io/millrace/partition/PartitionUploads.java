@@ -170,7 +170,10 @@ final class PartitionUploads {
     } else if (state instanceof Idle && backoff.isOver()) {
       beginNext();
     }
-    return hasNewRecords() || backoff.failure() != null || wantedStart() > pointer().startOffset();
+    return hasNewRecords()
+        || hasErasures()
+        || backoff.failure() != null
+        || wantedStart() > pointer().startOffset();
   }
 
   /**
@@ -251,8 +254,33 @@ final class PartitionUploads {
     return copies() && log.endOffset() > Math.max(pointer().endOffset(), wantedStart());
   }
 
+  private boolean hasErasures() {
+    return copies() && new StoreErasures(partition, pointer()).isRoundDue();
+  }
+
+  /** Whether a round has begun, and may yet be committed. */
+  boolean isInRound() {
+    return !(state instanceof Idle || state instanceof Checking);
+  }
+
+  /** The reason why the objects still have what the local log has erased. */
+  String erasureObstacle() {
+    if (!copies()) {
+      return "uploads are stopped (%s), so the object store still has the records"
+          .formatted(TopicSettings.REMOTE_LOG_COPY_DISABLE);
+    } else if (!host.ownsStore()) {
+      return "this cluster does not own the object store, which still has the records";
+    } else if (backoff.failure() != null) {
+      return "its objects in the store cannot be replaced: " + backoff.problem();
+    }
+    return partition.lastStableOffset() < partition.highWatermark()
+        ? "its upload waits for the open transaction at offset " + partition.lastStableOffset()
+        : "its objects in the store are being replaced";
+  }
+
   private boolean isRoundDue() {
     return mustReplace()
+        || hasErasures()
         || firstLostOffset().isPresent()
         || (hasNewRecords() && firstNewOffset() < wantedEnd)
         || (waitingSinceNanos.isPresent()
@@ -343,11 +371,15 @@ final class PartitionUploads {
         end.offset() == log.endOffset() ? OptionalLong.of(now()) : waitingSinceNanos;
     long lostFrom = firstLostOffset().orElse(Long.MAX_VALUE);
     boolean isMending = replacesAll || lostFrom != Long.MAX_VALUE;
+    RoundDraft.Erasing erasing =
+        new StoreErasures(partition, before)
+            .plan(Math.max(end.offset(), before.startOffset()), replacesAll, isMending);
     UploadRound round =
         new UploadRound(
             partition,
             host,
-            new RoundDraft.Plan(before, end, log.startOffset(), mergeFrom, lostFrom, replacesAll),
+            new RoundDraft.Plan(
+                before, end, log.startOffset(), mergeFrom, lostFrom, replacesAll, erasing),
             next -> {
               isUntidy = false;
               isOutdated = false;

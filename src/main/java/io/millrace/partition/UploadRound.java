@@ -5,10 +5,12 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.TierPointer;
+import io.millrace.tier.Manifest;
 import io.millrace.tier.ObjectDraft;
 import io.millrace.tier.RoundDraft;
 import io.millrace.tier.ShardTier;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the partition's owner thread.
  */
 final class UploadRound {
-  private static final int READ_BYTES = 256 << 10;
+  static final int READ_BYTES = 256 << 10;
   private static final long UNDECIDED = Long.MAX_VALUE;
 
   private final Partition partition;
@@ -118,13 +120,11 @@ final class UploadRound {
         return;
       }
     }
-    if (object.isEmpty()) {
-      step(
-          draft::finish,
-          next -> {
-            shard.uploads().end();
-            whenUploaded.accept(next);
-          });
+    if (object.isEmpty() && plan.erases()) {
+      long decompressionBytes = shard.decompressionBytes();
+      step(() -> draft.findErasable(decompressionBytes), found -> erase(draft, found.iterator()));
+    } else if (object.isEmpty()) {
+      finish(draft);
     } else {
       step(
           () -> draft.upload(object),
@@ -133,6 +133,33 @@ final class UploadRound {
             readOn(draft);
           });
     }
+  }
+
+  /** Replaces those of these objects that have erased records, and finishes. */
+  private void erase(RoundDraft draft, Iterator<Manifest.Part> erasable) {
+    if (!erasable.hasNext()) {
+      finish(draft);
+      return;
+    }
+    Manifest.Part next = erasable.next();
+    Consumer<Boolean> whenCompared =
+        isClean -> {
+          if (isClean) {
+            erase(draft, erasable);
+          } else {
+            step(() -> draft.erase(next), isReplaced -> erase(draft, erasable));
+          }
+        };
+    new LocalComparison(log, object, this::step, this::isOver, next, whenCompared).begin();
+  }
+
+  private void finish(RoundDraft draft) {
+    step(
+        draft::finish,
+        next -> {
+          shard.uploads().end();
+          whenUploaded.accept(next);
+        });
   }
 
   /** Adds a read to the object; false if the round has failed. */

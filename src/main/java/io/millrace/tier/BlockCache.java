@@ -43,6 +43,7 @@ final class BlockCache {
     final Path file;
     private final long reservedNanos;
     private long usedNanos;
+    private boolean isDropped;
 
     /** Null while it is downloaded. */
     volatile @Nullable CachedBlock block;
@@ -80,7 +81,8 @@ final class BlockCache {
   }
 
   private static boolean isOld(Entry entry, long nowNanos) {
-    return entry.block != null && nowNanos - entry.reservedNanos > MAX_AGE_NANOS;
+    return entry.block != null
+        && (entry.isDropped || nowNanos - entry.reservedNanos > MAX_AGE_NANOS);
   }
 
   /** Reserves the space for a block; null if there is none. An empty cache takes any block. */
@@ -126,6 +128,14 @@ final class BlockCache {
       expiredNanos = now;
       evict(entry -> isOld(entry, now), workers);
     }
+  }
+
+  /** Deletes the blocks of a folder; those being downloaded expire when they arrive. */
+  synchronized void drop(String folder, Workers workers) {
+    String prefix = folder + "/";
+    entries.forEach((block, entry) -> entry.isDropped |= block.object().startsWith(prefix));
+    long now = node.time().monotonicNanos();
+    evict(entry -> isOld(entry, now), workers);
   }
 
   private void evict(Predicate<Entry> which, Workers workers) {

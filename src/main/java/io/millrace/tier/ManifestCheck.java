@@ -61,7 +61,9 @@ public record ManifestCheck(long startOffset, boolean isUntidy, boolean isOutdat
         start,
         !parts.isEmpty() && parts.get(0).nextOffset() <= start,
         !manifest.topicId().equals(topicId)
-            || (TieredTopics.isCompacted(settings) && !parts.isEmpty() && nowMs - parts.get(0).writtenMs() > MAX_AGE_MS));
+            || (TieredTopics.isCompacted(settings)
+                && !parts.isEmpty()
+                && nowMs - parts.get(0).writtenMs() > MAX_AGE_MS));
   }
 
   /** A local log that is whole decides for its objects. */

@@ -82,6 +82,12 @@ public final class ObjectDraft {
     return part;
   }
 
+  /** Whether it has exactly the bytes of an uploaded block. Blocks. */
+  public boolean isSameAs(Manifest.Block uploaded) throws IOException {
+    Manifest.Block own = verify("", 0, blocks.stream().flatMap(List::stream).toList());
+    return own.sizeBytes() == uploaded.sizeBytes() && own.crc() == uploaded.crc();
+  }
+
   private static Manifest.Block verify(String name, long position, List<ReadOutcome.Batches> reads)
       throws IOException {
     byte[] aborted = aborted(reads);

@@ -210,6 +210,11 @@ public final class RemoteReads {
     Objects.requireNonNull(running.remove(wanted)).forEach(Runnable::run);
   }
 
+  /** Deletes the cached blocks of a partition's folder. */
+  public void dropCached(String folder) {
+    cache.drop(folder, local);
+  }
+
   /** Called a few times a second. */
   public void onTick() {
     cache.expire(local);

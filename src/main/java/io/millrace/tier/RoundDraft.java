@@ -7,7 +7,12 @@ import io.millrace.model.image.TierPointer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The objects of one round, and the manifest that follows from them. Their names have the round and
@@ -28,6 +33,22 @@ public final class RoundDraft {
   private final List<Manifest.Part> parts = new ArrayList<>();
   private String producers = "";
   private long fromOffset;
+  private long erasedBelow;
+  private @Nullable ObjectErasure erasure;
+
+  /** The copies without erased records, by the names of the objects that they replace. */
+  private final Map<String, Manifest.Part> rewritten = new HashMap<>();
+
+  /**
+   * The erasures of a round.
+   *
+   * @param searchEnd the markers from the previous pointer's {@link TierPointer#erasedBelow} up to
+   *     this offset are applied to the objects
+   * @param erasedBelow that of the next pointer
+   */
+  public record Erasing(long searchEnd, long erasedBelow) {
+    public static final Erasing NONE = new Erasing(0, 0);
+  }
 
   /**
    * The extent of a round.
@@ -45,13 +66,20 @@ public final class RoundDraft {
       long localStart,
       long mergeFrom,
       long lostFrom,
-      boolean replacesAll) {}
+      boolean replacesAll,
+      Erasing erasing) {
+    /** Whether the round must {@link RoundDraft#findErasable} before it finishes. */
+    public boolean erases() {
+      return erasing.searchEnd() > before.erasedBelow();
+    }
+  }
 
   private RoundDraft(NodeTier node, TopicId topicId, Plan plan) {
     this.node = node;
     this.topicId = topicId;
     this.plan = plan;
     this.before = plan.before();
+    this.erasedBelow = plan.erasing().erasedBelow();
   }
 
   public static RoundDraft begin(NodeTier node, TopicId topicId, Plan plan) throws IOException {
@@ -128,6 +156,51 @@ public final class RoundDraft {
     return part;
   }
 
+  /**
+   * Reads the new erasure markers, once all records are uploaded.
+   *
+   * @return the objects of earlier rounds that may have erased records
+   */
+  public List<Manifest.Part> findErasable(long decompressionBytes) throws IOException {
+    List<Manifest.Part> objects = new ArrayList<>();
+    for (Manifest.Part part : parts) {
+      objects.addAll(objectsOf(part));
+    }
+    ObjectErasure found =
+        ObjectErasure.search(
+            node, objects, before.erasedBelow(), plan.erasing().searchEnd(), decompressionBytes);
+    erasure = found;
+    erasedBelow = Math.min(erasedBelow, found.endOffset());
+    return objects.stream()
+        .filter(object -> object.nextOffset() <= fromOffset && found.mayAffect(object))
+        .toList();
+  }
+
+  private List<Manifest.Part> objectsOf(Manifest.Part part) throws IOException {
+    return part.isPage()
+        ? node.manifests().load(node.uploads(), part.name()).parts()
+        : List.of(part);
+  }
+
+  /** Replaces one of those objects if it has erased records; returns whether it had. */
+  public boolean erase(Manifest.Part object) throws IOException {
+    Optional<Manifest.Part> copy =
+        Objects.requireNonNull(erasure).rewrite(object, name(".records"));
+    copy.ifPresent(part -> rewritten.put(object.name(), part));
+    return copy.isPresent();
+  }
+
+  private void adoptRewritten() throws IOException {
+    for (int i = 0; i < parts.size() && !rewritten.isEmpty(); i++) {
+      List<Manifest.Part> old = objectsOf(parts.get(i));
+      List<Manifest.Part> objects =
+          old.stream().map(object -> rewritten.getOrDefault(object.name(), object)).toList();
+      if (!objects.equals(old)) {
+        parts.set(i, parts.get(i).isPage() ? storePage(objects) : objects.get(0));
+      }
+    }
+  }
+
   /** Uploads the producers and the manifest, and returns the pointer to commit. */
   public TierPointer finish() throws IOException {
     PartitionLog.UploadPoint end = plan.end();
@@ -139,9 +212,10 @@ public final class RoundDraft {
         node.uploads().put(producers, ObjectStore.Content.of(bytes));
       }
     }
+    adoptRewritten();
     moveToPages();
     Manifest manifest = new Manifest(topicId, producers, parts);
-    String name = name(".manifest");
+    String name = name(TierPointer.manifestSuffix(erasedBelow));
     node.manifests().store(node.uploads(), name, manifest);
     return new TierPointer(
         before.folder(),

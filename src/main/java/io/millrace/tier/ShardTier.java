@@ -75,6 +75,10 @@ public final class ShardTier {
     return Math.max(uploadIntervalNanos(), TimeUnit.MILLISECONDS.toNanos(quarterMs));
   }
 
+  public long decompressionBytes() {
+    return broker.get(LogSettings.DECOMPRESSION_MAX_BYTES);
+  }
+
   public long retentionCheckNanos() {
     return TimeUnit.MILLISECONDS.toNanos(broker.get(LogSettings.LOG_RETENTION_CHECK_INTERVAL_MS));
   }

@@ -210,7 +210,8 @@ final class EventSourcingGuideIT {
       assertThat(program.call("book", stale, 5L)).isEqualTo(true);
       List<String[]> rebuild = commands("Rebuild a read model");
       run(broker, rebuild.subList(0, 1));
-      try (var worker = (AutoCloseable) projection.call("project", broker.address(), "balances-2")) {
+      try (var worker =
+          (AutoCloseable) projection.call("project", broker.address(), "balances-2")) {
         assertThat(worker).isNotNull();
         awaitRows(program, "5", "none", "200");
         run(broker, rebuild.subList(1, 2));
@@ -240,7 +241,8 @@ final class EventSourcingGuideIT {
       // when // then
       Await.until(
           () -> {
-            String error = broker.talk("topic", "alter", "old", "-c", "key.index.enable=true").err();
+            String error =
+                broker.talk("topic", "alter", "old", "-c", "key.index.enable=true").err();
             Await.require(error.contains("lacks the offsets 0 to"), error);
             return error;
           });

@@ -41,7 +41,9 @@ record Tiers(Trial trial) {
     return next;
   }
 
-  /** Leaves only one record of each partition on the nodes, unless the topic keeps its whole log. */
+  /**
+   * Leaves only one record of each partition on the nodes, unless the topic keeps its whole log.
+   */
   void dropLocalRecords() throws Exception {
     for (Model model : keepsWholeLog() ? List.<Model>of() : trial.models()) {
       trial.roll(model, UnaryOperator.identity());

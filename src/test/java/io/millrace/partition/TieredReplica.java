@@ -219,9 +219,8 @@ final class TieredReplica {
   void keepUp() {
     if (partition.replication().isTruncating()) {
       return;
-    } else if (log.needsFlush()) {
-      partition.onFlushed(SimulatedPartition.run(partition.beginFlush(TailSink.NONE)));
     }
+    flush();
     SimulatedPartition.run(partition.enforceRetention());
     long now = world.time.monotonicNanos();
     compactor.onChanged(world.id);
@@ -231,6 +230,16 @@ final class TieredReplica {
     partition.tier().proceed();
     shard.reads().onTick();
     assertThat(partition.offline()).as("why node %s is offline", self).isEmpty();
+  }
+
+  void flush() {
+    if (log.needsFlush()) {
+      partition.onFlushed(SimulatedPartition.run(partition.beginFlush(TailSink.NONE)));
+    }
+  }
+
+  int cachedBlocks() {
+    return ((SimulatedDisk) shard.node().disk()).files(shard.node().cacheDirectory()).size();
   }
 
   /** One read, which may be pending. */

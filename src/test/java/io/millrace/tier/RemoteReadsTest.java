@@ -42,7 +42,8 @@ class RemoteReadsTest {
         RoundDraft.begin(
             TestTiers.node(UPLOADED, new ManualTime(), () -> 0),
             new TopicId(1, 1),
-            new RoundDraft.Plan(TierPointer.request(0), end, 0, 0, Long.MAX_VALUE, false));
+            new RoundDraft.Plan(
+                TierPointer.request(0), end, 0, 0, Long.MAX_VALUE, false, RoundDraft.Erasing.NONE));
     ObjectDraft object = new ObjectDraft();
     for (int offset = 0; offset < 4 * BLOCKS; offset++) {
       object.add(batch(offset));

@@ -1,10 +1,7 @@
 package io.millrace.bus.report;
 
-import io.millrace.model.PartitionId;
-import io.vertx.core.json.JsonArray;
-import java.util.Base64;
-import java.nio.ByteBuffer;
 import io.millrace.model.Buffers;
+import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.restore.CopiedLog;
@@ -12,7 +9,10 @@ import io.millrace.model.restore.CopyOrder;
 import io.millrace.model.restore.KeptLog;
 import io.millrace.model.restore.KeptTopic;
 import io.millrace.model.restore.OffsetSpan;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;

@@ -60,7 +60,8 @@ record RetentionSteps(
   }
 
   private SettingValues unchanged(SettingValues defaults) {
-    return TieredTopics.inForce(topic, TopicSettings.of(own.before()), defaults, Feature.latestVersion());
+    return TieredTopics.inForce(
+        topic, TopicSettings.of(own.before()), defaults, Feature.latestVersion());
   }
 
   private SettingValues changed(SettingValues defaults) {

@@ -1,6 +1,5 @@
 package io.millrace.cli.apply;
 
-import io.millrace.model.Feature;
 import static io.millrace.cli.apply.TopicsSection.NOT_GIVEN;
 import static io.millrace.cli.apply.TopicsSection.PARTITIONS;
 import static io.millrace.cli.apply.TopicsSection.REPLICAS;
@@ -9,6 +8,7 @@ import io.millrace.cli.apply.TopicsSection.Topic;
 import io.millrace.client.Admin;
 import io.millrace.client.TopicDetails;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.ControllerSettings;
@@ -166,7 +166,8 @@ final class TopicPlanner {
               .formatted(topic.name(), now));
     } else if (TopicSettings.of(present.settings()).get(TopicSettings.KEY_INDEX_ENABLE)) {
       throw at.invalid(
-          "topic %s keeps its %s partitions while it has a key index; stop its writers, turn the index off, add the partitions, and turn it on again".formatted(topic.name(), now));
+          "topic %s keeps its %s partitions while it has a key index; stop its writers, turn the index off, add the partitions, and turn it on again"
+              .formatted(topic.name(), now));
     }
     requireNoMirror(topic);
     at.run(() -> count(now, topic.partitions()));
@@ -238,7 +239,9 @@ final class TopicPlanner {
 
   private void requireConfirmedEndOfTiering(Topic topic, SettingChanges own) {
     SettingValues now = TopicSettings.of(own.before());
-    SettingValues next = TieredTopics.afterChanges(topic.name(), now, own.changes(), newDefaults, Feature.latestVersion());
+    SettingValues next =
+        TieredTopics.afterChanges(
+            topic.name(), now, own.changes(), newDefaults, Feature.latestVersion());
     if (knowsDefaults
         && now.get(TopicSettings.REMOTE_STORAGE_ENABLE)
         && !next.get(TopicSettings.REMOTE_STORAGE_ENABLE)

@@ -1,7 +1,5 @@
 package io.millrace.log.segment;
 
-import io.millrace.record.ErasureMarker;
-import io.millrace.record.Erasure;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.segment.BatchScanner.Step;
@@ -14,6 +12,8 @@ import io.millrace.model.restore.CopiedLog;
 import io.millrace.model.restore.CopyOrder;
 import io.millrace.model.restore.OffsetSpan;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.Erasure;
+import io.millrace.record.ErasureMarker;
 import io.millrace.record.PromotionMarker;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,10 +1,10 @@
 package io.millrace.model.config;
 
-import io.millrace.model.Feature;
 import static io.millrace.model.config.TopicSettings.CLEANUP_POLICY;
 import static io.millrace.model.config.TopicSettings.KEY_INDEX_ENABLE;
 import static io.millrace.model.config.TopicSettings.REMOTE_STORAGE_ENABLE;
 
+import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
@@ -16,7 +16,7 @@ import java.util.Optional;
 public final class TieredTopics {
   /** The settings with which a topic is never read from the object store. */
   private static final List<Setting<Boolean>> BACKUP_ONLY =
-      List.of(KEY_INDEX_ENABLE, TopicSettings.REMOTE_BACKUP_ONLY);
+      List.of(KEY_INDEX_ENABLE, TopicSettings.ERASURE_ENABLE, TopicSettings.REMOTE_BACKUP_ONLY);
 
   private TieredTopics() {}
 
@@ -55,7 +55,8 @@ public final class TieredTopics {
    *
    * @param settings the topic's, with the defaults
    */
-  public static Optional<String> obstacle(TopicName name, SettingValues settings, int metadataVersion) {
+  public static Optional<String> obstacle(
+      TopicName name, SettingValues settings, int metadataVersion) {
     if (StateTopics.isInternal(name, settings) || name.equals(InternalTopics.SCHEMAS)) {
       return Optional.of("it is internal; the backup has offsets and schemas without that");
     }
@@ -72,13 +73,18 @@ public final class TieredTopics {
    * cleanup policy: on a node with another default, its history would vanish.
    */
   public static boolean ignoresDefault(
-      Setting<?> setting, TopicName name, SettingValues own, SettingValues defaults, int metadataVersion) {
+      Setting<?> setting,
+      TopicName name,
+      SettingValues own,
+      SettingValues defaults,
+      int metadataVersion) {
     if (!defaults.given().containsKey(setting.name())) {
       return false;
     }
     return setting == CLEANUP_POLICY
         ? own.get(REMOTE_STORAGE_ENABLE)
-        : setting == REMOTE_STORAGE_ENABLE && obstacle(name, own.orElse(defaults), metadataVersion).isPresent();
+        : setting == REMOTE_STORAGE_ENABLE
+            && obstacle(name, own.orElse(defaults), metadataVersion).isPresent();
   }
 
   /**
@@ -86,16 +92,23 @@ public final class TieredTopics {
    * tiering begins, or the topic's own policy is reset.
    */
   public static SettingValues afterChanges(
-      TopicName name, SettingValues now, Map<String, String> changes, SettingValues defaults, int metadataVersion) {
+      TopicName name,
+      SettingValues now,
+      Map<String, String> changes,
+      SettingValues defaults,
+      int metadataVersion) {
     SettingValues own = now.with(changes);
     boolean takesDefaultPolicy =
         own.get(REMOTE_STORAGE_ENABLE)
             && (!now.get(REMOTE_STORAGE_ENABLE) || changes.containsKey(CLEANUP_POLICY.name()));
-    return takesDefaultPolicy ? own.orElse(defaults) : inForce(name, own, defaults, metadataVersion);
+    return takesDefaultPolicy
+        ? own.orElse(defaults)
+        : inForce(name, own, defaults, metadataVersion);
   }
 
   /** A topic's own settings, and the defaults that count for it. */
-  public static SettingValues inForce(TopicName name, SettingValues own, SettingValues defaults, int metadataVersion) {
+  public static SettingValues inForce(
+      TopicName name, SettingValues own, SettingValues defaults, int metadataVersion) {
     SettingValues inherited = defaults;
     for (Setting<?> setting : List.of(CLEANUP_POLICY, REMOTE_STORAGE_ENABLE)) {
       if (ignoresDefault(setting, name, own, defaults, metadataVersion)) {

@@ -107,7 +107,10 @@ public final class NodeSettings {
   /** The settings in force for a topic that has these of its own. */
   public SettingValues ofTopic(TopicName name, SettingValues own) {
     return TieredTopics.inForce(
-        name, own, StateTopics.holdsState(name, own) ? values().stateTopics() : topicDefaults(), images.get().metadataVersion());
+        name,
+        own,
+        StateTopics.holdsState(name, own) ? values().stateTopics() : topicDefaults(),
+        images.get().metadataVersion());
   }
 
   /**
@@ -146,7 +149,12 @@ public final class NodeSettings {
   /** As {@link #levels(Setting)}, for a setting of this topic. */
   public List<SettingLevel> levels(TopicImage topic, Setting<?> setting) {
     List<SettingLevel> ofBroker =
-        TieredTopics.ignoresDefault(setting, topic.name(), topic.settings(), topicDefaults(), images.get().metadataVersion())
+        TieredTopics.ignoresDefault(
+                setting,
+                topic.name(),
+                topic.settings(),
+                topicDefaults(),
+                images.get().metadataVersion())
             ? List.of(new SettingLevel(SettingSource.DEFAULT, setting.defaultText()))
             : levelsOfTopicDefault(setting);
     return withOwn(SettingSource.TOPIC, topic.settings(), setting, ofBroker);

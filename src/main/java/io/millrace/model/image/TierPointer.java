@@ -26,6 +26,26 @@ public record TierPointer(
   /** So many pointers or folders with the longest names fit into an entry of the metadata log. */
   public static final int MAX_PER_COMMAND = 500;
 
+  private static final String MANIFEST = ".manifest";
+  private static final String ERASED_BELOW = ".erased-";
+
+  /** The end of the name of a manifest whose pointer has this {@link #erasedBelow}. */
+  public static String manifestSuffix(long erasedBelow) {
+    return erasedBelow > 0 ? ERASED_BELOW + erasedBelow + MANIFEST : MANIFEST;
+  }
+
+  /**
+   * The offset below which all erasure markers are applied to the objects; 0 unless the topic uses
+   * erasure. It is part of the manifest's name, so that every node knows it without a download.
+   */
+  public long erasedBelow() {
+    int at = manifest.lastIndexOf(ERASED_BELOW);
+    return at <= manifest.lastIndexOf('/')
+        ? 0
+        : Long.parseLong(
+            manifest, at + ERASED_BELOW.length(), manifest.length() - MANIFEST.length(), 10);
+  }
+
   /** The request for the first pointer of a log that starts at this offset. */
   public static TierPointer request(long startOffset) {
     return new TierPointer("", 0, "", startOffset, startOffset, -1, 0);

@@ -1,8 +1,8 @@
 package io.millrace.model.restore;
 
-import java.nio.ByteBuffer;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**

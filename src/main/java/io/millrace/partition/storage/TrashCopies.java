@@ -1,6 +1,5 @@
 package io.millrace.partition.storage;
 
-import io.millrace.log.segment.StoredMarkers;
 import io.millrace.log.Disk;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.PartitionCheckpoint;
@@ -11,6 +10,7 @@ import io.millrace.log.directory.TrashEntry;
 import io.millrace.log.segment.CompactionCheckpoint;
 import io.millrace.log.segment.LogAssembly;
 import io.millrace.log.segment.LogSurvey;
+import io.millrace.log.segment.StoredMarkers;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Removal;
 import io.millrace.model.TimeSource;

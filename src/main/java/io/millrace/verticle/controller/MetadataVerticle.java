@@ -1,11 +1,11 @@
 package io.millrace.verticle.controller;
 
-import io.millrace.bus.client.ReplicaStartClient;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.ImagePublisher;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.ReplicaStartClient;
 import io.millrace.metadata.BrokerSupervisor;
 import io.millrace.metadata.Controller;
 import io.millrace.metadata.ControllerDriver;

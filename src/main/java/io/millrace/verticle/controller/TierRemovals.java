@@ -1,10 +1,9 @@
 package io.millrace.verticle.controller;
 
-import java.util.ArrayList;
-import io.millrace.metadata.WholeLogGuard;
 import io.millrace.bus.client.ReplicaStartClient;
 import io.millrace.metadata.TierRemovalGuard;
 import io.millrace.metadata.TierRemovalGuard.Replica;
+import io.millrace.metadata.WholeLogGuard;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -12,13 +11,15 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The questions to the replicas that {@link TierRemovalGuard} and {@link WholeLogGuard} need answered.
+ * The questions to the replicas that {@link TierRemovalGuard} and {@link WholeLogGuard} need
+ * answered.
  *
  * <p>Threading: the metadata verticle's context.
  */

@@ -85,6 +85,15 @@ final class EarlierTopicRestore {
     }
     restore.topic(catalog, old, name, old.settings().with(UNLIMITED));
     restore.warn("topics that keep their records until you set a retention", name);
+    if (old.settings().get(TopicSettings.ERASURE_ENABLE)
+        || image
+            .topic(old.id())
+            .filter(now -> now.settings().get(TopicSettings.ERASURE_ENABLE))
+            .isPresent()) {
+      restore.warn(
+          "topics that have the records which were erased after the backup; erase them again",
+          name);
+    }
     restore.warnOfLateUploads(catalog);
     // The groups of a topic that exists go on reading that one.
     if (image.topic(old.id()).isEmpty()) {

@@ -1,9 +1,8 @@
 package io.millrace.verticle.restore;
 
-import io.millrace.model.Feature;
-import java.nio.ByteBuffer;
 import io.millrace.bus.report.RestoreSteps;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -25,6 +24,7 @@ import io.millrace.model.restore.KeptTopic.Layout;
 import io.millrace.model.restore.OffsetSpan;
 import io.millrace.verticle.restore.PartitionChoice.Offer;
 import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

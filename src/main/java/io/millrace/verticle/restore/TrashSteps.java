@@ -1,6 +1,5 @@
 package io.millrace.verticle.restore;
 
-import java.nio.file.NoSuchFileException;
 import io.millrace.bus.report.RestoreSteps;
 import io.millrace.bus.report.RestoreSteps.Subject;
 import io.millrace.model.TimeSource;
@@ -12,6 +11,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;

@@ -350,12 +350,9 @@ final class ErasureScheduler implements ShardListener {
         new NodeErasures.Progress(
             replica.log.firstOffset(),
             isKnown ? erasures.erasedBelow(partition.highWatermark()) : 0,
-            storeErasedBelow(partition),
-            isKnown ? obstacle(replica) : "its log is corrupt or being truncated"));
-  }
-
-  private static long storeErasedBelow(Partition partition) {
-    return partition.tier().pointer().isPresent() ? 0 : Long.MAX_VALUE;
+            partition.tier().erasedBelow(),
+            isKnown ? obstacle(replica) : "its log is corrupt or being truncated",
+            partition.tier().erasureObstacle()));
   }
 
   private String obstacle(Replica replica) {

@@ -41,7 +41,10 @@ final class ShardSettings {
     return Optional.of(broker).filter(now -> !now.given().equals(before.given()));
   }
 
-  /** Takes the topics' defaults; returns the topics that change. These are all if the defaults do, or the metadata version, which decides what a topic inherits. */
+  /**
+   * Takes the topics' defaults; returns the topics that change. These are all if the defaults do,
+   * or the metadata version, which decides what a topic inherits.
+   */
   Collection<TopicImage> followTopics(ClusterImage next, ImageChanges changes) {
     List<Object> before = List.of(defaults, imposed, metadataVersion);
     metadataVersion = next.metadataVersion();

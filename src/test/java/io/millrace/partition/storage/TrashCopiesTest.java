@@ -1,9 +1,5 @@
 package io.millrace.partition.storage;
 
-import static org.assertj.core.api.Assertions.tuple;
-import io.millrace.bus.report.RestoreSteps;
-import io.millrace.record.ErasureMarker;
-import io.millrace.record.Erasure;
 import static io.millrace.partition.storage.StorageNode.EPOCH;
 import static io.millrace.partition.storage.StorageNode.ID;
 import static io.millrace.partition.storage.StorageNode.NAME;
@@ -13,7 +9,9 @@ import static io.millrace.partition.storage.StorageNode.SELF;
 import static io.millrace.partition.storage.StorageNode.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.millrace.bus.report.RestoreSteps;
 import io.millrace.log.AppendOutcome;
 import io.millrace.log.Batches;
 import io.millrace.log.Disk;
@@ -33,6 +31,8 @@ import io.millrace.model.restore.KeptLog;
 import io.millrace.model.restore.OffsetSpan;
 import io.millrace.partition.TestBatches;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.Erasure;
+import io.millrace.record.ErasureMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
