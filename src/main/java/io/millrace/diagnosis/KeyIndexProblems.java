@@ -16,9 +16,14 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The rule that finds this node's key indexes that are out of memory, incomplete or being built.
+ * The rule that finds this node's key indexes that cannot write their files, are incomplete or are
+ * being built.
  */
 public final class KeyIndexProblems implements ProblemSource {
+  private static final String WRITE_REMEDY =
+      "Free space on the node's disk, or fix the permissions of key-index/ in its data directory."
+          + " The index then continues automatically.";
+
   private final NodeId self;
   private final Supplier<Map<PartitionId, KeyIndexStatus>> statuses;
   private final long limitBytes;
@@ -46,6 +51,8 @@ public final class KeyIndexProblems implements ProblemSource {
                 problems.add(full(topic.name(), id.partition(), status, leads));
               } else if (topic != null && status.unreadBatch().isPresent()) {
                 problems.add(incomplete(topic.name(), id.partition(), status.unreadBatch().get()));
+              } else if (topic != null && status.writeFailure().isPresent()) {
+                problems.add(unsaved(topic.name(), id.partition(), status));
               } else if (topic != null
                   && leads
                   && status.state() == KeyIndexStatus.State.BUILDING) {
@@ -60,21 +67,38 @@ public final class KeyIndexProblems implements ProblemSource {
         Problem.Kind.KEY_INDEX_FULL,
         subjects(topic, partition),
         Problem.SINCE_SEEN,
-        "Node %s has dropped the key index of partition %s %s, so lookups and ifKeyOffset %s."
+        "Node %s has stopped updating the key index of partition %s %s, so lookups and ifKeyOffset %s."
             .formatted(
                 self,
                 topic,
                 partition,
                 leads ? "are rejected" : "will fail if it becomes the leader"),
-        "The index could not grow within the node's key.index.memory.bytes and state.memory.bytes.",
-        List.of(
-            new Evidence("keys when it was dropped", String.valueOf(status.droppedKeys())),
-            new Evidence("key.index.memory.bytes", bytes(limitBytes))),
-        "Increase the heap, of which key indexes get a quarter by default, or disable the"
-            + " indexes of other topics. After deleting keys, turn key.index.enable off and on"
-            + " again.",
+        "It cannot write its files, and has no memory for more keys.",
+        writeEvidence(status),
+        WRITE_REMEDY,
         "millrace topic describe " + topic,
         List.of(Resource.topic(topic.value())));
+  }
+
+  private Problem unsaved(TopicName topic, int partition, KeyIndexStatus status) {
+    return new Problem(
+        Problem.Kind.KEY_INDEX_UNSAVED,
+        subjects(topic, partition),
+        Problem.SINCE_SEEN,
+        "Node %s cannot write the key index of partition %s %s to disk."
+            .formatted(self, topic, partition),
+        "A write has failed. Lookups and ifKeyOffset work until new keys fill the index's memory.",
+        writeEvidence(status),
+        WRITE_REMEDY,
+        "millrace topic describe " + topic,
+        List.of(Resource.topic(topic.value())));
+  }
+
+  private List<Evidence> writeEvidence(KeyIndexStatus status) {
+    return List.of(
+        new Evidence("error", status.writeFailure().orElse("")),
+        new Evidence("size of its files", bytes(status.fileBytes())),
+        new Evidence("key.index.memory.bytes", bytes(limitBytes)));
   }
 
   private Problem incomplete(TopicName topic, int partition, UnreadBatch batch) {
@@ -101,11 +125,11 @@ public final class KeyIndexProblems implements ProblemSource {
         Problem.SINCE_SEEN,
         "Node %s is building the key index of partition %s %s, so lookups and ifKeyOffset wait."
             .formatted(self, topic, partition),
-        "The index is built from the whole log at startup, and when it is enabled.",
+        "The index reads the whole log when it is enabled, and if its files are missing or corrupt. After a restart it reads only the newest records.",
         List.of(
             new Evidence("offsets left to read", String.valueOf(status.unreadRecords())),
             new Evidence("keys so far", String.valueOf(status.keys()))),
-        "Wait. Compaction with a smaller segment.bytes keeps the log short.",
+        "Wait until no offsets are left to read.",
         "millrace topic describe " + topic,
         List.of(Resource.topic(topic.value())));
   }

@@ -82,6 +82,8 @@ public record Problem(
     STATE_NEAR_BUDGET("state is near its memory limit", "nodes' state is near its memory limit"),
     KEY_INDEX_FULL("a key index is out of memory", "key indexes are out of memory"),
     KEY_INDEX_INCOMPLETE("a key index cannot read a batch", "key indexes cannot read batches"),
+    KEY_INDEX_UNSAVED(
+        "a key index cannot be written to disk", "key indexes cannot be written to disk"),
     KEY_INDEX_BUILDING("a key index is being built", "key indexes are being built"),
     MISSING_REPLICAS("a topic has too few replicas", "topics have too few replicas"),
     SLOW_NETWORK("a node lags behind a slow network link", "nodes lag behind slow network links"),

@@ -3,6 +3,7 @@ package io.millrace.node;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.KeyHistoryFolder;
+import io.millrace.log.KeyIndexFolder;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.LocalMachine;
 import io.millrace.log.directory.ManifestFile;
@@ -34,7 +35,14 @@ import java.util.Set;
 public final class NodeBackup {
   /** Reading the lock file would release the lock. Removed records must not outlive the trash. */
   private static final Set<String> LEFT_OUT =
-      Set.of(".lock", "trash", "remote-cache", KeyHistoryFolder.NAME, "native", "lost+found");
+      Set.of(
+          ".lock",
+          "trash",
+          "remote-cache",
+          KeyHistoryFolder.NAME,
+          KeyIndexFolder.NAME,
+          "native",
+          "lost+found");
 
   /** A mark that differs from the inode numbers of any directory. */
   private static final String NO_INODES = "backup";

@@ -4,8 +4,10 @@ import io.millrace.log.AppendOutcome;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.CompressionType;
 import io.millrace.record.RecordReader;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,18 @@ record ConditionCheck(Partition partition, ClientCondition condition)
     return key == null
         ? invalid("with ifKeyOffset all records need a key, and the same one")
         : index.check(key, condition.offset());
+  }
+
+  /** The key of all records of a batch that is not validated yet, or null. */
+  static @Nullable ByteBuffer keyIfReadable(ByteBuffer batch) {
+    try {
+      BatchHeader.requireWhole(batch, batch.position());
+      boolean isPlain =
+          BatchHeader.compressionId(batch, batch.position()) == CompressionType.NONE.id();
+      return isPlain ? sharedKey(batch) : null; // Endpoints do not compress conditional batches.
+    } catch (StreamException invalid) {
+      return null; // Its append is refused with the reason.
+    }
   }
 
   /** The key of all records, or null. The log of an indexed topic has validated them. */

@@ -1,13 +1,18 @@
 package io.millrace.partition;
 
 import io.millrace.log.AppendOutcome;
+import io.millrace.log.AppendOutcome.Refused;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
-import io.millrace.log.keys.DeletedKeys;
+import io.millrace.log.Workers;
+import io.millrace.log.keys.IndexKey;
 import io.millrace.log.keys.KeyBlock;
-import io.millrace.log.keys.KeyHashes;
+import io.millrace.log.keys.KeyRange;
+import io.millrace.log.keys.KeyRecall;
+import io.millrace.log.keys.KeyStore;
 import io.millrace.log.keys.KeyTable;
+import io.millrace.log.keys.KeyVersion;
 import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
@@ -15,29 +20,35 @@ import io.millrace.model.KeyIndexStatus;
 import io.millrace.model.KeyIndexStatus.State;
 import io.millrace.model.KeyIndexStatus.UnreadBatch;
 import io.millrace.model.KeyOffsets;
+import io.millrace.model.KeyPage;
 import io.millrace.model.KeyResult;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.ErasureFilter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The key index of one replica: the offset of each key's latest committed record. It reads the log
- * block by block up to the last stable offset, so aborted records never enter it. A tombstone
- * removes its key, and a record below the log start offset counts as absent. It is built anew after
- * a truncation below its end offset. If it cannot grow, it releases its memory until there is
- * clearly more, or until the records that filled it are deleted. Meanwhile it reads only hashes.
+ * block by block up to the last stable offset, so aborted records never enter its {@link KeyStore}.
+ * A record below the log start offset counts as absent. After a restart, a truncation below its end
+ * offset or a corrupt file, it continues behind the files that still fit the log.
  *
  * <p>Invariant: it has all committed records below its end offset, and no others. If it could not
  * read a batch, that holds only behind the batch, and it answers only for keys with a record there.
@@ -49,147 +60,155 @@ public final class KeyIndex {
   private static final int BLOCK_BYTES = 256 * 1024;
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** More keys are searched in files on the pool, even if their pages are cached. */
+  private static final int FEW_KEYS = 64;
+
   private final Partition partition;
   private final PartitionLog log;
   private final NodeKeyIndexes node;
   private final TimeSource time;
-  private final KeyTable table;
-  private final DeletedKeys deleted;
+  private final Host host;
   private final PendingKeys pending;
-  private final List<Lookup> waiting = new ArrayList<>();
-  private State state = State.BUILDING;
-  private Optional<UnreadBatch> lastUnread = Optional.empty();
-  private KeyHashes hashes = new KeyHashes();
-  private long endOffset;
-  private long fullAtOffset;
+  private final KeyLookups waiting = new KeyLookups();
+  private final Set<Path> corruptFiles = new HashSet<>();
+  private KeyStore store;
   private long builtAtOffset;
   private long beganNanos;
-  private long droppedKeys;
-  private long droppedBytes;
+  private long readOffsets;
+  private boolean isBuilt;
   private boolean isReading;
   private boolean isReadOutdated;
   private boolean hasFailed;
   private long failedNanos;
 
-  /** A lookup that waits until the index has reached an offset. */
-  private record Lookup(
-      long stableOffset,
-      long deadlineNanos,
-      Supplier<KeyResult> result,
-      Consumer<KeyResult> whenFound) {}
+  /**
+   * What an index needs from its shard.
+   *
+   * @param reads for lookups in files
+   * @param files for all other work on files: one thread for the node, which keeps their order
+   * @param whenUnblocked called when {@link #nextRead} may have a task again
+   */
+  public record Host(Workers reads, Workers files, Runnable whenUnblocked) {}
 
-  private KeyIndex(Partition partition, NodeKeyIndexes node, TimeSource time) {
+  private KeyIndex(Partition partition, NodeKeyIndexes node, TimeSource time, Host host) {
     this.partition = partition;
     this.log = partition.log();
     this.node = node;
     this.time = time;
-    this.table = new KeyTable(node);
-    this.deleted = new DeletedKeys(node);
+    this.host = host;
     this.pending = new PendingKeys(new KeyTable(node));
+    this.store = newStore();
   }
 
-  /** Gives a partition an empty index, until that is closed. */
-  public static KeyIndex open(Partition partition, NodeKeyIndexes node, TimeSource time) {
-    KeyIndex index = new KeyIndex(partition, node, time);
-    index.rebuild();
+  /** Gives a partition an index, until that is closed. */
+  public static KeyIndex open(
+      Partition partition, NodeKeyIndexes node, TimeSource time, Host host) {
+    KeyIndex index = new KeyIndex(partition, node, time, host);
+    index.beginBuild();
     partition.setKeyIndex(index);
     return index;
   }
 
-  private void rebuild() {
-    drop("the log was truncated");
-    hashes = new KeyHashes();
-    endOffset = log.startOffset();
+  private KeyStore newStore() {
+    return new KeyStore(node, partition.id(), log, host.files(), time, new StoreOwner());
+  }
+
+  private void beginBuild() {
     builtAtOffset = partition.lastStableOffset();
     beganNanos = time.monotonicNanos();
-    droppedKeys = 0;
-    state = endOffset < builtAtOffset ? State.BUILDING : State.READY;
+    readOffsets = 0;
+    isBuilt = store.isLoaded() && store.endOffset() >= builtAtOffset;
     report();
+  }
+
+  private void rebuild(String cause) {
+    drop(cause);
+    store = newStore();
+    beginBuild();
   }
 
   /** Releases all memory; waiting lookups are told to retry. */
   private void drop(String cause) {
-    table.clear();
-    deleted.clear();
-    lastUnread = Optional.empty();
+    store.close();
     pending.restartAt(-1);
     isReadOutdated = isReading;
     refuseWaiting(cause);
   }
 
-  /** Called when the topic has no index any more, or the partition is closed. */
+  /** Called when the topic has no index any more, or the partition is closed. Its files stay. */
   public void close() {
     drop("the index was closed");
     node.forget(partition.id());
     partition.setKeyIndex(null);
   }
 
-  /** Whether it has read the records that the log had when it began, or has given up. */
+  private boolean isClosed() {
+    return partition.keyIndex() != this;
+  }
+
+  /** Whether it has read the records that the log had when it began. */
   public boolean isBuilt() {
-    return state != State.BUILDING;
+    return isBuilt;
   }
 
   /**
    * The offset below which the log may be compacted: a tombstone must not be removed before the
-   * index has read it.
+   * index has it for good.
    */
   public long compactionLimit() {
-    return switch (state) {
-      case BUILDING -> 0;
-      case READY -> endOffset;
-      case FULL -> Long.MAX_VALUE;
-    };
+    return isBuilt ? store.compactionLimit() : 0;
   }
 
   /**
-   * Follows the log's start offset, and builds a full index again if it may fit now.
+   * Follows the log's start offset, and starts the work on files that is due. To be called after
+   * changes of the partition, and every second.
    *
    * @return whether to call again soon, although the partition does not change
    */
   public boolean maintain() {
-    if (state == State.FULL) {
-      if (log.startOffset() <= fullAtOffset && !node.hasRoom(2 * droppedBytes)) {
-        return true;
-      }
-      rebuild();
-    }
     if (partition.leading() == null) {
       pending.restartAt(-1);
     }
-    endOffset = indexedEnd();
-    deleted.trim();
-    long keysBefore = table.keys();
-    boolean isSwept = table.removeBelow(log.startOffset());
-    boolean isUnreadDeleted = !lastUnread.equals(unreadBatch());
-    lastUnread = unreadBatch();
-    if (table.keys() != keysBefore || isUnreadDeleted || state == State.BUILDING) {
-      onProgress();
-    }
-    return !isSwept || hasFailed;
+    store.maintain();
+    onProgress();
+    return hasFailed || !store.isLoaded() || !store.hasRoom();
   }
 
   /**
    * The task that reads the next block, unless there is nothing to read or one is running. Its
-   * outcome goes to {@link #onRead} or {@link #onReadFailed}.
+   * outcome goes to {@link #onRead} or {@link #onReadFailed}. The first calls load the files.
    */
   public Optional<LogTask<KeyBlock>> nextRead() {
     long stableOffset = partition.lastStableOffset();
     hasFailed &= time.monotonicNanos() - failedNanos < RETRY_NANOS;
     if (isReading) {
       return Optional.empty();
-    } else if (hasFailed
-        || endOffset >= stableOffset
-        || partition.replication().isTruncating()
-        || partition.offline().isPresent()) {
+    } else if (!store.isLoaded() && canReadLog()) {
+      store.load(Set.copyOf(corruptFiles));
+      return Optional.empty();
+    } else if (hasFailed || store.endOffset() >= stableOffset || !canReadLog() || store.isFull()) {
       refuseWaiting("the log cannot be read at the moment");
+      return Optional.empty();
+    } else if (!store.hasRoom()) {
+      answerWaiting();
       return Optional.empty();
     }
     isReading = true;
     isReadOutdated = false;
-    long fromOffset = indexedEnd();
+    long fromOffset = store.endOffset();
     ReadOutcome outcome = log.readCommitted(fromOffset, BLOCK_BYTES, stableOffset);
     TopicPartition name = partition.name();
-    return Optional.of(() -> KeyBlock.read(node, name, outcome, fromOffset));
+    ErasureFilter erased = erased();
+    return Optional.of(() -> KeyBlock.read(node, name, outcome, fromOffset, erased));
+  }
+
+  /** An erasure counts once it is committed, also behind an open transaction. */
+  private ErasureFilter erased() {
+    return log.erasures().filter(partition.highWatermark());
+  }
+
+  private boolean canReadLog() {
+    return !partition.replication().isTruncating() && partition.offline().isEmpty();
   }
 
   /** Adds the keys of a block, and answers the lookups that waited for them. */
@@ -197,25 +216,14 @@ public final class KeyIndex {
     isReading = false;
     if (isReadOutdated || partition.replication().isTruncating()) {
       return;
-    }
-    if (block.isEmpty() && block.endOffset() >= log.startOffset()) {
+    } else if (!block.isEmpty()) {
+      readOffsets += Math.max(0, block.endOffset() - store.endOffset());
+      store.add(block, partition.highWatermark());
+    } else if (block.endOffset() >= log.startOffset()) {
       pause();
       return;
     }
-    hashes.addAll(block.hashes());
-    for (int i = 0; state != State.FULL && i < block.size(); i++) {
-      deleted.remove(block.first(i), block.second(i));
-      if (block.isTombstone(i)) {
-        deleted.add(block.first(i), block.second(i), block.offset(i));
-        table.remove(block.first(i), block.second(i));
-      } else if (block.offset(i) >= log.startOffset()
-          && !table.put(block.first(i), block.second(i), block.offset(i))) {
-        onFull(block.offset(i));
-      }
-    }
-    endOffset = Math.max(endOffset, block.endOffset());
-    lastUnread = state == State.FULL ? lastUnread : block.unreadBatch().or(this::unreadBatch);
-    pending.onIndexed(endOffset);
+    pending.onIndexed(store.endOffset());
     onProgress();
     answerWaiting();
   }
@@ -240,92 +248,226 @@ public final class KeyIndex {
   }
 
   private void onProgress() {
-    if (state == State.BUILDING && endOffset >= builtAtOffset) {
-      state = State.READY;
+    builtAtOffset = Math.min(builtAtOffset, partition.lastStableOffset()); // After a truncation.
+    if (!isBuilt && store.isLoaded() && store.endOffset() >= builtAtOffset) {
+      isBuilt = true;
+      corruptFiles.clear();
       LOG.info(
-          "built key index: topic={} partition={} keys={} ms={}",
+          "built key index: topic={} partition={} keys={} readOffsets={} ms={}",
           partition.name().topic(),
           partition.name().partition(),
-          table.keys(),
+          store.keys(),
+          readOffsets,
           TimeUnit.NANOSECONDS.toMillis(time.monotonicNanos() - beganNanos));
     }
     report();
   }
 
-  private void onFull(long offset) {
-    state = State.FULL;
-    fullAtOffset = offset;
-    droppedKeys = table.keys();
-    droppedBytes = Math.max(table.sizeBytes(), BLOCK_BYTES);
-    LOG.warn(
-        "dropping key index, no memory for more keys: topic={} partition={} keys={} limitBytes={}",
-        partition.name().topic(),
-        partition.name().partition(),
-        droppedKeys,
-        node.limitBytes());
-    drop("the index is full");
-    report();
+  private State state() {
+    if (store.isFull() && store.endOffset() < partition.lastStableOffset()) {
+      return State.FULL;
+    }
+    return isBuilt ? State.READY : State.BUILDING;
   }
 
   private void report() {
-    long unread = state == State.BUILDING ? builtAtOffset - endOffset : 0;
     node.report(
         partition.id(),
-        new KeyIndexStatus(state, table.keys(), droppedKeys, unread, unreadBatch()));
+        new KeyIndexStatus(
+            state(),
+            store.keys(),
+            store.fileBytes(),
+            isBuilt ? 0 : Math.max(0, builtAtOffset - store.endOffset()),
+            store.unreadBatch(),
+            store.writeFailure()));
   }
 
   /** Called when a truncation of the log has ended. */
   void onTruncated() {
     isReadOutdated = isReading;
     pending.restartAt(-1);
-    builtAtOffset = Math.min(builtAtOffset, log.endOffset());
-    if (log.endOffset() < endOffset) {
-      rebuild();
+    if (!store.survivesTruncation(log.endOffset())) {
+      rebuild("the log was truncated");
     }
     refuseWaiting("the log was truncated");
   }
 
   /**
-   * Looks up keys once the index has all records that are stable now. Only a leader answers, under
-   * its lease, and only when it knows what earlier leaders have committed. If {@link #hasLookups}
-   * afterwards, the caller starts {@link #nextRead}.
+   * Looks up keys among all records that are stable now. Only a leader answers, under its lease,
+   * and only when it knows what earlier leaders have committed. If {@link #hasLookups} afterwards,
+   * the caller starts {@link #nextRead}.
    *
-   * @param digests see {@link NodeKeyIndexes#digests}
-   * @param whenFound called once, possibly before this returns
+   * @param whenFound called once, possibly before this returns; the offset of a key with a
+   *     tombstone is {@link KeyResult#DELETED}
    */
-  public void find(long[] digests, long deadlineNanos, Consumer<KeyResult> whenFound) {
+  public void find(List<IndexKey> keys, long deadlineNanos, Consumer<KeyResult> whenFound) {
+    Consumer<Refused> whenRefused =
+        refused -> whenFound.accept(KeyResult.failed(refused.error(), refused.reason()));
+    whenStable(
+        deadlineNanos,
+        stableOffset -> arePendingDecided(keys, stableOffset),
+        stableOffset -> lookUp(keys, stableOffset, whenFound, whenRefused),
+        whenRefused);
+  }
+
+  /**
+   * Lists the keys that have a value and begin with a prefix, under the same rules as {@link
+   * #find}.
+   *
+   * @param prefix only its first {@link KeyPage#MAX_EXACT_KEY_BYTES} count
+   * @param after the page before has it as {@link KeyPage#next}; null for the first
+   * @param limit the most keys of the page, at least 1
+   */
+  public void list(
+      ByteBuffer prefix,
+      @Nullable ByteBuffer after,
+      int limit,
+      long deadlineNanos,
+      Consumer<KeyPage> whenListed) {
+    KeyRange range = KeyRange.of(prefix, after);
+    Consumer<Refused> whenRefused =
+        refused -> whenListed.accept(KeyPage.failed(refused.error(), refused.reason()));
+    whenStable(
+        deadlineNanos,
+        stableOffset -> false,
+        stableOffset -> {
+          Refused doubt = doubt(KeyVersion.NONE);
+          if (doubt == null) {
+            read(store.listing(range, limit, partition.highWatermark()), whenListed, whenRefused);
+          } else {
+            whenRefused.accept(doubt);
+          }
+        },
+        whenRefused);
+  }
+
+  /**
+   * Gives the last stable offset to an answer, once the index has reached it.
+   *
+   * @param needsNoRead whether the answer is known although the index is below that offset
+   */
+  private void whenStable(
+      long deadlineNanos,
+      LongPredicate needsNoRead,
+      Consumer<Long> answer,
+      Consumer<Refused> whenRefused) {
     OffsetResult stable = partition.reader().latest(Isolation.COMMITTED);
-    AppendOutcome.Refused unusable = unusable();
+    Refused unusable = unusable();
     if (stable.error() == ErrorCode.OFFSET_NOT_AVAILABLE) {
-      whenFound.accept(KeyResult.failed(ErrorCode.KEY_INDEX_BEHIND, stable.reason()));
+      whenRefused.accept(new Refused(ErrorCode.KEY_INDEX_BEHIND, stable.reason()));
     } else if (stable.error() != ErrorCode.NONE) {
-      whenFound.accept(KeyResult.failed(stable.error(), stable.reason()));
-    } else if (unusable != null && state != State.FULL) {
-      whenFound.accept(KeyResult.failed(unusable.error(), unusable.reason()));
-    } else if (indexedEnd() >= stable.offset()) {
-      whenFound.accept(offsetsOf(digests));
+      whenRefused.accept(new Refused(stable.error(), stable.reason()));
+    } else if (unusable != null) {
+      whenRefused.accept(unusable);
+    } else if (store.endOffset() >= stable.offset() || needsNoRead.test(stable.offset())) {
+      answer.accept(stable.offset());
     } else {
-      waiting.add(new Lookup(stable.offset(), deadlineNanos, () -> offsetsOf(digests), whenFound));
+      Runnable later = () -> answer.accept(stable.offset());
+      waiting.add(new KeyLookups.Lookup(stable.offset(), deadlineNanos, later, whenRefused));
     }
   }
 
-  /** The result that {@link #find} has just given, with {@link KeyResult#DELETED} where known. */
-  public KeyResult withDeletions(long[] digests, KeyResult found) {
-    List<Long> offsets = new ArrayList<>(found.offsets());
-    for (int at = 0; at < offsets.size(); at++) {
-      // A record that is not indexed yet keeps the key here, even if its tombstone is forgotten.
-      if (deleted.contains(digests[2 * at], digests[2 * at + 1])
-          || (offsets.get(at) == KeyOffsets.ABSENT
-              && pending.latest(digests[2 * at], digests[2 * at + 1], indexedEnd()) != null)) {
-        offsets.set(at, KeyResult.DELETED);
+  /** Whether the leader's own appends tell all that the index has not read of a few keys. */
+  private boolean arePendingDecided(List<IndexKey> keys, long stableOffset) {
+    pending.continueAt(log.endOffset());
+    if (keys.isEmpty() || keys.size() > FEW_KEYS || store.endOffset() < pending.startOffset()) {
+      return false;
+    }
+    for (IndexKey key : keys) {
+      PendingKeys.Latest latest = pending.latest(key, store.endOffset());
+      if (latest != null && (latest.isTransactional() || latest.offset() >= stableOffset)) {
+        return false;
       }
     }
-    return offsets.isEmpty() ? found : KeyResult.found(found.indexedEndOffset(), offsets);
+    return true;
   }
 
-  /** Whether it has read a value whose key's hash is that of another of so many partitions. */
+  private void lookUp(
+      List<IndexKey> keys,
+      long stableOffset,
+      Consumer<KeyResult> whenFound,
+      Consumer<Refused> whenRefused) {
+    long endOffset = Math.max(stableOffset, store.endOffset());
+    long[] versions = new long[keys.size()];
+    BitSet undecided = new BitSet();
+    boolean areKnown = true;
+    for (int at = 0; at < versions.length; at++) {
+      IndexKey key = keys.get(at);
+      PendingKeys.Latest latest = pending.latest(key, store.endOffset());
+      if (latest != null && latest.offset() < stableOffset) {
+        versions[at] = latest.version();
+      } else {
+        versions[at] = keys.size() > FEW_KEYS ? store.recentVersion(key) : store.cachedVersion(key);
+        undecided.set(at, latest != null);
+      }
+      areKnown &= versions[at] != KeyVersion.UNKNOWN;
+    }
+    ErasureFilter erased = erased();
+    Consumer<long[]> answer =
+        found -> whenFound.accept(resultOf(hiding(erased, keys, found), undecided, endOffset));
+    if (areKnown) {
+      answer.accept(versions);
+    } else {
+      read(store.lookup(keys, versions), answer, whenRefused);
+    }
+  }
+
+  /** Turns the versions of erased records into tombstones. */
+  private static long[] hiding(ErasureFilter erased, List<IndexKey> keys, long[] versions) {
+    for (int at = 0; at < versions.length; at++) {
+      long offset = KeyVersion.offset(versions[at]);
+      if (offset >= 0 && erased.hides(keys.get(at).bytes(), offset)) {
+        versions[at] = KeyVersion.of(offset, true);
+      }
+    }
+    return versions;
+  }
+
+  /** Runs a read of the store's files. */
+  private <T> void read(LogTask<T> task, Consumer<T> whenRead, Consumer<Refused> whenRefused) {
+    KeyStore asked = store;
+    host.reads()
+        .run(
+            task,
+            result -> {
+              if (asked == store && !isClosed()) {
+                whenRead.accept(result);
+              } else {
+                whenRefused.accept(behind("the index was closed"));
+              }
+            },
+            failure -> {
+              asked.onFailed(failure);
+              whenRefused.accept(behind("a read of its files has failed"));
+            });
+  }
+
+  /**
+   * @param undecided the keys with a later record, which keeps an absent key in this partition
+   */
+  private KeyResult resultOf(long[] versions, BitSet undecided, long endOffset) {
+    List<Long> offsets = new ArrayList<>(versions.length);
+    for (int at = 0; at < versions.length; at++) {
+      long version = retained(versions[at]);
+      Refused doubt = doubt(version);
+      if (doubt != null) {
+        return KeyResult.failed(doubt.error(), doubt.reason());
+      }
+      boolean isDeleted =
+          KeyVersion.isTombstone(version) || (version == KeyVersion.NONE && undecided.get(at));
+      offsets.add(isDeleted ? KeyResult.DELETED : KeyVersion.offset(version));
+    }
+    node.onLookups(offsets.size());
+    return KeyResult.found(endOffset, offsets);
+  }
+
+  private long retained(long version) {
+    return KeyVersion.offset(version) < log.startOffset() ? KeyVersion.NONE : version;
+  }
+
+  /** Whether it may have a value whose key's hash is that of another of so many partitions. */
   public boolean hasMisplacedKeys(int partitions) {
-    return hashes.hasMisplaced(partitions);
+    return state() == State.FULL || store.hasMisplacedKeys(partitions);
   }
 
   /** Whether lookups wait for the next block. */
@@ -334,99 +476,52 @@ public final class KeyIndex {
   }
 
   private void answerWaiting() {
-    long nowNanos = time.monotonicNanos();
-    for (Lookup lookup : takeWaiting()) {
-      if (endOffset >= lookup.stableOffset()) {
-        lookup.whenFound().accept(lookup.result().get());
-      } else if (lookup.deadlineNanos() - nowNanos > 0) {
-        waiting.add(lookup);
-      } else {
-        refuse(lookup, "it has read the log up to offset " + endOffset);
-      }
-    }
+    waiting.answer(
+        store.endOffset(),
+        time.monotonicNanos(),
+        () -> behind("it has read the log up to offset " + store.endOffset()));
   }
 
   private void refuseWaiting(String cause) {
-    takeWaiting().forEach(lookup -> refuse(lookup, cause));
+    waiting.refuseAll(() -> behind(cause));
   }
 
-  private void refuse(Lookup lookup, String cause) {
-    lookup.whenFound().accept(KeyResult.failed(ErrorCode.KEY_INDEX_BEHIND, behind(cause)));
-  }
-
-  private List<Lookup> takeWaiting() {
-    List<Lookup> all = List.copyOf(waiting);
-    waiting.clear();
-    return all;
-  }
-
-  private KeyResult offsetsOf(long[] digests) {
-    AppendOutcome.Refused unusable = unusable();
-    if (unusable != null) {
-      return KeyResult.failed(unusable.error(), unusable.reason());
-    }
-    List<Long> offsets = new ArrayList<>(digests.length / 2);
-    for (int at = 0; at < digests.length; at += 2) {
-      long offset = offsetOf(digests[at], digests[at + 1]);
-      AppendOutcome.Refused doubt = doubt(offset);
-      if (doubt != null) {
-        return KeyResult.failed(doubt.error(), doubt.reason());
-      }
-      offsets.add(offset);
-    }
-    node.onLookups(offsets.size());
-    return KeyResult.found(indexedEnd(), offsets);
-  }
-
-  private long offsetOf(long first, long second) {
-    long offset = table.get(first, second);
-    return offset < log.startOffset() ? KeyOffsets.ABSENT : offset;
-  }
-
-  private Optional<UnreadBatch> unreadBatch() {
-    return lastUnread.filter(batch -> batch.nextOffset() > log.startOffset());
-  }
-
-  /** The refusal if a key may have a later record than {@link #offsetOf} says; otherwise null. */
-  private AppendOutcome.@Nullable Refused doubt(long offset) {
-    UnreadBatch batch = unreadBatch().orElse(null);
-    return batch == null || offset >= batch.nextOffset()
+  /** The refusal if a key may have a later record than this one; otherwise null. */
+  private @Nullable Refused doubt(long version) {
+    UnreadBatch batch = store.unreadBatch().orElse(null);
+    return batch == null || KeyVersion.offset(version) >= batch.nextOffset()
         ? null
-        : new AppendOutcome.Refused(
+        : new Refused(
             ErrorCode.KEY_INDEX_INCOMPLETE,
             "the key may be in the batch at offset %s of %s, which the server cannot read: %s"
                 .formatted(batch.baseOffset(), partition.name(), batch.cause()));
   }
 
   /** Why the index answers nothing in its state; null if it does. */
-  private AppendOutcome.@Nullable Refused unusable() {
-    return switch (state) {
+  private @Nullable Refused unusable() {
+    return switch (state()) {
       case READY -> null;
       case BUILDING ->
-          new AppendOutcome.Refused(
-              ErrorCode.KEY_INDEX_BEHIND,
-              behind(
-                  "it is being built, and has read up to offset %s of %s"
-                      .formatted(endOffset, builtAtOffset)));
+          behind(
+              "it is being built, and has read up to offset %s of %s"
+                  .formatted(store.endOffset(), builtAtOffset));
       case FULL ->
-          new AppendOutcome.Refused(
+          new Refused(
               ErrorCode.KEY_INDEX_FULL,
-              String.format(
-                  "the key index of %s was dropped at %s keys, since the indexes of its leader"
-                      + " are out of memory; raise key.index.memory.bytes or the heap",
-                  partition.name(), droppedKeys));
+              ("the key index of %s is out of memory, because its leader cannot write its files;"
+                      + " free disk space there, or see 'millrace why'")
+                  .formatted(partition.name()));
     };
   }
 
-  private String behind(String cause) {
-    return "the key index of " + partition.name() + " is behind: " + cause + "; retry shortly";
+  private Refused behind(String cause) {
+    return new Refused(
+        ErrorCode.KEY_INDEX_BEHIND,
+        "the key index of " + partition.name() + " is behind: " + cause + "; retry shortly");
   }
 
   /** Notes a batch that this replica has appended as the leader. */
   void onAppended(ByteBuffer batch, long baseOffset, long nextOffset) {
-    if (state == State.FULL) {
-      return;
-    }
     int at = batch.position();
     if (BatchHeader.isControl(batch, at)) {
       pending.skip(baseOffset, nextOffset);
@@ -437,48 +532,59 @@ public final class KeyIndex {
   }
 
   /**
-   * Checks that a key's latest record is at an offset, among all records up to the log's end.
+   * The disk read that the check of a batch's key needs; null if it needs none. The caller runs it
+   * on a pool, appends the batch, and ends it.
+   */
+  public @Nullable KeyRecall recall(ByteBuffer batch) {
+    ByteBuffer shared = isBuilt && store.hasFiles() ? ConditionCheck.keyIfReadable(batch) : null;
+    if (shared == null) {
+      return null;
+    }
+    IndexKey key = node.keyOf(shared);
+    return pending.latest(key, store.endOffset()) == null ? store.recall(key) : null;
+  }
+
+  /**
+   * Checks that a key's latest record is at an offset, among all records up to the log's end. A
+   * deleted key is both absent and at the offset of its tombstone.
    *
    * @return null if so; a conflict only if that record can neither be lost nor aborted any more
    */
-  @Nullable AppendOutcome check(ByteBuffer key, long condition) {
-    long expectedOffset = Math.max(condition, KeyOffsets.ABSENT);
+  @Nullable AppendOutcome check(ByteBuffer keyBytes, long condition) {
     AppendOutcome unusable = unusable();
     if (unusable != null) {
       return unusable;
     }
-    long[] digest = node.digests(List.of(key));
-    long indexedEnd = indexedEnd();
+    IndexKey key = node.keyOf(keyBytes);
+    long indexedEnd = store.endOffset();
     pending.continueAt(log.endOffset());
-    PendingKeys.Latest latest = pending.latest(digest[0], digest[1], indexedEnd);
-    if (latest == null) {
-      if (indexedEnd < pending.startOffset()) {
-        return undecided("it has not read the records up to offset " + pending.startOffset());
-      }
-      long indexed = offsetOf(digest[0], digest[1]);
-      AppendOutcome doubt = doubt(indexed);
-      boolean isDeleted = deleted.contains(digest[0], digest[1]);
-      long expected = isDeleted ? expectedOffset : condition;
-      return doubt == null ? compare(expected, indexed) : doubt;
+    PendingKeys.Latest latest = pending.latest(key, indexedEnd);
+    if (latest != null) {
+      AppendOutcome conflict = compare(condition, latest.version());
+      // A batch that follows an uncommitted record is lost if that one is.
+      boolean isDecided = conflict == null || latest.offset() < partition.lastStableOffset();
+      return isDecided && !latest.isTransactional()
+          ? conflict
+          : behind("the key's record at offset " + latest.offset() + " is not decided yet");
+    } else if (indexedEnd < pending.startOffset()) {
+      return behind("it has not read the records up to offset " + pending.startOffset());
     }
-    long offset = latest.isTombstone() ? KeyOffsets.ABSENT : latest.offset();
-    // A batch that follows an uncommitted record is lost if that one is.
-    boolean isDecided = offset == expectedOffset || latest.offset() < partition.lastStableOffset();
-    return isDecided && !latest.isTransactional()
-        ? compare(expectedOffset, offset)
-        : undecided("the key's record at offset " + latest.offset() + " is not decided yet");
+    long version = store.cachedVersion(key);
+    if (version == KeyVersion.UNKNOWN) {
+      return behind("the key has to be read from disk");
+    }
+    AppendOutcome doubt = doubt(retained(version));
+    return doubt == null ? compare(condition, retained(version)) : doubt;
   }
 
-  private AppendOutcome undecided(String cause) {
-    return new AppendOutcome.Refused(ErrorCode.KEY_INDEX_BEHIND, behind(cause));
-  }
-
-  private static @Nullable AppendOutcome compare(long expectedOffset, long actualOffset) {
-    return expectedOffset == actualOffset
+  private static @Nullable AppendOutcome compare(long condition, long version) {
+    boolean isDeleted = KeyVersion.isTombstone(version);
+    long actualOffset = isDeleted ? KeyOffsets.ABSENT : KeyVersion.offset(version);
+    return condition == KeyVersion.offset(version) || (isDeleted && condition < 0)
         ? null
         : new AppendOutcome.Conflict(
             "the key was expected to be %s, but is %s; nothing was written"
-                .formatted(describe(expectedOffset), describe(actualOffset)),
+                .formatted(describe(condition), describe(actualOffset)),
             actualOffset);
   }
 
@@ -486,8 +592,33 @@ public final class KeyIndex {
     return offset < 0 ? "absent" : "at offset " + offset;
   }
 
-  /** The offset below which no record is left to read. */
-  private long indexedEnd() {
-    return Math.max(endOffset, log.startOffset());
+  /** The index as its store sees it. */
+  private final class StoreOwner implements KeyStore.Owner {
+    @Override
+    public boolean canReadLog() {
+      return KeyIndex.this.canReadLog();
+    }
+
+    @Override
+    public long tombstoneMs() {
+      return partition.settings().get(TopicSettings.DELETE_RETENTION_MS);
+    }
+
+    @Override
+    public void onFilesChanged() {
+      host.whenUnblocked().run();
+    }
+
+    @Override
+    public void onCorrupt(Path file, String cause) {
+      LOG.warn(
+          "building the key index again from a corrupt file on: topic={} partition={} cause={}",
+          partition.name().topic(),
+          partition.name().partition(),
+          cause);
+      corruptFiles.add(file);
+      rebuild("one of its files is corrupt");
+      host.whenUnblocked().run();
+    }
   }
 }

@@ -1,7 +1,9 @@
 package io.millrace.partition;
 
+import io.millrace.log.keys.IndexKey;
 import io.millrace.log.keys.KeyBlock;
 import io.millrace.log.keys.KeyTable;
+import io.millrace.log.keys.KeyVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,11 @@ final class PendingKeys {
   private long endOffset = -1;
 
   /** The latest record of a key. */
-  record Latest(long offset, boolean isTombstone, boolean isTransactional) {}
+  record Latest(long offset, boolean isTombstone, boolean isTransactional) {
+    long version() {
+      return KeyVersion.of(offset, isTombstone);
+    }
+  }
 
   PendingKeys(KeyTable table) {
     this.table = table;
@@ -78,8 +84,8 @@ final class PendingKeys {
   }
 
   /** The key's latest record if it is at or above this offset; otherwise null. */
-  @Nullable Latest latest(long first, long second, long indexedEndOffset) {
-    long stored = table.get(first, second);
+  @Nullable Latest latest(IndexKey key, long indexedEndOffset) {
+    long stored = table.get(key.first(), key.second());
     long offset = stored >> FLAG_BITS;
     return offset < indexedEndOffset
         ? null

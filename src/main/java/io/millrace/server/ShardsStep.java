@@ -196,7 +196,11 @@ final class ShardsStep implements StartStep {
         new NodeCompaction(settings, loops.metrics(), new SecureRandom()::nextLong);
     keyIndexes =
         new NodeKeyIndexes(
-            settings, shares.memory(), loops.metrics(), new SecureRandom()::nextLong);
+            settings,
+            shares.memory(),
+            data.directory().openKeyIndexes(),
+            loops.metrics(),
+            new SecureRandom()::nextLong);
     tierCommits = openTierCommits();
     tierStatus = new TierStatus(loops.metrics());
     TierEnvironment tiers = new TierEnvironment(settings, openTier(), tierCommits);

@@ -3,47 +3,70 @@ package io.millrace.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.ManualTime;
+import io.millrace.log.PartitionLog;
 import io.millrace.log.keys.NodeKeyIndexes;
+import io.millrace.log.keys.TestKeyIndexes;
+import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.KeyIndexStatus;
+import io.millrace.model.KeyPage;
 import io.millrace.model.KeyResult;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
-import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.PartitionImage;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** A replica with a key index on a log in memory; the test runs the index's reads. */
+/** A replica with a key index; the test runs the index's tasks. */
 final class IndexedReplica {
   static final NodeId SELF = new NodeId(0);
   static final NodeId OTHER = new NodeId(1);
+  static final PartitionId ID = TestKeyIndexes.PARTITION;
 
-  final ManualTime time = new ManualTime();
-  final InMemoryLog log = new InMemoryLog();
+  final ManualTime time;
+  final PartitionLog log;
+  final QueuedWorkers fileTasks = new QueuedWorkers();
   final Partition partition;
   final NodeKeyIndexes node;
   boolean isLeased = true;
   KeyIndex index;
+
+  /** The keys that its indexes have read from the log. */
+  long readKeys;
+
+  private final QueuedWorkers lookups = new QueuedWorkers();
+  private final SettingValues settings;
   private int partitionEpoch;
 
   IndexedReplica(NodeKeyIndexes node) {
+    this(node, new InMemoryLog(), new ManualTime(), Map.of());
+  }
+
+  IndexedReplica(
+      NodeKeyIndexes node, PartitionLog log, ManualTime time, Map<String, String> topicSettings) {
     this.node = node;
+    this.log = log;
+    this.time = time;
+    this.settings = TopicSettings.of(topicSettings);
     this.partition =
         new Partition(
-            new PartitionId(new TopicId(1, 2), 0),
+            ID,
             new TopicPartition(new TopicName("prices"), 0),
             new PartitionEnvironment(
                 SELF,
@@ -52,27 +75,32 @@ final class IndexedReplica {
                 any -> OptionalLong.of(1),
                 100,
                 TransactionVerifier.NOBODY),
-            new PartitionLogs.OpenedLog(log, 0),
-            TopicSettings.of(Map.of()));
-    this.index = KeyIndex.open(partition, node, time);
+            new PartitionLogs.OpenedLog(log, log.startOffset()),
+            settings);
+    openIndex();
   }
 
   void follow(NodeId leader, int epoch, NodeId... inSync) {
     List<NodeId> replicas = List.of(inSync);
     partition.follow(
         new PartitionImage(0, Optional.of(leader), epoch, ++partitionEpoch, replicas, replicas),
-        TopicSettings.of(Map.of()));
+        settings);
   }
 
   void reopenIndex() {
     index.close();
-    index = KeyIndex.open(partition, node, time);
+    openIndex();
+  }
+
+  void openIndex() {
+    index = KeyIndex.open(partition, node, time, new KeyIndex.Host(lookups, fileTasks, () -> {}));
   }
 
   void append(ByteBuffer batch, AppendOrigin origin) {
     long end = log.endOffset();
-    partition.append(batch, Acks.ALL, origin, Optional.empty(), result -> {});
-    assertThat(log.endOffset()).as("the end after an append").isGreaterThan(end);
+    List<BatchResult> results = new ArrayList<>();
+    partition.append(batch, Acks.ALL, origin, Optional.empty(), results::add);
+    assertThat(log.endOffset()).as("the end after an append: %s", results).isGreaterThan(end);
   }
 
   void append(String... records) {
@@ -93,28 +121,89 @@ final class IndexedReplica {
     return reading
         .nextRead()
         .map(SimulatedPartition::run)
-        .map(block -> () -> reading.onRead(block));
+        .map(
+            block ->
+                () -> {
+                  readKeys += block.size();
+                  reading.onRead(block);
+                });
   }
 
+  /** Runs reads and all other tasks until there are none. */
   void readAll() {
-    for (Optional<Runnable> read = beginRead(); read.isPresent(); read = beginRead()) {
-      read.get().run();
+    for (boolean isBusy = true; isBusy; ) {
+      Optional<Runnable> read = beginRead();
+      read.ifPresent(Runnable::run);
+      isBusy = read.isPresent() || lookups.runNext() || fileTasks.runNext();
     }
   }
 
   /** Begins a lookup; the list gets its result. */
   List<KeyResult> find(String... keys) {
     List<KeyResult> results = new ArrayList<>();
-    long[] digests = node.digests(Stream.of(keys).map(TestBatches::bytes).toList());
-    index.find(digests, time.monotonicNanos() + 1_000_000_000, results::add);
+    index.find(
+        Stream.of(keys).map(TestBatches::bytes).map(node::keyOf).toList(),
+        deadlineNanos(),
+        results::add);
     return results;
   }
 
-  /** The offsets of keys, or the error, after all reads. */
+  private long deadlineNanos() {
+    return time.monotonicNanos() + 1_000_000_000;
+  }
+
+  /** The offsets of keys, with -1 for deleted ones, or the error, after all reads. */
   String lookUp(String... keys) {
     readAll();
-    KeyResult result = find(keys).get(0);
-    return (result.error() == ErrorCode.NONE ? result.offsets() : result.error()).toString();
+    List<KeyResult> results = find(keys);
+    readAll();
+    KeyResult result = results.get(0);
+    return result.error() == ErrorCode.NONE
+        ? result.offsets().stream().map(offset -> Math.max(-1, offset)).toList().toString()
+        : result.error().toString();
+  }
+
+  /** Looks keys up as a client does, which retries while the index is behind. */
+  KeyResult awaitFound(String... keys) {
+    return retrying(() -> find(keys), KeyResult::error);
+  }
+
+  /** The offsets of the keys with a prefix, from all pages. */
+  List<Long> listAll(String prefix, int limit) {
+    List<Long> offsets = new ArrayList<>();
+    Optional<ByteBuffer> after = Optional.empty();
+    do {
+      ByteBuffer last = after.orElse(null);
+      KeyPage page = retrying(() -> list(prefix, last, limit), KeyPage::error);
+      assertThat(page.entries()).hasSizeLessThanOrEqualTo(limit);
+      page.entries().forEach(entry -> offsets.add(entry.offset()));
+      after = page.next();
+    } while (after.isPresent());
+    return offsets;
+  }
+
+  private List<KeyPage> list(String prefix, ByteBuffer after, int limit) {
+    List<KeyPage> pages = new ArrayList<>();
+    index.list(TestBatches.bytes(prefix), after, limit, deadlineNanos(), pages::add);
+    return pages;
+  }
+
+  private <T> T retrying(Supplier<List<T>> call, Function<T, ErrorCode> errorOf) {
+    for (int attempt = 0; attempt < 20; attempt++) {
+      List<T> results = call.get();
+      if (results.isEmpty() || errorOf.apply(results.get(0)) != ErrorCode.NONE) {
+        readAll();
+      }
+      if (errorOf.apply(results.get(0)) != ErrorCode.KEY_INDEX_BEHIND) {
+        assertThat(errorOf.apply(results.get(0))).isEqualTo(ErrorCode.NONE);
+        return results.get(0);
+      }
+    }
+    throw new AssertionError("the index stays behind: " + status());
+  }
+
+  List<Path> files(SimulatedDisk disk) {
+    return disk.files(node.folder().directoryOf(ID));
   }
 
   KeyIndexStatus status() {

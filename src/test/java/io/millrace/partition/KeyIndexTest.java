@@ -5,21 +5,21 @@ import static io.millrace.partition.IndexedReplica.SELF;
 import static io.millrace.partition.TestBatches.keyed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.log.keys.TestKeyIndexes;
+import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.KeyIndexStatus;
 import io.millrace.model.KeyIndexStatus.State;
 import io.millrace.model.KeyResult;
-import io.millrace.model.Metrics;
 import io.millrace.model.Removal.Cut;
 import io.millrace.model.StateMemory;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BrokenCodec;
+import io.millrace.record.TransactionMarker;
 import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
 import java.io.IOException;
@@ -45,14 +45,54 @@ class KeyIndexTest {
     replica.append("a=2");
 
     // when
-    List<KeyResult> results = replica.find("a");
+    List<KeyResult> results = replica.find();
     earlier.run();
     boolean hasWaited = results.isEmpty();
     replica.readAll();
 
     // then
     assertThat(hasWaited).isTrue();
-    assertThat(results).containsExactly(KeyResult.found(2, List.of(1L)));
+    assertThat(results).containsExactly(KeyResult.found(2, List.of()));
+  }
+
+  @Test
+  void shouldAnswerFromItsOwnAppendsWithoutARead() {
+    // given
+    replica.follow(SELF, 1, SELF);
+    replica.append("a=1", "b=1");
+    replica.readAll();
+
+    // when
+    replica.append("a=2", "c");
+
+    // then
+    assertThat(replica.find("a", "b", "c", "d"))
+        .containsExactly(KeyResult.found(4, List.of(2L, 1L, KeyResult.DELETED, -1L)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-1, true, NONE",
+    "1, true, NONE",
+    "1, false, NONE",
+    "0, true, APPEND_CONDITION_FAILED"
+  })
+  void shouldTakeTheOffsetOfATombstoneAsTheKeysVersion(
+      long version, boolean isRead, ErrorCode expected) {
+    // given
+    replica.follow(SELF, 1, SELF);
+    replica.append("a=1", "a");
+    if (isRead) {
+      replica.readAll();
+    }
+
+    // when
+    BatchResult first = replica.appendIf(version, keyed("a=2"));
+
+    // then
+    assertThat(first.error()).isEqualTo(expected);
+    assertThat(replica.appendIf(version, keyed("a=3")).error())
+        .isEqualTo(ErrorCode.APPEND_CONDITION_FAILED);
   }
 
   @Test
@@ -152,6 +192,29 @@ class KeyIndexTest {
   }
 
   @Test
+  void shouldForgetATransactionWhoseCommitIsTruncated() {
+    // given: the index ends at an open transaction, before the marker
+    replica.follow(SELF, 1, SELF);
+    replica.append(
+        keyed(TestBatches.from(8, 0, 0).transactional(), "a=1"), AppendOrigin.VERIFIED_CLIENT);
+    replica.append(
+        keyed(TestBatches.from(9, 0, 0).transactional(), "b=1"), AppendOrigin.VERIFIED_CLIENT);
+    replica.append(new TransactionMarker(8, (short) 1, true, 0).toBatch(1), AppendOrigin.MARKER);
+    replica.readAll();
+
+    // when
+    replica.follow(OTHER, 2, SELF, OTHER);
+    SimulatedPartition.run(
+        replica.partition.replication().moveEndTo(2, ByteBuffer.allocate(0)).task());
+    replica.partition.replication().onTruncated();
+    replica.follow(SELF, 3, SELF);
+    replica.append(new TransactionMarker(8, (short) 1, false, 0).toBatch(1), AppendOrigin.MARKER);
+
+    // then
+    assertThat(replica.lookUp("a")).isEqualTo("[-1]");
+  }
+
+  @Test
   void shouldHoldCompactionBackUntilItHasReadTheRecords() {
     // given
     replica.follow(SELF, 1, SELF);
@@ -169,7 +232,9 @@ class KeyIndexTest {
     // then
     assertThat(whileBuilding).isZero();
     assertThat(building)
-        .isEqualTo(new KeyIndexStatus(State.BUILDING, 32_768, 0, 7_232, Optional.empty()));
+        .isEqualTo(
+            new KeyIndexStatus(
+                State.BUILDING, 32_768, 0, 7_232, Optional.empty(), Optional.empty()));
     assertThat(lookup).isEqualTo(ErrorCode.KEY_INDEX_BEHIND);
     assertThat(replica.index.compactionLimit()).isEqualTo(40_000);
   }
@@ -185,46 +250,6 @@ class KeyIndexTest {
     // then
     assertThat(replica.appendIf(-1, keyed("k39999=")).error())
         .isEqualTo(ErrorCode.KEY_INDEX_BEHIND);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"100000, 1000000000", "1000000000, 100000"})
-  void shouldReleaseItsMemoryWhenItCannotGrowAndLetWritesGoOn(long limitBytes, long stateBytes) {
-    // given
-    StateMemory memory = new StateMemory(stateBytes);
-    replica = new IndexedReplica(TestKeyIndexes.of(limitBytes, memory));
-    replica.follow(SELF, 1, SELF);
-
-    // when
-    replica.append(manyKeys(4_000));
-    String lookup = replica.lookUp("k1");
-    replica.append("late=1");
-
-    // then
-    assertThat(lookup).isEqualTo("KEY_INDEX_FULL");
-    assertThat(replica.appendIf(-1, keyed("a=1")).error()).isEqualTo(ErrorCode.KEY_INDEX_FULL);
-    assertThat(memory.usedBytes()).isZero();
-    assertThat(replica.index.compactionLimit()).isEqualTo(Long.MAX_VALUE);
-    replica.partition.deleteRecords(3_999);
-    assertThat(replica.lookUp("k1", "k3999", "late")).isEqualTo("[-1, 3999, 4000]");
-  }
-
-  @Test
-  void shouldBeBuiltAgainOnceOthersHaveReleasedMemory() {
-    // given
-    StateMemory memory = new StateMemory(1_000_000);
-    memory.set(StateMemory.Kind.GROUPS, 1_000_000);
-    replica = new IndexedReplica(TestKeyIndexes.of(0, memory));
-    replica.follow(SELF, 1, SELF);
-    replica.append(manyKeys(4_000));
-    String before = replica.lookUp("k1");
-
-    // when
-    memory.set(StateMemory.Kind.GROUPS, 0);
-
-    // then
-    assertThat(before).isEqualTo("KEY_INDEX_FULL");
-    assertThat(replica.lookUp("k1")).isEqualTo("[1]");
   }
 
   @Test
@@ -247,7 +272,7 @@ class KeyIndexTest {
     // given
     replica.follow(SELF, 1, SELF);
     replica.append("a=1");
-    List<KeyResult> waiting = replica.find("a");
+    List<KeyResult> waiting = replica.find();
     replica.beginRead();
 
     // when
@@ -318,8 +343,7 @@ class KeyIndexTest {
   void shouldNotTakeTheKeysOfATooLargeBatchForAbsent() {
     // given
     SettingValues small = BrokerSettings.of(Map.of("decompression.max.bytes", "1024"));
-    replica =
-        new IndexedReplica(new NodeKeyIndexes(small, new StateMemory(0), Metrics.NONE, () -> 1));
+    replica = new IndexedReplica(TestKeyIndexes.of(small, new StateMemory(0), new SimulatedDisk()));
     replica.follow(SELF, 1, SELF);
 
     // when
@@ -333,24 +357,30 @@ class KeyIndexTest {
   @Test
   void shouldCreateAKeyBehindItsTombstoneOnlyWhileOtherWritersAreSentThere() {
     // given
-    NodeKeyIndexes node = TestKeyIndexes.of(100_000, new StateMemory(0));
-    replica = new IndexedReplica(node);
     replica.follow(SELF, 1, SELF);
-    replica.append("early", "late");
+    replica.append("forgotten", "known");
     replica.readAll();
-    replica.append(IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toArray(String[]::new));
-    Runnable forget = replica.beginRead().orElseThrow();
+    replica.partition.deleteRecords(1);
 
     // when
-    BatchResult early = replica.appendIf(KeyResult.DELETED, keyed("early=1"));
-    forget.run();
-    BatchResult late = replica.appendIf(KeyResult.DELETED, keyed("late=1"));
+    BatchResult known = replica.appendIf(KeyResult.DELETED, keyed("known=1"));
+    BatchResult forgotten = replica.appendIf(KeyResult.DELETED, keyed("forgotten=1"));
 
     // then
-    assertThat(early.error()).isEqualTo(ErrorCode.NONE);
-    assertThat(late.error()).isEqualTo(ErrorCode.APPEND_CONDITION_FAILED);
-    long[] both = node.digests(List.of(TestBatches.bytes("early"), TestBatches.bytes("late")));
-    assertThat(replica.index.withDeletions(both, KeyResult.found(0, List.of(-1L, -1L))).offsets())
-        .containsExactly(KeyResult.DELETED, -1L);
+    assertThat(known.error()).isEqualTo(ErrorCode.NONE);
+    assertThat(forgotten.error()).isEqualTo(ErrorCode.APPEND_CONDITION_FAILED);
+  }
+
+  @Test
+  void shouldKeepAnAbsentKeyInThePartitionThatHasItsUncommittedRecord() {
+    // given
+    replica.follow(SELF, 1, SELF, OTHER);
+    fetch(1, -1);
+
+    // when
+    replica.append("a=1");
+
+    // then
+    assertThat(replica.awaitFound("a", "b").offsets()).containsExactly(KeyResult.DELETED, -1L);
   }
 }

@@ -21,6 +21,7 @@ public final class SimulatedKeys {
   private final Partition partition;
   private final SimulatedPartition.Node node;
   private final NodeKeyIndexes indexes = TestKeyIndexes.roomy();
+  private final QueuedWorkers tasks = new QueuedWorkers();
   private final KeyIndex index;
 
   /**
@@ -34,12 +35,14 @@ public final class SimulatedKeys {
   SimulatedKeys(Partition partition, SimulatedPartition.Node node) {
     this.partition = partition;
     this.node = node;
-    this.index = KeyIndex.open(partition, indexes, node.time());
+    KeyIndex.Host host = new KeyIndex.Host(tasks, tasks, this::read);
+    this.index = KeyIndex.open(partition, indexes, node.time(), host);
     tick();
   }
 
   private void tick() {
     read();
+    tasks.runNext();
     node.later(10, 80, this::tick);
   }
 
@@ -64,7 +67,7 @@ public final class SimulatedKeys {
   public void find(String key, Consumer<Found> whenFound) {
     int epoch = partition.leaderEpoch();
     index.find(
-        indexes.digests(List.of(TestBatches.bytes(key))),
+        List.of(indexes.keyOf(TestBatches.bytes(key))),
         node.time().monotonicNanos() + 1_000 * SimulatedTime.MS,
         result -> whenFound.accept(new Found(result, epoch, valueOf(result))));
     if (index.hasLookups()) {

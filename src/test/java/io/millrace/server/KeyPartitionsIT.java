@@ -249,27 +249,29 @@ class KeyPartitionsIT {
   }
 
   @Test
-  void shouldRefuseAValueOnlyIfAFullIndexMayHideItsKey(@TempDir Path data) throws Exception {
+  void shouldKeepAKeyInItsPartitionBeyondTheIndexMemory(@TempDir Path data) throws Exception {
     // given
-    try (GuardedBroker small = new GuardedBroker(data, "key.index.memory.bytes", "1")) {
+    try (GuardedBroker small = new GuardedBroker(data, "key.index.memory.bytes", "30000")) {
       small.post("/v1/topics/t", "{\"partitions\":2,\"settings\":{\"key.index.enable\":\"true\"}}");
       String write = "/v1/topics/t/records";
+      JsonObject record = JsonObject.of("key", "k", "value", "v");
+      int other = 1 - KeyHash.partitionFor(StandardCharsets.UTF_8.encode("k"), 2);
+      small.post(write, record.copy().put("partition", other).encode());
       JsonArray many = new JsonArray();
       for (int i = 0; i < 2_000; i++) {
         many.add(JsonObject.of("key", "k" + i, "value", "v"));
       }
       small.post(write, many.encode());
-      assertThat(small.send("GET", "/v1/topics/t/keys/k", "").body()).contains("KEY_INDEX_FULL");
-      small.post(write, many.encode());
-      JsonObject record = JsonObject.of("key", "k", "value", "v");
-      int other = 1 - KeyHash.partitionFor(StandardCharsets.UTF_8.encode("k"), 2);
+      small.send("GET", "/v1/topics/t/keys/k1999", "");
+      small.restart();
 
       // when
-      small.post(write, record.copy().put("partition", other).encode());
+      small.post(write + "?ifKeyOffset=0", record.put("value", "later").encode());
 
       // then
-      assertThat(small.send("POST", write, record.encode()).body())
-          .contains("KEY_INDEX_FULL", "name its partition");
+      assertThat(new JsonObject(small.send("GET", "/v1/topics/t/keys/k", "").body()).getMap())
+          .containsEntry("partition", other)
+          .containsEntry("value", "later");
     }
   }
 

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.client.BlockingConsumer;
 import io.millrace.client.Subscription;
 import io.millrace.endpoint.Listener;
+import io.millrace.log.KeyIndexFolder;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,11 +42,12 @@ class StateBudgetIT {
   }
 
   @Test
-  void shouldSayWhichKeyIndexIsOutOfMemory(@TempDir Path data) throws Exception {
+  void shouldSayWhichKeyIndexCannotWriteItsFiles(@TempDir Path data) throws Exception {
     Map<String, String> settings = SettingPairs.ofBroker(data, "key.index.memory.bytes", "20000");
     try (Server opened = Server.open(BrokerSettings.of(settings))) {
       // given
       server = opened;
+      Path obstacle = Files.createFile(data.resolve(KeyIndexFolder.NAME));
       ask("POST", "/v1/topics/prices", "{'partitions':1,'settings':{'key.index.enable':'true'}}");
 
       // when
@@ -62,9 +65,15 @@ class StateBudgetIT {
             return why;
           });
       assertThat(ask("GET", "/metrics", ""))
-          .contains(
-              "millrace_key_index_partitions{state=\"full\"} 1",
-              "millrace_state_memory_bytes{kind=\"keys\"} 0");
+          .contains("millrace_key_index_partitions{state=\"full\"} 1")
+          .containsPattern("millrace_key_index_write_failures_total [1-9]");
+      Files.delete(obstacle);
+      Await.until(
+          () -> {
+            String found = ask("GET", "/v1/topics/prices/keys/999", "");
+            Await.require(found.contains("\"offset\":\"999\""), found);
+            return found;
+          });
     }
   }
 

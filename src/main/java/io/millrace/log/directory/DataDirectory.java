@@ -4,6 +4,7 @@ import io.millrace.log.Disk;
 import io.millrace.log.DiskFullException;
 import io.millrace.log.Journal;
 import io.millrace.log.KeyHistoryFolder;
+import io.millrace.log.KeyIndexFolder;
 import io.millrace.log.LogTask;
 import io.millrace.log.journal.GenerationNumbers;
 import io.millrace.log.journal.JournalReplay;
@@ -394,6 +395,11 @@ public final class DataDirectory implements Closeable {
 
   public Optional<Journal> journal() {
     return Optional.ofNullable(journal);
+  }
+
+  /** Lists the folder of the key indexes; blocks. */
+  public KeyIndexFolder openKeyIndexes() {
+    return new KeyIndexFolder(volume, path, PartitionDirectory::parseId);
   }
 
   public KeyHistoryFolder keyHistory() {

@@ -21,7 +21,12 @@ public final class KeyHashes {
     addDistance(others.divisor);
   }
 
-  private void addDistance(int distance) {
+  /** The whole summary; {@link #addDistance} adds it to another. */
+  int divisor() {
+    return divisor;
+  }
+
+  void addDistance(int distance) {
     int larger = distance;
     while (divisor != 0) {
       int rest = larger % divisor;

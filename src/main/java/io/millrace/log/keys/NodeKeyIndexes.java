@@ -1,5 +1,6 @@
 package io.millrace.log.keys;
 
+import io.millrace.log.KeyIndexFolder;
 import io.millrace.model.KeyIndexStatus;
 import io.millrace.model.Metrics;
 import io.millrace.model.PartitionId;
@@ -8,7 +9,6 @@ import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,29 +16,37 @@ import java.util.function.LongSupplier;
 
 /**
  * The resources that the key indexes of a node share: their memory ({@code
- * key.index.memory.bytes}), the secret of their digests, their status and their metrics.
+ * key.index.memory.bytes}), their folder, the secret of their digests, their status and their
+ * metrics.
  *
  * <p>Threading: any thread.
  */
 public final class NodeKeyIndexes {
-  private final StateMemory memory;
-  private final long limitBytes;
+  private final KeyMemory memory;
+  private final PageCache cache;
+  private final KeyIndexFolder folder;
   private final long decompressionBytes;
   private final long secret0;
   private final long secret1;
   private final Metrics.Counter lookups;
   private final Metrics.Counter conflicts;
+  private final Metrics.Counter pageReads;
+  private final Metrics.Counter writeFailures;
   private final Map<PartitionId, KeyIndexStatus> statuses = new ConcurrentHashMap<>();
-  private long usedBytes;
 
   /**
    * @param secrets unpredictable numbers, which prevent clients from producing colliding keys
    */
   public NodeKeyIndexes(
-      SettingValues broker, StateMemory memory, Metrics metrics, LongSupplier secrets) {
+      SettingValues broker,
+      StateMemory budget,
+      KeyIndexFolder folder,
+      Metrics metrics,
+      LongSupplier secrets) {
     long given = broker.get(ServerSettings.KEY_INDEX_MEMORY_BYTES);
-    this.memory = memory;
-    this.limitBytes = given > 0 ? given : Runtime.getRuntime().maxMemory() / 4;
+    this.memory = new KeyMemory(budget, given > 0 ? given : Runtime.getRuntime().maxMemory() / 4);
+    this.cache = new PageCache(memory);
+    this.folder = folder;
     this.decompressionBytes = broker.get(LogSettings.DECOMPRESSION_MAX_BYTES);
     this.secret0 = secrets.getAsLong();
     this.secret1 = secrets.getAsLong();
@@ -47,10 +55,20 @@ public final class NodeKeyIndexes {
     this.conflicts =
         metrics.counter(
             "millrace.append.conflicts", "Conditional appends whose condition did not hold.");
+    this.pageReads =
+        metrics.counter(
+            "millrace.key.index.page.reads", "Pages that lookups have read from index files.");
+    this.writeFailures =
+        metrics.counter(
+            "millrace.key.index.write.failures", "Failed attempts to write a key index file.");
+    metrics.gauge(
+        "millrace.key.index.disk.bytes",
+        "Size of the key index files on this node.",
+        () -> statuses.values().stream().mapToLong(KeyIndexStatus::fileBytes).sum());
     metrics.gauge(
         "millrace.key.index.memory.limit.bytes",
         "Memory limit for all key indexes on this node.",
-        () -> limitBytes);
+        memory::limitBytes);
     metrics.gauge(
         "millrace.key.index.keys",
         "Keys in the indexes of this node's replicas.",
@@ -69,16 +87,9 @@ public final class NodeKeyIndexes {
     return new KeyDigest(secret0, secret1);
   }
 
-  /** The digests of keys, which hold in every index of this node: two numbers for each key. */
-  public long[] digests(List<ByteBuffer> keys) {
-    KeyDigest digest = newDigest();
-    long[] digests = new long[2 * keys.size()];
-    for (int i = 0; i < keys.size(); i++) {
-      digest.of(keys.get(i).duplicate());
-      digests[2 * i] = digest.first();
-      digests[2 * i + 1] = digest.second();
-    }
-    return digests;
+  /** The key for any index of this node. */
+  public IndexKey keyOf(ByteBuffer key) {
+    return new IndexKey(key, newDigest());
   }
 
   /** The largest size of a batch's decompressed records. */
@@ -87,27 +98,33 @@ public final class NodeKeyIndexes {
   }
 
   /** Takes memory, or releases it if the number is negative; false if there is not as much. */
-  synchronized boolean reserve(long bytes) {
-    if (bytes > 0 && !hasRoom(bytes)) {
-      return false;
+  boolean reserve(long bytes) {
+    boolean isGranted = memory.reservePending(bytes);
+    trimCache();
+    return isGranted;
+  }
+
+  /** Evicts cached pages if other keys or other state need their memory. */
+  public void trimCache() {
+    if (memory.isShort()) {
+      cache.trim();
     }
-    usedBytes += bytes;
-    memory.set(StateMemory.Kind.KEYS, usedBytes);
-    return true;
   }
 
-  /** Whether the indexes may take so many more bytes, by their limit and by the state's budget. */
-  public synchronized boolean hasRoom(long bytes) {
-    return usedBytes + bytes <= limitBytes && memory.hasRoom(StateMemory.Kind.KEYS, bytes);
+  KeyMemory memory() {
+    return memory;
   }
 
-  /** The memory for the deleted keys of one index: an equal share of a quarter of the limit. */
-  long deletedKeysBytes() {
-    return limitBytes / 4 / Math.max(1, statuses.size());
+  PageCache cache() {
+    return cache;
+  }
+
+  public KeyIndexFolder folder() {
+    return folder;
   }
 
   public long limitBytes() {
-    return limitBytes;
+    return memory.limitBytes();
   }
 
   public void report(PartitionId partition, KeyIndexStatus status) {
@@ -125,6 +142,14 @@ public final class NodeKeyIndexes {
 
   public void onLookups(int count) {
     lookups.add(count);
+  }
+
+  void onPageRead() {
+    pageReads.add(1);
+  }
+
+  void onWriteFailure() {
+    writeFailures.add(1);
   }
 
   public void onConflict() {

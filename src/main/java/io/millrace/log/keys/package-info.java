@@ -1,8 +1,9 @@
 /**
- * The keys of a log in memory: their digests, and maps from these to offsets.
+ * The latest record of each key of a log: recent keys in memory, all others in sorted files.
  *
- * <p>Threading: a table belongs to one thread at a time; {@link io.millrace.log.keys.KeyBlock}s are
- * read on a pool; {@link io.millrace.log.keys.NodeKeyIndexes} is shared by the shards of a node.
+ * <p>Threading: a {@link io.millrace.log.keys.KeyStore} belongs to its log's owner thread; blocks
+ * and files are read and written on pools; {@link io.millrace.log.keys.NodeKeyIndexes} is shared by
+ * the shards of a node.
  */
 @org.jspecify.annotations.NullMarked
 package io.millrace.log.keys;

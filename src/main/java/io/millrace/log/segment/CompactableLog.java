@@ -106,7 +106,8 @@ public final class CompactableLog {
   private long decidedEnd(long limitOffset) {
     long stable = state.producers().lastStableOffset(limitOffset);
     long durable = state.pending().durableEnd();
-    if (state.lastMarkerOffset() < durable) {
+    // The last marker may have been truncated.
+    if (state.lastMarkerOffset() < durable || durable == state.endOffset()) {
       return stable;
     }
     if (nextMarkerOffset < durable) {

@@ -4,10 +4,12 @@ import io.millrace.bus.request.ProduceRequest;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.log.Preparation;
+import io.millrace.log.keys.KeyRecall;
 import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
+import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
@@ -17,6 +19,7 @@ import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionVersion;
 import io.millrace.partition.ErasureRules;
+import io.millrace.partition.KeyIndex;
 import io.millrace.partition.Partition;
 import io.millrace.partition.TransactionalAppend;
 import io.millrace.record.BatchHeader;
@@ -97,6 +100,7 @@ final class AppendHandler {
     private boolean isOwned;
     private @Nullable Preparation preparation;
     private @Nullable EarlyCheck earlyCheck;
+    private @Nullable KeyRecall recall;
 
     Write(PendingResults gather, int index, boolean isBulk) {
       this.gather = gather;
@@ -129,6 +133,11 @@ final class AppendHandler {
     }
 
     private long plan(Partition partition, ByteBuffer bytes) {
+      KeyIndex keys = partition.keyIndex();
+      if (keys != null
+          && entry.clientCondition().orElse(null) instanceof ClientCondition.KeyOffset) {
+        recall = keys.recall(bytes);
+      }
       preparation = partition.log().preparationOf(bytes);
       if (BatchCheck.readsRecords(partition.settings())
           && bytes.remaining() >= BatchHeader.SIZE_BYTES) {
@@ -145,7 +154,15 @@ final class AppendHandler {
     }
 
     @Override
+    public boolean readsDisk() {
+      return recall != null;
+    }
+
+    @Override
     public void prepare() {
+      if (recall != null) {
+        recall.run();
+      }
       if (isOwned && earlyCheck != null) {
         earlyCheck.run(entry.batch().bytes());
       }
@@ -199,6 +216,10 @@ final class AppendHandler {
     }
 
     private void release() {
+      if (recall != null) {
+        recall.end();
+        recall = null;
+      }
       if (isOwned) {
         isOwned = false;
         entry.batch().release();

@@ -1,6 +1,5 @@
 package io.millrace.verticle.shard;
 
-import io.millrace.log.Workers;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import java.util.ArrayDeque;
@@ -17,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A batch whose records take long to validate or compress goes to a worker first. A partition
- *       has one task at a time, so partitions take turns in the pool.
+ *       has one task at a time, so partitions take turns in the pool. So does a batch whose
+ *       condition needs a key from disk.
  *   <li>Large requests get {@link #TURN_BYTES} at a time. Then the events that have arrived
  *       meanwhile run, and the next partition continues.
  * </ul>
@@ -40,7 +40,7 @@ final class AppendTurns {
 
   private static final int TASK_BATCHES = 32;
 
-  private final Workers workers;
+  private final Tasks tasks;
   private final Consumer<Runnable> later;
   private final TimeSource time;
   private final Map<PartitionId, Line> lines = new HashMap<>();
@@ -61,6 +61,11 @@ final class AppendTurns {
      */
     long begin();
 
+    /** Whether {@link #prepare} has to be called, and waits for the disk. */
+    default boolean readsDisk() {
+      return false;
+    }
+
     /** Does the work on the records, on a worker. Without this call, {@link #append} does it. */
     void prepare();
 
@@ -75,8 +80,8 @@ final class AppendTurns {
   /**
    * @param later runs a task on the shard's thread, after the events that wait for it
    */
-  AppendTurns(Workers workers, Consumer<Runnable> later, TimeSource time) {
-    this.workers = workers;
+  AppendTurns(Tasks tasks, Consumer<Runnable> later, TimeSource time) {
+    this.tasks = tasks;
     this.later = later;
     this.time = time;
     this.periodStartNanos = time.monotonicNanos();
@@ -92,7 +97,7 @@ final class AppendTurns {
       awaitingTurn.add(line);
     } else {
       long costNanos = write.begin();
-      if (trySpend(costNanos)) {
+      if (!write.readsDisk() && trySpend(costNanos)) {
         append(write);
       } else {
         prepare(open(partition), write, costNanos);
@@ -158,7 +163,7 @@ final class AppendTurns {
       }
       Write write = line.writes().remove();
       long costNanos = write.begin();
-      if (!trySpend(costNanos)) {
+      if (write.readsDisk() || !trySpend(costNanos)) {
         prepare(line, write, costNanos);
         return;
       }
@@ -179,7 +184,8 @@ final class AppendTurns {
       costNanos += next.begin() + next.bulkBytes();
       writes.add(next);
     }
-    workers.run(
+    tasks.run(
+        writes.stream().anyMatch(Write::readsDisk) ? Tasks.Pool.READ : Tasks.Pool.PREPARE,
         () -> {
           writes.forEach(Write::prepare);
           return true;

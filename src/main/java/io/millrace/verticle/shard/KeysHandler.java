@@ -3,10 +3,12 @@ package io.millrace.verticle.shard;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.log.ReadOutcome;
+import io.millrace.log.keys.IndexKey;
 import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.log.keys.StoredBatches;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.KeyOffsets;
 import io.millrace.model.KeyResult;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -51,22 +53,21 @@ final class KeysHandler {
   }
 
   void handle(ShardRequest.FindKeys request) {
-    List<ByteBuffer> keys =
-        request.keys().stream().map(key -> ByteBuffer.wrap(key.array())).toList();
-    long[] digests = node.digests(keys);
+    List<IndexKey> keys =
+        request.keys().stream().map(key -> node.keyOf(ByteBuffer.wrap(key.array()))).toList();
     PendingResults results = new PendingResults(request);
     for (int i = 0; i < request.partitions().size(); i++) {
       int position = i;
       find(
           request.partitions().get(i),
-          digests,
+          keys,
           request.deadlineNanos(),
           result -> results.set(position, result));
     }
   }
 
   private void find(
-      PartitionId id, long[] digests, long deadlineNanos, Consumer<KeyResult> whenDone) {
+      PartitionId id, List<IndexKey> keys, long deadlineNanos, Consumer<KeyResult> whenDone) {
     Partition partition = partitions.get(id).map(HostedPartition::partition).orElse(null);
     if (partition == null) {
       whenDone.accept(missing(id));
@@ -80,15 +81,20 @@ final class KeysHandler {
     }
     boolean tellsDeletions = partitions.latestImage().supports(Feature.DELETED_KEYS);
     index.find(
-        digests,
+        keys,
         deadlineNanos,
         found ->
             whenDone.accept(
-                withMisplacedKeys(
-                    id, index, tellsDeletions ? index.withDeletions(digests, found) : found)));
+                withMisplacedKeys(id, index, tellsDeletions ? found : withoutDeletions(found))));
     if (index.hasLookups()) {
       indexes.readForLookups(partition);
     }
+  }
+
+  private static KeyResult withoutDeletions(KeyResult found) {
+    List<Long> offsets =
+        found.offsets().stream().map(offset -> Math.max(KeyOffsets.ABSENT, offset)).toList();
+    return offsets.isEmpty() ? found : KeyResult.found(found.indexedEndOffset(), offsets);
   }
 
   private KeyResult withMisplacedKeys(PartitionId id, KeyIndex index, KeyResult found) {

@@ -90,11 +90,10 @@ final class Shard {
     this.flushes = flushScheduler(environment, tasks);
     this.partitions = new ShardPartitions(environment, tasks, peers, verifier(transactions));
     ShardMaintenance upkeep = new ShardMaintenance(environment, tasks, flushes);
-    KeyIndexScheduler keyIndexes =
-        new KeyIndexScheduler(environment.keyIndexes(), tasks, time, upkeep::isCompacting);
+    KeyIndexScheduler keyIndexes = KeyIndexScheduler.of(environment, tasks, partitions, upkeep);
     FollowerReplyHandler replies = new FollowerReplyHandler(logs, flushes, upkeep);
     this.fetcher = new ReplicaFetcher(environment, peers, replies, partitions::imageVersion);
-    this.turns = new AppendTurns(tasks.on(Tasks.Pool.PREPARE), afterOthers, time);
+    this.turns = new AppendTurns(tasks, afterOthers, time);
     this.appends = new AppendHandler(environment, partitions, flushes, outbox, turns, onWrite);
     this.reads =
         new ReadHandler(partitions, tasks, outbox, afterwards::add, time, environment.settings());

@@ -21,7 +21,9 @@ interface Tasks {
     UPLOAD,
     DOWNLOAD,
     /** One thread for the node, which bounds the memory for sorting keys. */
-    KEY_HISTORY
+    KEY_HISTORY,
+    /** One thread for the node, which keeps the order of the tasks on a partition's files. */
+    KEY_INDEX
   }
 
   /**

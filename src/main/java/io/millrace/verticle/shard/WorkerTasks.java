@@ -53,6 +53,7 @@ final class WorkerTasks implements Tasks, AutoCloseable {
     executors.put(Pool.UPLOAD, pool(vertx, "remote-upload", ShardTier.MAX_ROUNDS));
     executors.put(Pool.DOWNLOAD, pool(vertx, "remote-download", RemoteReads.THREADS));
     executors.put(Pool.KEY_HISTORY, pool(vertx, "key-history", 1));
+    executors.put(Pool.KEY_INDEX, pool(vertx, "key-index", 1));
   }
 
   private static WorkerExecutor pool(Vertx vertx, String name, int threads) {

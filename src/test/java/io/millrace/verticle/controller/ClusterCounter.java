@@ -189,7 +189,8 @@ final class ClusterCounter {
     check(written.equals(winners), "WinnersAreWritten: %s won, the log has %s", winners, written);
     for (KeyResult lookup : lookups) {
       long latest = Objects.requireNonNullElse(records.lowerKey(lookup.indexedEndOffset()), -1L);
-      check(lookup.offsets().get(0) == latest, "LookupIsLatest: %s, not %s", lookup, latest);
+      long found = Math.max(-1, lookup.offsets().get(0));
+      check(found == latest, "LookupIsLatest: %s, not %s", lookup, latest);
     }
     conflicts.forEach(offset -> check(records.containsKey(offset), "ConflictIsReal: %s", offset));
   }

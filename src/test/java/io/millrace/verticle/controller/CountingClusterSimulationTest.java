@@ -29,7 +29,7 @@ class CountingClusterSimulationTest {
           new Mutant(
               "records that the index has not read are overlooked",
               INDEX,
-              "pending.latest(digest[0], digest[1], indexedEnd)",
+              "pending.latest(key, indexedEnd)",
               "null"),
           new Mutant(
               "a new leader overlooks what it has from the old one",

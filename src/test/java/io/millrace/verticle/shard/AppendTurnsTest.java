@@ -19,8 +19,7 @@ class AppendTurnsTest {
   private final QueuedTasks workers = new QueuedTasks();
   private final ArrayDeque<Runnable> events = new ArrayDeque<>();
   private final ManualTime time = new ManualTime();
-  private final AppendTurns turns =
-      new AppendTurns(workers.on(Tasks.Pool.PREPARE), events::add, time);
+  private final AppendTurns turns = new AppendTurns(workers, events::add, time);
   private final List<String> ended = new ArrayList<>();
 
   private record Write(String name, int bulkBytes, long begin, List<String> ended)

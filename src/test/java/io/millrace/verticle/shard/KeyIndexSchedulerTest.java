@@ -36,7 +36,7 @@ class KeyIndexSchedulerTest {
   private final NodeKeyIndexes node = TestKeyIndexes.of(0, memory);
   private boolean isCompacting;
   private final KeyIndexScheduler scheduler =
-      new KeyIndexScheduler(node, tasks, time, any -> isCompacting);
+      new KeyIndexScheduler(node, tasks, time, any -> isCompacting, any -> true);
 
   /** A partition that has a record. */
   private Partition open(int number, boolean isIndexed) {
