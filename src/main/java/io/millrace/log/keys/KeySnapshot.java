@@ -1,11 +1,11 @@
 package io.millrace.log.keys;
 
-import io.millrace.record.Erasure;
-import java.nio.ByteBuffer;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.KeyPage;
+import io.millrace.record.Erasure;
 import io.millrace.record.ErasureFilter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -72,7 +72,11 @@ record KeySnapshot(
     ByteBuffer key = erasure.key();
     return key == null
         ? erasure
-        : new Erasure(erasure.markerOffset(), IndexKey.storedForm(key), erasure.erasedOffset(), erasure.tag());
+        : new Erasure(
+            erasure.markerOffset(),
+            IndexKey.storedForm(key),
+            erasure.erasedOffset(),
+            erasure.tag());
   }
 
   KeyPage list(KeyRange range, int limit, List<Erasure> erasures) throws IOException {

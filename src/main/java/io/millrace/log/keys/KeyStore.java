@@ -244,7 +244,10 @@ public final class KeyStore {
     return () -> snapshot.complete(keys, versions);
   }
 
-  /** The task that lists keys with a value, as of now, without those of committed erasures. Its failure goes to {@link #onFailed}. */
+  /**
+   * The task that lists keys with a value, as of now, without those of committed erasures. Its
+   * failure goes to {@link #onFailed}.
+   */
   public LogTask<KeyPage> listing(KeyRange range, int limit, long highWatermark) {
     List<KeyList> lists = new ArrayList<>(List.of(recent.list().snapshot()));
     if (saving != null) {

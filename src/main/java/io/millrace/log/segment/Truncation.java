@@ -73,7 +73,9 @@ final class Truncation {
     }
     active.rewindTo(end.position(), end.offset());
     active.cutTail();
-    state.window().truncateTo(end.offset(), active.windowBase() + end.position());
+    // The positions in a segment that was rewritten are wrong, and appends would make them count.
+    long forgottenOffset = active.ownedFrom() < end.position() ? end.offset() : active.baseOffset();
+    state.window().truncateTo(forgottenOffset, active.windowBase() + end.position());
     state.setEpochs(state.epochs().truncatedTo(end.offset()));
     state.pending().truncated(end.offset());
     deleteSnapshotsAbove(end.offset());
