@@ -86,6 +86,20 @@ groups:
         annotations:
           summary: "The cluster's state takes {{ $value | humanizePercentage }} of state.memory.bytes"
           description: "At the limit, new topics, groups, transactional ids and schemas are rejected. 'millrace why' shows what uses the memory."
+      - alert: MillraceKeyIndexNotSaved
+        expr: increase(millrace_key_index_write_failures_total[3m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write the files of a key index"
+          description: "Once new keys fill its memory, lookups and conditional writes fail. 'millrace why' shows the error."
+      - alert: MillraceKeyIndexFull
+        expr: millrace_key_index_partitions{state="full"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} key indexes on {{ $labels.instance }} are out of memory"
+          description: "They cannot write their files, so lookups and conditional writes fail. 'millrace why' shows the error."
       - alert: MillraceFewFilesLeft
         expr: process_files_open_files / process_files_max_files > 0.8 and on (job, instance) millrace_controller_lease_lapsed_seconds
         for: 5m

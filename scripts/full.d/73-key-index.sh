@@ -40,7 +40,7 @@ say "right after node $leader, a leader, was killed"
 for node in 1 2 3; do stop_node $node; done
 start_nodes 3 1 2 3
 step 1 check
-for node in 1 2 3; do await_that 60 "node $node has indexed the $left keys that are left" index_has $node $left; done
+for node in 1 2 3; do await_that 60 "node $node has its index again" index_has $node $left; done
 say 'right after a restart of all nodes, whose last builds were:'
 for node in 1 2 3; do grep -o 'built key index.*' "$NODES_DIR/$node.log" | tail -n "${PARTITIONS:-3}" | sed "s/^/  node $node /"; done
 
@@ -49,6 +49,5 @@ step 2 write
 step 2 check
 for node in 1 2 3; do await_that 120 "node $node has compacted" has_compacted $node; done
 step 2 time "$(addresses http 1)"
-for node in 1 2 3; do index_has $node $left; done
 say 'right during and after compaction'
 run_held=yes

@@ -62,7 +62,7 @@ cluster() {
   rm -rf "$(node_data 1)"
 }
 
-# A key index is not refused at its limit, but dropped.
+# A key index moves keys to disk at its limit.
 keys() {
   local noise=4000000 limit budget empty real estimate
   compile_key_programs
@@ -79,10 +79,9 @@ keys() {
   estimate=$(metric 1 'millrace_state_memory_bytes{kind="keys"}')
   say "keys: estimate $((estimate / 1000000)) MB, real $((real / 1000000)) MB"
   [[ $real -le $((estimate + noise)) ]]
-  key_program ManyKeys "$(bootstrap 1)" $((limit / 30)) 0 write
-  await_that 30 'the index is dropped, and the writes went on' index_has 1 0
-  [[ $(ask 1 /v1/topics/prices/keys/instrument-1) == *KEY_INDEX_FULL* && $(ask 1 /v1/problems) == *key-index-full* ]]
-  [[ $(heap_bytes 1) -le $((empty + noise)) ]] || { say 'the heap is not released' && return 1; }
+  key_program ManyKeys "$(bootstrap 1)" $((limit / 160 * 10)) 0 write
+  key_program ManyKeys "$(bootstrap 1)" $((limit / 160 * 10)) 0 check
+  [[ $(heap_bytes 1) -le $((empty + limit + noise)) ]] || { say 'the index exceeds its memory' && return 1; }
   say 'keys held'
   kill_node 1
   rm -rf "$(node_data 1)"

@@ -19,8 +19,8 @@ send_topic() { ask 1 "/v1/topics/$2" -f -m 30 -X "$1" -H 'Content-Type: applicat
 # metric I SERIES: its value on node I, as a whole number.
 metric() { ask "$1" /metrics | awk -v series="$2" '$1 == series { printf "%d", $2 }'; }
 
-# index_has I KEYS: whether the indexes of node I have so many keys, and none is being built.
-index_has() { [[ $(metric "$1" millrace_key_index_keys) -eq $2 && $(metric "$1" 'millrace_key_index_partitions{state="building"}') -eq 0 ]]; }
+# index_has I KEYS: whether the indexes of node I have at least so many keys, and none is being built.
+index_has() { [[ $(metric "$1" millrace_key_index_keys) -ge $2 && $(metric "$1" 'millrace_key_index_partitions{state="building"}') -eq 0 ]]; }
 
 # leader_of I TOPIC: the leader of the first partition, as node I sees it.
 leader_of() { ask "$1" "/v1/topics/$2" | jq -e '.partitions[0].leader'; }

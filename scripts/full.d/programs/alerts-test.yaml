@@ -207,6 +207,21 @@ tests:
           - {labels: '{alertname="MillraceNodeDown", instance="fails"}', value: 1}
           - {labels: '{alertname="MillraceNodesFenced"}', value: 1}
 
+  - name: a key index cannot be written, while another has failed once
+    interval: 1m
+    input_series:
+      - *running
+      - {series: 'millrace_key_index_write_failures_total{instance="1"}', values: 0+60x12}
+      - {series: 'millrace_key_index_write_failures_total{instance="2"}', values: 0x5 1x7}
+      - {series: 'millrace_key_index_partitions{instance="1", state="full"}', values: 0x5 1x7}
+      - {series: 'millrace_key_index_partitions{instance="2", state="ready"}', values: 1x12}
+    promql_expr_test:
+      - eval_time: 12m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="MillraceKeyIndexNotSaved", instance="1"}', value: 1}
+          - {labels: '{alertname="MillraceKeyIndexFull", instance="1"}', value: 1}
+
   - name: Prometheus has never found a node
     interval: 1m
     promql_expr_test:

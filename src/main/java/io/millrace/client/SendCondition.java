@@ -6,8 +6,9 @@ public sealed interface SendCondition {
   long ABSENT = -1;
 
   /**
-   * The latest record of the key has this offset; {@link #ABSENT} if there must be none. All
-   * records have this key, and their topic has {@code key.index.enable}.
+   * The latest record of the key has this offset; {@link #ABSENT} if there must be none. A deleted
+   * key matches both that and the offset of its tombstone. All records have this key, and their
+   * topic has {@code key.index.enable}.
    */
   record KeyOffset(long offset) implements SendCondition {}
 
