@@ -84,7 +84,7 @@ public final class KeyIndex {
   /**
    * What an index needs from its shard.
    *
-   * @param reads for lookups in files
+   * @param reads for lookups in files, and reads of the log
    * @param files for all other work on files: one thread for the node, which keeps their order
    * @param whenUnblocked called when {@link #nextRead} may have a task again
    */
@@ -110,7 +110,8 @@ public final class KeyIndex {
   }
 
   private KeyStore newStore() {
-    return new KeyStore(node, partition.id(), log, host.files(), time, new StoreOwner());
+    return new KeyStore(
+        node, partition.id(), log, host.reads(), host.files(), time, new StoreOwner());
   }
 
   private void beginBuild() {

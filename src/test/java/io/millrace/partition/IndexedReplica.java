@@ -41,6 +41,7 @@ final class IndexedReplica {
 
   final ManualTime time;
   final PartitionLog log;
+  final QueuedWorkers readTasks = new QueuedWorkers();
   final QueuedWorkers fileTasks = new QueuedWorkers();
   final Partition partition;
   final NodeKeyIndexes node;
@@ -50,7 +51,6 @@ final class IndexedReplica {
   /** The keys that its indexes have read from the log. */
   long readKeys;
 
-  private final QueuedWorkers lookups = new QueuedWorkers();
   private final SettingValues settings;
   private int partitionEpoch;
 
@@ -93,7 +93,7 @@ final class IndexedReplica {
   }
 
   void openIndex() {
-    index = KeyIndex.open(partition, node, time, new KeyIndex.Host(lookups, fileTasks, () -> {}));
+    index = KeyIndex.open(partition, node, time, new KeyIndex.Host(readTasks, fileTasks, () -> {}));
   }
 
   void append(ByteBuffer batch, AppendOrigin origin) {
@@ -134,7 +134,7 @@ final class IndexedReplica {
     for (boolean isBusy = true; isBusy; ) {
       Optional<Runnable> read = beginRead();
       read.ifPresent(Runnable::run);
-      isBusy = read.isPresent() || lookups.runNext() || fileTasks.runNext();
+      isBusy = read.isPresent() || readTasks.runNext() || fileTasks.runNext();
     }
   }
 

@@ -15,6 +15,7 @@ import io.millrace.model.KeyIndexStatus.State;
 import io.millrace.model.StateMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class KeyFilesTest {
   private static final long LIMIT_BYTES = 400_000;
 
-  private final InMemoryLog log = new InMemoryLog();
+  private InMemoryLog log = new InMemoryLog();
   private SimulatedDisk disk = new SimulatedDisk();
   private StateMemory memory;
   private IndexedReplica replica;
@@ -91,6 +92,24 @@ class KeyFilesTest {
     // then
     assertThat(replica.readKeys).isLessThan(3_000);
     assertThat(replica.lookUp(key(0), key(19_999))).isEqualTo("[0, 19999]");
+  }
+
+  @Test
+  void shouldNotUseTheFilesOfAnotherLogWithTheSameOffsetsAndEpochs() {
+    // given
+    start(LIMIT_BYTES);
+    write(5);
+    log = new InMemoryLog();
+    for (int i = 0; i < 6; i++) {
+      log.append(keyed(Collections.nCopies(1_000, "other=").toArray(String[]::new)), 1);
+    }
+
+    // when
+    start(LIMIT_BYTES);
+
+    // then
+    assertThat(replica.lookUp(key(7), "other")).isEqualTo("[-1, 5999]");
+    assertThat(replica.files(disk)).isEmpty();
   }
 
   @Test

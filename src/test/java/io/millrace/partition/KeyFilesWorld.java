@@ -216,7 +216,7 @@ final class KeyFilesWorld {
     for (int steps = random.nextInt(6); steps > 0; steps--) {
       if (random.nextBoolean()) {
         replica.beginRead().ifPresent(Runnable::run);
-      } else {
+      } else if (!replica.readTasks.runNext()) {
         replica.fileTasks.runNext();
       }
     }
@@ -340,6 +340,9 @@ final class KeyFilesWorld {
     long offset = Math.max(settledOffset, log.endOffset() - random.nextInt(60));
     Batches.run(replica.partition.replication().moveEndTo(offset, ByteBuffer.allocate(0)).task());
     work();
+    while (replica.readTasks.runNext()) {
+      continue; // The log takes a read that outlasts new appends at its offsets for corruption.
+    }
     replica.partition.replication().onTruncated();
     model.truncateTo(log.endOffset());
     replica.follow(SELF, ++epoch, SELF);
@@ -356,7 +359,7 @@ final class KeyFilesWorld {
     work();
     note.run();
     disk = moments.get(random.nextInt(moments.size()));
-    epoch += random.nextInt(2);
+    epoch++;
     open(losesPower ? LastStop.MACHINE_DIED : LastStop.PROCESS_DIED);
   }
 

@@ -3,6 +3,7 @@ package io.millrace.log.keys;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.EpochEnd;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.ErasureMarker;
 import java.nio.ByteBuffer;
 
 /**
@@ -45,7 +46,7 @@ record KeyCoverage(
       return batch.hasRemaining()
           && (equals(of(endOffset, batch))
               || BatchHeader.isCompacted(batch, 0)
-              || BatchHeader.hasDeleteHorizon(batch, 0));
+              || (BatchHeader.hasDeleteHorizon(batch, 0) && !ErasureMarker.isAt(batch, 0)));
     }
   }
 

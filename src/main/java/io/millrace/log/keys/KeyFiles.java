@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * <p>Invariant: once they are loaded, the files cover the log from its start without a gap.
  *
  * <p>Threading: the log's owner thread. Its tasks need workers that run those of all indexes in
- * order, so that a closed index has finished before the next one of its partition begins.
+ * order, so that a closed index has finished before the next one of its partition begins. Reads of
+ * the log go to the read pool instead: behind other merges they would outlast a truncation.
  */
 final class KeyFiles {
   private static final Logger LOG = LoggerFactory.getLogger(KeyFiles.class);
@@ -41,6 +42,7 @@ final class KeyFiles {
   private final NodeKeyIndexes node;
   private final PartitionId id;
   private final PartitionLog log;
+  private final Workers reads;
   private final Workers workers;
   private final TimeSource time;
   private final KeyStore.Owner owner;
@@ -74,12 +76,14 @@ final class KeyFiles {
       NodeKeyIndexes node,
       PartitionId id,
       PartitionLog log,
+      Workers reads,
       Workers workers,
       TimeSource time,
       KeyStore.Owner owner) {
     this.node = node;
     this.id = id;
     this.log = log;
+    this.reads = reads;
     this.workers = workers;
     this.time = time;
     this.owner = owner;
@@ -104,6 +108,7 @@ final class KeyFiles {
   private void compare(List<KeyFile> found, Runnable whenLoaded) {
     if (owner.canReadLog()) {
       run(
+          reads,
           KeyDirectory.comparison(found, log),
           chain -> {
             files = List.copyOf(chain);
@@ -138,7 +143,7 @@ final class KeyFiles {
     } else if (hasStrays) {
       deleteStrays();
     } else if (waiting != null && owner.canReadLog()) {
-      write(waiting);
+      readWitness(waiting);
     }
   }
 
@@ -192,15 +197,21 @@ final class KeyFiles {
     }
   }
 
-  private void write(Save waiting) {
-    LogTask<Path> creation = node.folder().creation(id);
+  private void readWitness(Save waiting) {
     ReadOutcome read = log.readForReplica(waiting.witnessOffset() - 1, 1);
     run(
+        reads,
+        () -> Witness.of(waiting.witnessOffset(), StoredBatches.load(read).bytes()),
+        witness -> write(waiting, witness),
+        this::onSaveFailed);
+  }
+
+  private void write(Save waiting, Witness witness) {
+    LogTask<Path> creation = node.folder().creation(id);
+    KeyFileWriter writer = new KeyFileWriter(node.folder(), id, waiting.coverage().apply(witness));
+    run(
         () -> {
-          Witness witness = Witness.of(waiting.witnessOffset(), StoredBatches.load(read).bytes());
           creation.run();
-          KeyFileWriter writer =
-              new KeyFileWriter(node.folder(), id, waiting.coverage().apply(witness));
           KeyCursor keys = waiting.keys().sorted(KeyRange.ALL);
           return writer.write(keys, version -> true, Long.MAX_VALUE).orElseThrow();
         },
@@ -212,10 +223,12 @@ final class KeyFiles {
           saveFailure = Optional.empty();
           waiting.whenSaved().run();
         },
-        cause -> {
-          saveFailure = noted(saveFailure, cause);
-          notBeforeNanos = time.monotonicNanos() + RETRY_NANOS;
-        });
+        this::onSaveFailed);
+  }
+
+  private void onSaveFailed(IOException cause) {
+    saveFailure = noted(saveFailure, cause);
+    notBeforeNanos = time.monotonicNanos() + RETRY_NANOS;
   }
 
   /** Logs the first of a series of failures, and frees the space of unfinished files. */
@@ -251,8 +264,13 @@ final class KeyFiles {
   }
 
   private <T> void run(LogTask<T> task, Consumer<T> whenDone, Consumer<IOException> whenFailed) {
+    run(workers, task, whenDone, whenFailed);
+  }
+
+  private <T> void run(
+      Workers pool, LogTask<T> task, Consumer<T> whenDone, Consumer<IOException> whenFailed) {
     isBusy = true;
-    workers.run(
+    pool.run(
         task,
         result -> onEnded(() -> whenDone.accept(result)),
         cause -> onEnded(() -> whenFailed.accept(cause)));

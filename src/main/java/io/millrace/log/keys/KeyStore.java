@@ -72,12 +72,14 @@ public final class KeyStore {
   }
 
   /**
+   * @param reads for reads of the log
    * @param workers for the files; one thread for the node, which runs tasks in their order
    */
   public KeyStore(
       NodeKeyIndexes node,
       PartitionId id,
       PartitionLog log,
+      Workers reads,
       Workers workers,
       TimeSource time,
       Owner owner) {
@@ -85,7 +87,7 @@ public final class KeyStore {
     this.log = log;
     this.time = time;
     this.owner = owner;
-    this.files = new KeyFiles(node, id, log, workers, time, owner);
+    this.files = new KeyFiles(node, id, log, reads, workers, time, owner);
     this.isLoaded = !node.folder().isUsedBy(id);
     this.endOffset = log.startOffset();
     this.recentOffset = endOffset;
