@@ -145,6 +145,7 @@ public final class MillraceCommand {
     commands.put("why", WhyCommand::new);
     commands.put("topic", () -> TopicCommand.of(arguments));
     commands.put("trash", TrashCommand::new);
+    commands.put("erase", EraseCommand::new);
     commands.put("group", GroupCommand::new);
     commands.put("queue", QueueCommand::new);
     commands.put("user", UserCommand::new);

@@ -299,6 +299,10 @@ public final class Admin {
     return new TrashAdmin(requests);
   }
 
+  public ErasuresAdmin erasures() {
+    return new ErasuresAdmin(requests);
+  }
+
   /** The requests that estimate what a change would delete. */
   public PreviewsAdmin previews() {
     return new PreviewsAdmin(requests);

@@ -1,12 +1,14 @@
 package io.millrace.client;
 
 import io.millrace.model.StreamException;
+import io.millrace.record.Erasure;
 import io.millrace.record.RecordHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,17 @@ public record ConsumerRecord(
   /** A view that has only the content, which can so be found again after the buffer was read. */
   private static @Nullable ByteBuffer whole(@Nullable ByteBuffer bytes) {
     return bytes == null || bytes.remaining() == bytes.capacity() ? bytes : bytes.slice();
+  }
+
+  /**
+   * The erasure of which this record is the marker; empty for any other record. Drop what you keep
+   * of the records that it names in this partition. If it has neither a key nor an offset, your
+   * ticket may hide the key: read the partition again.
+   */
+  public Optional<Erasure> erasure() {
+    return headers instanceof MarkerHeaders marker
+        ? Optional.of(marker.erasure())
+        : Optional.empty();
   }
 
   /** A copy of the whole key. */

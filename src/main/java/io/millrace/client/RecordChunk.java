@@ -181,7 +181,7 @@ public final class RecordChunk implements Iterable<ConsumerRecord>, ConsumerEven
                   current.timestampMs(),
                   current.key(),
                   current.value(),
-                  current.headers());
+                  MarkerHeaders.of(current));
         }
       }
       return true;

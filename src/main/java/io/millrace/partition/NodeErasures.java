@@ -1,11 +1,9 @@
 package io.millrace.partition;
 
 import io.millrace.model.PartitionId;
-import io.millrace.model.TimeSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The progress of erasures on a node's replicas, as the shards report it, and the replicas for
@@ -14,11 +12,11 @@ import java.util.concurrent.TimeUnit;
  * <p>Threading: safe from any thread.
  */
 public final class NodeErasures {
-  private static final long HURRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  /** A replica reports about once a second, so this is about a minute. */
+  private static final int HURRIED_REPORTS = 60;
 
-  private final TimeSource time;
   private final Map<PartitionId, Progress> progress = new ConcurrentHashMap<>();
-  private final Map<PartitionId, Long> hurriedNanos = new ConcurrentHashMap<>();
+  private final Map<PartitionId, Integer> hurried = new ConcurrentHashMap<>();
 
   /**
    * The erasures of one replica.
@@ -37,18 +35,15 @@ public final class NodeErasures {
       String obstacle,
       String storeObstacle) {}
 
-  public NodeErasures(TimeSource time) {
-    this.time = time;
-  }
-
   public void report(PartitionId id, Progress now) {
     progress.put(id, now);
+    hurried.computeIfPresent(id, (same, left) -> left > 1 ? left - 1 : null);
   }
 
   /** Called when the replica is closed. */
   public void forget(PartitionId id) {
     progress.remove(id);
-    hurriedNanos.remove(id);
+    hurried.remove(id);
   }
 
   /** Empty unless the replica is open, and has markers or may get some. */
@@ -59,13 +54,12 @@ public final class NodeErasures {
   /** Makes the replica's pending erasures due now, and those of the next minute. */
   public void hurry(PartitionId id) {
     if (progress.containsKey(id)) {
-      hurriedNanos.put(id, time.monotonicNanos());
+      hurried.put(id, HURRIED_REPORTS);
     }
   }
 
   /** Whether somebody waits for an erasure of this replica. */
   public boolean isHurried(PartitionId id) {
-    Long sinceNanos = hurriedNanos.get(id);
-    return sinceNanos != null && time.monotonicNanos() - sinceNanos < HURRY_NANOS;
+    return hurried.containsKey(id);
   }
 }

@@ -5,6 +5,7 @@ import io.millrace.bus.client.CommandClient;
 import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.report.ComparisonReport;
+import io.millrace.bus.report.ErasureReport;
 import io.millrace.bus.report.JournalReport;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.report.MoveReport;
@@ -418,6 +419,10 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     reports.put(
         TrashReport.NAME,
         new NodeTrash(loops.vertx(), metadataLog.self(), data.directory(), this::image));
+    reports.put(
+        ErasureReport.NAME,
+        new NodeErasureReports(
+            loops.vertx(), metadataLog.self(), data.directory(), data.partitions().erasures()));
     reports.put(
         StoreReport.NAME,
         any ->

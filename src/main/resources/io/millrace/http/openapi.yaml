@@ -482,6 +482,71 @@ paths:
             application/json: {schema: {$ref: '#/components/schemas/Preview'}}
         default: {$ref: '#/components/responses/Failure'}
 
+  /v1/topics/{topic}/erasures:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+    post:
+      operationId: erase
+      tags: [records]
+      summary: Erase all records of a key, or one record
+      description: Requires erasure.enable on the topic. Give key, or keyBase64, or partition and offset. It is safe to repeat.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                key: {type: string, description: "The key. If the topic's keys have a schema, its JSON or bare text."}
+                keyBase64: {type: string, description: The key as it is stored.}
+                partition: {type: integer, minimum: 0}
+                offset: {$ref: '#/components/schemas/GivenLong'}
+            example: {key: c-4711}
+      responses:
+        '200':
+          description: The erasure is committed, so readers no longer get the records.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [id, markers]
+                properties:
+                  id: {type: string, description: The id for the status.}
+                  markers: {type: array, items: {$ref: '#/components/schemas/ErasureMarker'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/topics/{topic}/erasures/status:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+    post:
+      operationId: describeErasure
+      tags: [records]
+      summary: Check whether an erasure is complete
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [id]
+              properties:
+                id: {type: string}
+                rewriteNow: {type: boolean, default: false, description: Whether the replicas remove the bytes at once.}
+            example: {id: ARZxMVNo}
+      responses:
+        '200':
+          description: The present status.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [complete, waiting, copies]
+                properties:
+                  complete: {type: boolean}
+                  waiting: {type: array, items: {$ref: '#/components/schemas/ErasureObstacle'}}
+                  copies: {type: array, items: {$ref: '#/components/schemas/ErasureCopy'}}
+        default: {$ref: '#/components/responses/Failure'}
+
   /v1/topics/{topic}/restore:
     parameters:
       - {$ref: '#/components/parameters/topic'}
@@ -2397,6 +2462,10 @@ components:
         keyMessageType: {type: string}
         keyUnknownFields: {type: object, additionalProperties: {type: string}}
         keySchemaError: {type: string}
+        erased:
+          type: object
+          additionalProperties: true
+          description: Present in an erasure marker. It has the offset of the one erased record, or the erased key as a record has it. It is empty if the key is not shown.
         keyBytes: {type: integer}
         valueBytes: {type: integer, description: 'In a search, the length of a value that was truncated at 1 KiB.'}
         deliveryCount: {type: integer, description: 'Only from a queue, as are topic and topicId.'}
@@ -2525,6 +2594,27 @@ components:
         default: {type: string, description: The default on this server.}
         accepts: {type: string}
         text: {type: string, description: The setting's description.}
+    ErasureMarker:
+      type: object
+      required: [partition, offset]
+      properties:
+        partition: {type: integer}
+        offset: {$ref: '#/components/schemas/Long'}
+    ErasureObstacle:
+      type: object
+      required: [node, partition, reason]
+      properties:
+        node: {type: integer, description: -1 if the partition has no leader.}
+        partition: {type: integer, description: -1 for the whole node.}
+        reason: {type: string}
+    ErasureCopy:
+      type: object
+      description: A place that may still have the records. Its untilMs is -1 if it does not expire.
+      required: [kind, description, untilMs]
+      properties:
+        kind: {type: string, description: 'One of trash, stray, backup, dead-letters and mirrors.'}
+        description: {type: string}
+        untilMs: {$ref: '#/components/schemas/Long'}
     Trash:
       type: object
       required: [entries, omitted, setAside, missingNodes]

@@ -325,7 +325,7 @@ final class PackagePlan {
               .importing("bus.*", "record", "model.*")
               .using(VERTX_CORE),
           row("endpoint.admin", "admin operations, once for the stream protocol and HTTP")
-              .importing("endpoint.access", "diagnosis", "bus.*", "model.*")
+              .importing("endpoint.access", "protocol.stream", "diagnosis", "bus.*", "model.*")
               .using(VERTX_CORE),
           row("endpoint.session", "a stream session, whatever carries it")
               .importing(

@@ -195,6 +195,9 @@ class OpenApiIT {
     useTransactions();
     useCluster();
     useLinks(sourceData);
+    call("alterTopic", "{'settings':{'erasure.enable':'true'}}", 200);
+    call("describeErasure", "{'id':'" + call("erase", "{}", 200).get("id").asText() + "'}", 200);
+    call("readRecords?isolation=uncommitted");
     call("previewDeletion", "deleteRecords", "deleteTopic");
     await("listTrash", "/entries/0");
     call("restoreTopic", "purgeTrash?all=true");

@@ -160,6 +160,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     routes.add(new DiagnosisRoutes(loop.admin()));
     routes.add(new SettingsRoutes(loop.admin(), loop.settings(), bodies));
     routes.add(new TrashRoutes(loop.admin()));
+    routes.add(new ErasureRoutes(loop, bodies));
     routes.add(new LinkRoutes(loop.admin(), bodies));
     routes.add(new RestoreRoutes(loop.admin(), bodies));
     routes.add(

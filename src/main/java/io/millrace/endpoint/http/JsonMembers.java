@@ -63,6 +63,14 @@ final class JsonMembers {
     throw mistyped(name, "a text");
   }
 
+  /** As {@link #text}, for a member that must be there, and not be null. */
+  String requiredText(String name) {
+    if (left.get(name) == null) {
+      throw mistyped(name, "a text");
+    }
+    return text(name, "");
+  }
+
   /** An array of strings; empty if it is missing. */
   List<String> optionalList(String name) {
     return has(name) ? list(name) : List.of();

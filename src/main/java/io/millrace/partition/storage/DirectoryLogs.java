@@ -71,7 +71,7 @@ public final class DirectoryLogs implements PartitionLogs {
   private final Set<PartitionId> damaged = ConcurrentHashMap.newKeySet();
 
   private final OpeningWatch watch;
-  private final NodeErasures erasures;
+
   private final Object purging = new Object();
   private long journalPurgedNanos;
 
@@ -92,7 +92,7 @@ public final class DirectoryLogs implements PartitionLogs {
     this.limits = limits;
     this.time = time;
     this.watch = watch;
-    this.erasures = new NodeErasures(time);
+
     this.journalPurgedNanos = time.monotonicNanos();
   }
 
@@ -224,7 +224,7 @@ public final class DirectoryLogs implements PartitionLogs {
 
   @Override
   public Optional<NodeErasures> erasures() {
-    return Optional.of(erasures);
+    return Optional.of(stored.erasures());
   }
 
   @Override

@@ -29,6 +29,7 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.partition.NameInUseException;
+import io.millrace.partition.NodeErasures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -73,6 +74,8 @@ public final class StoredPartitions {
   private boolean hasLostRecords;
   private Set<PartitionId> synced = Set.of();
   private volatile boolean isRecovered;
+
+  private final NodeErasures erasures = new NodeErasures();
 
   private StoredPartitions(DataDirectory directory, Disk disk, long reserveBytes) {
     this.directory = directory;
@@ -524,5 +527,10 @@ public final class StoredPartitions {
 
   Disk disk() {
     return disk;
+  }
+
+  /** The progress of the erasures in these partitions. */
+  public NodeErasures erasures() {
+    return erasures;
   }
 }

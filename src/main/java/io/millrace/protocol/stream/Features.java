@@ -109,6 +109,9 @@ public final class Features {
   /** The server lists and purges the trash. */
   public static final String TRASH = "trash";
 
+  /** The server knows erase and describeErasure. */
+  public static final String ERASURE = "erasure";
+
   /** The server estimates what a change would delete. */
   public static final String PREVIEWS = "previews";
 

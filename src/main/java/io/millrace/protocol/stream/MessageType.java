@@ -44,6 +44,7 @@ import io.millrace.protocol.stream.message.DeleteUser;
 import io.millrace.protocol.stream.message.DescribeAccess;
 import io.millrace.protocol.stream.message.DescribeBackup;
 import io.millrace.protocol.stream.message.DescribeCluster;
+import io.millrace.protocol.stream.message.DescribeErasure;
 import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.DescribeKeyHistory;
 import io.millrace.protocol.stream.message.DescribeLinks;
@@ -58,6 +59,9 @@ import io.millrace.protocol.stream.message.DescribeSettings;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.EncodeRecords;
+import io.millrace.protocol.stream.message.Erase;
+import io.millrace.protocol.stream.message.Erased;
+import io.millrace.protocol.stream.message.ErasureDescribed;
 import io.millrace.protocol.stream.message.ExplainAccess;
 import io.millrace.protocol.stream.message.FetchOffsets;
 import io.millrace.protocol.stream.message.ForceRestore;
@@ -325,6 +329,10 @@ public enum MessageType {
   LIST_TRASH(ListTrash.class, 0x3c3ffb9d572b0145L),
   PURGE_TRASH(PurgeTrash.class, 0xca2f6b703a8c9dedL),
   TRASH_LISTED(TrashListed.class, 0x46451391b3a23210L),
+  ERASE(Erase.class, 0x7aa383651a9af477L),
+  ERASED(Erased.class, 0xc55078c1e8c10cc2L),
+  DESCRIBE_ERASURE(DescribeErasure.class, 0x7e9b996534540e74L),
+  ERASURE_DESCRIBED(ErasureDescribed.class, 0x737586dcf7f1b35cL),
   DESCRIBE_QUEUE(DescribeQueue.class, 0xf7bf37dc41351f62L),
   QUEUE_DESCRIBED(QueueDescribed.class, 0xaae16917e35611bbL),
   PEEK_QUEUE(PeekQueue.class, 0x7a3d3ddf57a7f0f4L),

@@ -8,12 +8,15 @@ import io.millrace.protocol.stream.message.CommitPosition;
 import io.millrace.protocol.stream.message.CommittedPosition;
 import io.millrace.protocol.stream.message.ComparisonCount;
 import io.millrace.protocol.stream.message.ComparisonFinding;
+import io.millrace.protocol.stream.message.ErasureCopy;
+import io.millrace.protocol.stream.message.ErasureObstacle;
 import io.millrace.protocol.stream.message.GroupMember;
 import io.millrace.protocol.stream.message.HistoryGap;
 import io.millrace.protocol.stream.message.HistoryRecord;
 import io.millrace.protocol.stream.message.LinkEntry;
 import io.millrace.protocol.stream.message.ListedGroup;
 import io.millrace.protocol.stream.message.ListedOffset;
+import io.millrace.protocol.stream.message.MarkerPlace;
 import io.millrace.protocol.stream.message.MirrorEntry;
 import io.millrace.protocol.stream.message.MirrorGapEntry;
 import io.millrace.protocol.stream.message.MirrorPartitionEntry;
@@ -103,6 +106,9 @@ final class NestedRecords {
               TopicRecords::new,
               TrashedRecords::new,
               SetAsideFolder::new,
+              MarkerPlace::new,
+              ErasureObstacle::new,
+              ErasureCopy::new,
               UserEntry::new,
               VerifierEntry::new)
           .stream()

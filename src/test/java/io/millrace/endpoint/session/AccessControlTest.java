@@ -54,6 +54,8 @@ class AccessControlTest {
           "'type':'restoreRecords','topic':'no name'",
           "'type':'listTrash','topic':'?'",
           "'type':'purgeTrash','topic':'?'",
+          "'type':'erase','topic':'?','key':'k'",
+          "'type':'describeErasure','topic':'?','erasureId':'x'",
           "'type':'deleteLink','name':'old'",
           "'type':'describeLinks','name':'old'",
           "'type':'describeMirror','topic':'?'",

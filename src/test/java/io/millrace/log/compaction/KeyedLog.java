@@ -38,6 +38,16 @@ final class KeyedLog {
   private SegmentedLog log;
 
   KeyedLog(Disk disk, Path directory, ManualTime time, Map<String, String> more) {
+    this(disk, directory, time, more, LastStop.CLEAN);
+  }
+
+  static KeyedLog afterPowerLoss(
+      Disk disk, Path directory, ManualTime time, Map<String, String> more) {
+    return new KeyedLog(disk, directory, time, more, LastStop.MACHINE_DIED);
+  }
+
+  private KeyedLog(
+      Disk disk, Path directory, ManualTime time, Map<String, String> more, LastStop stop) {
     this.disk = disk;
     this.directory = directory;
     this.time = time;
@@ -45,7 +55,7 @@ final class KeyedLog {
     settings.put("min.cleanable.dirty.ratio", "0.0");
     settings.put("index.interval.bytes", "100");
     settings.putAll(more);
-    log = open(LastStop.CLEAN, OpenRequest.UNKNOWN_OFFSET);
+    log = open(stop, OpenRequest.UNKNOWN_OFFSET);
   }
 
   private SegmentedLog open(LastStop stop, long recoveryPoint) {

@@ -91,6 +91,7 @@ final class ConnectionHandlers {
                 Features.LINKS,
                 Features.LINK_COMPARISONS,
                 Features.TRASH,
+                Features.ERASURE,
                 Features.QUEUE_ADMIN,
                 Features.DEAD_LETTERS,
                 Features.FILTERS,

@@ -1,0 +1,284 @@
+package io.millrace.bus.client;
+
+import io.millrace.bus.request.OwnedBuffer;
+import io.millrace.bus.request.ProduceRequest;
+import io.millrace.model.AppendOrigin;
+import io.millrace.model.BatchResult;
+import io.millrace.model.Buffers;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
+import io.millrace.model.KeyOffsets;
+import io.millrace.model.OffsetResult;
+import io.millrace.model.StreamException;
+import io.millrace.model.TimeSource;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.TopicImage;
+import io.millrace.record.Erasure;
+import io.millrace.record.ErasureMarker;
+import io.millrace.record.KeyHash;
+import io.millrace.record.ReadResult;
+import io.millrace.record.RecordHeader;
+import io.millrace.record.RecordReader;
+import io.millrace.record.RecordSlice;
+import io.millrace.record.StoredRecords;
+import io.netty.buffer.Unpooled;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes of the markers of one erasure. A repeated marker does no harm, so every write is
+ * retried until the deadline. Permissions are not checked.
+ *
+ * <p>A key gets a marker in every partition, since writers may name any. In a topic with a key
+ * index, the marker is a tombstone only where the key is or was. A reader of all partitions could
+ * get any other tombstone after the key's next record.
+ *
+ * <p>Threading: the event loop of its clients.
+ */
+public final class MarkerWrites {
+  private final NodeClients clients;
+  private final TopicImage topic;
+  private final TimeSource time;
+  private final Retry retry;
+  private final long deadlineNanos;
+  private final NavigableMap<Integer, BatchResult> committed = new TreeMap<>();
+  private boolean mayHaveWritten;
+
+  /**
+   * One of the forms in which a key may be stored.
+   *
+   * @param isUsual whether the topic's consumers can decode it, even if no record has it
+   */
+  public record KeyForm(ByteBuffer bytes, Erasure.Tag tag, boolean isUsual) {
+    /** The one form of a key that is given as it is stored. */
+    public static KeyForm exact(ByteBuffer bytes) {
+      return new KeyForm(bytes, Erasure.Tag.ANY, true);
+    }
+  }
+
+  public MarkerWrites(
+      NodeClients clients, TopicImage topic, TimeSource time, Retry retry, long deadlineNanos) {
+    this.clients = clients;
+    this.topic = topic;
+    this.time = time;
+    this.retry = retry;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  /** The last committed marker of each partition so far. */
+  public NavigableMap<Integer, BatchResult> committed() {
+    return committed;
+  }
+
+  /** Whether a marker is committed, or may still be. */
+  public boolean mayHaveWritten() {
+    return mayHaveWritten;
+  }
+
+  /** Erases a key from all partitions; a failure in one does not stop the others. */
+  public Future<?> eraseKey(List<KeyForm> forms) {
+    Future<?> done = Future.succeededFuture();
+    for (KeyForm form : forms) {
+      done = done.compose(before -> eraseForm(form));
+    }
+    return done;
+  }
+
+  private Future<?> eraseForm(KeyForm form) {
+    if (!topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)) {
+      return appendAll(inAllPartitions(marker(form, form.isUsual(), List.of())));
+    }
+    return tombstones(form, Map.of())
+        .compose(
+            known -> {
+              Map<Integer, ByteBuffer> markers = inAllPartitions(marker(form, false, List.of()));
+              if (known.isEmpty() && form.isUsual()) {
+                int hashed = KeyHash.partitionFor(form.bytes(), markers.size());
+                known.put(hashed, marker(form, true, List.of()));
+              }
+              markers.putAll(known);
+              // The key may enter a partition between the lookup and its marker.
+              return appendAll(markers)
+                  .compose(written -> tombstones(form, Map.copyOf(committed)))
+                  .compose(
+                      late -> {
+                        late.keySet().removeAll(known.keySet());
+                        return appendAll(late);
+                      });
+            });
+  }
+
+  private Map<Integer, ByteBuffer> inAllPartitions(ByteBuffer marker) {
+    Map<Integer, ByteBuffer> markers = new TreeMap<>();
+    topic.partitions().forEach(each -> markers.put(each.partition(), marker));
+    return markers;
+  }
+
+  private Future<?> appendAll(Map<Integer, ByteBuffer> markers) {
+    return Future.join(
+        markers.entrySet().stream().map(each -> append(each.getKey(), each.getValue())).toList());
+  }
+
+  /**
+   * The tombstones for the partitions whose index knows the key.
+   *
+   * @param markers a record behind its partition's marker is not erased, and does not count
+   */
+  private Future<Map<Integer, ByteBuffer>> tombstones(
+      KeyForm form, Map<Integer, BatchResult> markers) {
+    Map<Integer, ByteBuffer> tombstones = new TreeMap<>();
+    return clients
+        .keys()
+        .find(topic, OptionalInt.empty(), List.of(form.bytes()), deadlineNanos)
+        .map(
+            all ->
+                all.stream()
+                    .filter(one -> knowsKey(one, markers.get(one.partition())))
+                    .map(KeyOffsets::partition)
+                    .toList())
+        .compose(
+            knowing ->
+                inEach(
+                    knowing,
+                    partition ->
+                        tombstone(form, partition)
+                            .onSuccess(one -> one.ifPresent(it -> tombstones.put(partition, it)))))
+        .map(tombstones);
+  }
+
+  private static boolean knowsKey(KeyOffsets found, @Nullable BatchResult marker) {
+    long offset = found.offsets().get(0);
+    return !found.deleted().isEmpty()
+        || (offset >= 0 && (marker == null || offset < marker.baseOffset()));
+  }
+
+  /** Empty if the bytes are another key in the partition's latest record. */
+  private Future<Optional<ByteBuffer>> tombstone(KeyForm form, int partition) {
+    if (form.tag() == Erasure.Tag.ANY) {
+      return Future.succeededFuture(Optional.of(marker(form, true, List.of())));
+    }
+    return clients
+        .keys()
+        .latest(topic, OptionalInt.of(partition), form.bytes(), deadlineNanos)
+        .map(
+            latest -> {
+              if (!(latest instanceof LatestRecord.Found found)) {
+                return Optional.empty();
+              }
+              try (RecordReader record = RecordReader.of(found.batch(), 0, Long.MAX_VALUE)) {
+                return record.advance() && Erasure.Tag.of(record) == form.tag()
+                    ? Optional.of(marker(form, true, Erasure.Tag.headersOf(record)))
+                    : Optional.empty();
+              }
+            });
+  }
+
+  private ByteBuffer marker(KeyForm form, boolean isTombstone, List<RecordHeader> keyHeaders) {
+    return ErasureMarker.ofKey(
+        form.bytes(), form.tag(), isTombstone, keyHeaders, time.wallClockMs());
+  }
+
+  private static Future<?> inEach(List<Integer> partitions, Function<Integer, Future<?>> call) {
+    return Future.join(partitions.stream().map(call).toList());
+  }
+
+  /**
+   * Erases one record. It may be gone already, or only be left in the trash.
+   *
+   * @param worker runs the decompression of the record's batch
+   * @return fails with OFFSET_OUT_OF_RANGE if the partition has not reached the offset
+   */
+  public Future<?> eraseRecord(
+      int partition,
+      long offset,
+      long decompressionBytes,
+      Function<Callable<ByteBuffer>, Future<ByteBuffer>> worker) {
+    return retry
+        .until(deadlineNanos, ErrorCode::retriable, () -> read(partition, offset))
+        .compose(
+            read -> {
+              RecordSlice slice = read.slice().orElse(null);
+              long nowMs = time.wallClockMs();
+              return slice == null
+                  ? Future.succeededFuture(ErasureMarker.ofOffset(offset, null, List.of(), nowMs))
+                  : worker
+                      .apply(() -> markerFor(slice, offset, decompressionBytes, nowMs))
+                      .andThen(done -> slice.release());
+            })
+        .compose(marker -> append(partition, marker));
+  }
+
+  private Future<ReadResult> read(int partition, long offset) {
+    return clients
+        .endOffsets(List.of(topic.partitionId(partition)), Isolation.UNCOMMITTED, deadlineNanos)
+        .compose(
+            ends -> {
+              OffsetResult end = ends.get(0);
+              if (end.error() != ErrorCode.NONE) {
+                throw new StreamException(end.error(), end.reason());
+              } else if (offset >= end.offset()) {
+                throw new StreamException(
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "partition %s of '%s' has no offset %s; its next record gets offset %s"
+                        .formatted(partition, topic.name(), offset, end.offset()));
+              }
+              return clients.read(topic.partitionId(partition), offset, 0, 1, deadlineNanos);
+            })
+        .map(
+            read -> {
+              ReadResult result = read.unlessPending();
+              if (result.error() != ErrorCode.NONE && offset >= result.logStartOffset()) {
+                throw new StreamException(result.error(), result.reason());
+              }
+              return result;
+            });
+  }
+
+  private static ByteBuffer markerFor(
+      RecordSlice slice, long offset, long decompressionBytes, long nowMs) throws IOException {
+    try (StoredRecords records = StoredRecords.of(slice, offset, decompressionBytes)) {
+      records.requireUndamaged();
+      RecordReader record = records.hasMore() ? records.current() : null;
+      return record == null || record.offset() != offset
+          ? ErasureMarker.ofOffset(offset, null, List.of(), nowMs)
+          : ErasureMarker.ofOffset(offset, record.key(), Erasure.Tag.headersOf(record), nowMs);
+    }
+  }
+
+  private Future<?> append(int partition, ByteBuffer marker) {
+    return retry.until(deadlineNanos, MarkerWrites::isRetried, () -> appendOnce(partition, marker));
+  }
+
+  private static boolean isRetried(ErrorCode code) {
+    return code.retriable() || code == ErrorCode.UNKNOWN_OUTCOME;
+  }
+
+  private Future<BatchResult> appendOnce(int partition, ByteBuffer marker) {
+    OwnedBuffer batch = new OwnedBuffer(Unpooled.wrappedBuffer(Buffers.toArray(marker)));
+    return clients
+        .append(
+            new ProduceRequest.Entry(
+                topic.partitionId(partition), batch, Optional.empty(), AppendOrigin.ERASURE),
+            deadlineNanos)
+        .map(
+            result -> {
+              mayHaveWritten |=
+                  result.error() == ErrorCode.NONE || result.error() == ErrorCode.UNKNOWN_OUTCOME;
+              if (result.error() != ErrorCode.NONE) {
+                throw new StreamException(result.error(), result.reason());
+              }
+              committed.put(partition, result);
+              return result;
+            });
+  }
+}
