@@ -87,7 +87,7 @@ final class PackagePlan {
               .importing("log", "record", "model.*"),
           row("log.segment", "the log in segments: files, indexes, recovery")
               .importing("log", "log.retention", "record", "model.*"),
-          row("log.keys", "the keys of a log in memory: digests, and maps to offsets")
+          row("log.keys", "the latest record of each key, in memory and in sorted files")
               .importing("log", "record", "model.*"),
           row("log.history", "the key history index: which batches of a log have a key")
               .importing("log", "log.segment", "schema.format", "record", "model.*"),

@@ -49,12 +49,12 @@ final class Broker implements AutoCloseable {
   }
 
   /** Repeats a request until it succeeds; returns the body of the response. */
-  String await(String path, String json) throws Exception {
+  String await(String method, String path, String json) throws Exception {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (port + 1) + path));
     if (!json.isEmpty()) {
       request.header("Content-Type", "application/json");
-      request.POST(HttpRequest.BodyPublishers.ofString(json));
+      request.method(method, HttpRequest.BodyPublishers.ofString(json));
     }
     return until(
         () -> {

@@ -44,12 +44,14 @@ final class Orders implements AutoCloseable {
     this.offsets = new int[keys];
     this.nextNewKey = keys;
     broker.await(
+        "POST",
         "/v1/topics/" + TOPIC,
         """
-        {"partitions":%s,"settings":{"key.index.enable":"true","flush.mode":"ack","retention.ms":"-1"}}"""
+        {"partitions":%s,"settings":{"key.index.enable":"true","retention.ms":"-1"}}"""
             .formatted(PARTITIONS));
     fill();
-    broker.await("/v1/topics/" + TOPIC + "/keys/" + Workload.key(keys - 1L), "");
+    broker.await("PATCH", "/v1/topics/" + TOPIC, "{\"settings\":{\"flush.mode\":\"ack\"}}");
+    broker.await("GET", "/v1/topics/" + TOPIC + "/keys/" + Workload.key(keys - 1L), "");
     this.loop = vertx.getOrCreateContext();
     this.client = Producer.create(vertx, Map.of("bootstrap.servers", broker.tcpAddress()));
   }
@@ -157,6 +159,7 @@ final class Orders implements AutoCloseable {
     broker.start();
     String written =
         broker.await(
+            "POST",
             "/v1/topics/" + TOPIC + "/records?ifKeyOffset=" + offsets[number],
             "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(Workload.key(number), Workload.VALUE));
     double seconds = (System.nanoTime() - began) / 1e9;
@@ -168,7 +171,7 @@ final class Orders implements AutoCloseable {
   /** The broker's metrics of its key indexes. */
   List<String> metrics() throws Exception {
     return broker
-        .await("/metrics", "")
+        .await("GET", "/metrics", "")
         .lines()
         .filter(line -> line.startsWith("millrace_key_index") || line.contains("kind=\"keys\""))
         .toList();
