@@ -31,6 +31,9 @@
 # Memory for the key indexes of all replicas, 32 to 64 bytes a key, within state.memory.bytes. 0 for 1/4 of the heap. [long, bytes, 0 or more]
 #key.index.memory.bytes: 0
 
+# Memory for the message ids of the partitions that this node leads, 64 bytes each; beyond it new ids are throttled. 0 for 1/8 of the heap. [long, bytes, 0 or more]
+#message.id.memory.bytes: 0
+
 # Memory for requests that are being received or processed; beyond it sockets pause. 0 for 1/4 of direct memory, at least 32 MiB. [long, bytes, 0 or more]
 #request.memory.bytes: 0
 

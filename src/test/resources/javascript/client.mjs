@@ -14,6 +14,7 @@ const created = [
   ['odd', { partitions: 1, settings: { 'message.timestamp.after.max.ms': '9223372036854775807' } }],
   ['tokens', { partitions: 1 }],
   ['numbers', { partitions: 2 }],
+  ['payments', { partitions: 2, settings: { 'message.id.window.ms': '5m' } }],
 ].map(([topic, body]) => fetch(`${url}/v1/topics/${topic}`, { method: 'POST', headers, body: JSON.stringify(body) }));
 for (const answer of await Promise.all(created)) assert.equal(answer.status, 201);
 
@@ -85,6 +86,8 @@ const all = collect(millrace.subscribe({ ...joining, group: undefined }));
 const member = millrace.subscribe(joining);
 const first = collect(member);
 await millrace.send('numbers', numbers(0, 1000));
+const pay = (client, value = 'paid') => client.send('payments', [{ value }], { messageId: 'payment-17' });
+const [paid] = await pay(millrace);
 const tokensRead = collect(millrace.subscribe({ topics: ['tokens'], start: 'earliest' }));
 
 // Sends that nobody waits for go on through the restart, with a password as with a ticket.
@@ -107,6 +110,10 @@ assert.deepEqual(sorted([...first, ...second]), everyNumber);
 const offsets = await streaming;
 while (tokensRead.length < offsets.length) await tick();
 assert.deepEqual([offsets, tokensRead], [[...offsets.keys()], [...offsets.keys()]]);
+assert.deepEqual([paid.duplicate, await pay(millrace)], [false, [{ ...paid, duplicate: true }]]);
+await assert.rejects(pay(millrace, 'other'), { name: 'MESSAGE_ID_REUSED' });
+await assert.rejects(millrace.send('tokens', [{ value: '' }], { messageId: 'a' }), { name: 'INVALID_REQUEST', message: /message.id.window.ms/ });
+await assert.rejects(millrace.send('payments', [{ value: '' }], { messageId: undefined }), TypeError);
 console.log(`members read ${first.length} and ${second.length}`);
 millrace.close();
 
@@ -114,6 +121,16 @@ millrace.close();
 const withToken = new Millrace(url, { token: () => tokens.shift() });
 await withToken.send('numbers', numbers(0, 1));
 assert.equal(tokens.length, 0);
+
+// Each user has its own ids, and so has each subject of its tickets.
+assert.equal((await pay(withToken))[0].duplicate, false);
+for (const [subject, isDuplicate] of [['ann', false], ['bob', false], ['ann', true]]) {
+  const body = JSON.stringify({ subject, topics: ['payments'], operations: ['write'] });
+  const { ticket } = await (await fetch(`${url}/v1/tickets`, { method: 'POST', headers, body })).json();
+  const page = new Millrace(url, { ticket });
+  assert.equal((await pay(page))[0].duplicate, isDuplicate);
+  page.close();
+}
 withToken.close();
 
 // Who may not log in is told so.

@@ -30,7 +30,7 @@ const refusal = (name) => ({ type: 'error', name, message: name });
 
 /** A broker with two partitions, whose network fails as fault says: before a request, or after it. */
 class Broker {
-  features = ['filters', 'keyHistory', 'ticketChanges', 'produceOnce'];
+  features = ['filters', 'keyHistory', 'ticketChanges', 'messageIds', 'produceOnce'];
   ticket = () => ticketOf('ann', 'a', 'b');
   fault = () => null;
   sent = [];
@@ -115,6 +115,19 @@ function watch(client) {
   }
   return told;
 }
+
+await should('keep the order of a key when a send with an id is retried', async ({ client, broker }) => {
+  const refused = new Set();
+  broker.produceWithId = (message) => {
+    if (message.messageId !== 'a2' || refused.has(message.messageId)) return { ...broker.produceRecords(message), duplicate: false };
+    refused.add(message.messageId);
+    return { ...refusal('THROTTLED'), retriable: true };
+  };
+  const keys = [['a1', { key: 'é' }], ['a2', { key: 'é' }], ['b1', { key: 'b' }], ['a3', { key: new TextEncoder().encode('é') }]];
+  const calls = outcomes(keys.map(([value, key]) => client.send('t', [{ ...key, value }], { messageId: value })));
+  await pass(100);
+  assert.deepEqual([await calls, broker.logs[0]], [Array(4).fill('done'), ['a1', 'b1', 'a2', 'a3']]);
+});
 
 await should('renew unnoticed, also after a failure of the ticket function', async ({ client, broker, errors }) => {
   const told = watch(client);

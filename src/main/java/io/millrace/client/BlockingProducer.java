@@ -133,6 +133,25 @@ public final class BlockingProducer implements AutoCloseable {
     return BlockingCalls.await(producer.sendIf(condition, records));
   }
 
+  /**
+   * Writes records unless their message id is stored already, and waits for the outcome.
+   *
+   * @throws StreamException as {@link Producer#sendOnce} fails
+   */
+  public SentMessage sendOnce(String messageId, List<ProducerRecord> records)
+      throws InterruptedException {
+    BlockingCalls.requireMayBlock(producer.isOnLoop());
+    return BlockingCalls.await(producer.sendOnce(messageId, records));
+  }
+
+  /** Waits for {@link Producer#sendOnceIf}. */
+  public SendOutcome sendOnceIf(
+      String messageId, SendCondition condition, List<ProducerRecord> records)
+      throws InterruptedException {
+    BlockingCalls.requireMayBlock(producer.isOnLoop());
+    return BlockingCalls.await(producer.sendOnceIf(messageId, condition, records));
+  }
+
   /** Waits for {@link Producer#latest(String, String)}. */
   public Optional<ConsumerRecord> latest(String topic, String key) throws InterruptedException {
     return latest(LatestQuery.of(topic, key));

@@ -11,6 +11,7 @@ import io.vertx.core.streams.WriteStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -53,6 +54,7 @@ public final class Producer {
   private final ProducerTopics topics;
   private final TransactionSender transactions;
   private final KeyRequests keys;
+  private final MessageSender messages;
   private final boolean hasOwnPartitioner;
   private final PendingFlushes flushes;
   private final Interception interception = new Interception();
@@ -87,6 +89,7 @@ public final class Producer {
     this.transactions =
         new TransactionSender(settings, loop, sender.connection(), random, retryBackoff);
     this.keys = new KeyRequests(settings, loop, sender.connection());
+    this.messages = new MessageSender(settings, loop, sender.connection(), retryBackoff);
     this.hasOwnPartitioner = partitioner != Partitioners.BY_KEY;
     this.forgotten =
         (metadata, failure) -> {
@@ -263,6 +266,51 @@ public final class Producer {
                 promise));
   }
 
+  /**
+   * Writes records for one topic with {@code acks=all}, unless this user has written them with the
+   * same id within the topic's {@code message.id.window.ms}, from whichever process. The call is
+   * repeated until {@code delivery.timeout.ms}. It has no order with other calls that are under
+   * way.
+   *
+   * @param messageId 1 to 255 characters
+   * @return fails with UNKNOWN_OUTCOME if the records may be written: call again with the same id.
+   *     Fails with MESSAGE_ID_REUSED if the id has other keys or values, and with INVALID_REQUEST
+   *     if the topic has no window
+   */
+  public Future<SentMessage> sendOnce(String messageId, List<ProducerRecord> records) {
+    return sendWithId(messageId, null, records)
+        .map(answer -> new SentMessage(answer.records(), answer.isDuplicate()));
+  }
+
+  /**
+   * Writes as {@link #sendIf} does, and repeats the call as {@link #sendOnce} does. The id is
+   * checked first, so a write that has succeeded is reported as written, and not as a conflict.
+   */
+  public Future<SendOutcome> sendOnceIf(
+      String messageId, SendCondition condition, List<ProducerRecord> records) {
+    return sendWithId(messageId, Objects.requireNonNull(condition, "condition"), records)
+        .map(MessageSender.Answer::outcome);
+  }
+
+  private Future<MessageSender.Answer> sendWithId(
+      String id, @Nullable SendCondition condition, List<ProducerRecord> records) {
+    Objects.requireNonNull(id, "messageId");
+    return observe(
+        records,
+        intercepted -> write(new MessageSender.Message(id, condition, List.copyOf(intercepted))),
+        MessageSender.Answer::records);
+  }
+
+  private Future<MessageSender.Answer> write(MessageSender.Message message) {
+    StreamException refusal = closing.get() ? ClientExceptions.closed("producer") : message.fault();
+    return refusal != null
+        ? Future.failedFuture(refusal)
+        : sendTogether(
+            Transaction.of(message.records()),
+            "writes with a message id",
+            (sizeBytes, promise) -> messages.send(message, sizeBytes, promise));
+  }
+
   /** Reserves memory for records that the broker puts into batches, and sends them on the loop. */
   private <T> Future<T> sendTogether(
       Transaction records, String what, BiConsumer<Long, Promise<T>> send) {
@@ -344,7 +392,8 @@ public final class Producer {
     loop.execute(
         () -> {
           sender.beginHurry();
-          Future<?> others = Future.join(transactions.settled(), keys.settled());
+          Future<?> others =
+              Future.join(transactions.settled(), keys.settled(), messages.settled());
           flushes.add(
               topics.withParked(),
               () -> {
@@ -396,6 +445,7 @@ public final class Producer {
     StreamException why = ClientExceptions.closed("producer");
     topics.close(why);
     transactions.close(why);
+    messages.close(why);
     sender.close(why);
     if (cause == null) {
       closed.tryComplete();

@@ -85,6 +85,9 @@ public record Problem(
     KEY_INDEX_UNSAVED(
         "a key index cannot be written to disk", "key indexes cannot be written to disk"),
     KEY_INDEX_BUILDING("a key index is being built", "key indexes are being built"),
+    MESSAGE_IDS_NEAR_LIMIT(
+        "message ids are near their memory limit",
+        "nodes' message ids are near their memory limit"),
     MISSING_REPLICAS("a topic has too few replicas", "topics have too few replicas"),
     SLOW_NETWORK("a node lags behind a slow network link", "nodes lag behind slow network links"),
     OUT_OF_SYNC("a partition is under-replicated", "partitions are under-replicated"),
@@ -138,6 +141,8 @@ public record Problem(
     NO_WORKERS("a queue has no workers", "queues have no workers"),
     ADVERTISED_ADDRESS("an advertised address may be wrong", "advertised addresses may be wrong"),
     KEY_SCANS("reads by key scan a topic", "topics are scanned by reads by key"),
+    MESSAGE_IDS_UNCHECKED(
+        "a topic does not check Idempotency-Key", "topics do not check Idempotency-Key"),
     DRAINING("a node is being drained", "nodes are being drained"),
     MOVING("a topic's replicas are moving", "topics' replicas are moving"),
     SHARED_RACK("a topic is not spread over the racks", "topics are not spread over the racks"),
@@ -169,6 +174,7 @@ public record Problem(
               || this == UNRESTORED_BACKUP
               || this == ADVERTISED_ADDRESS
               || this == KEY_SCANS
+              || this == MESSAGE_IDS_UNCHECKED
               || this == DRAINING
               || this == MOVING
               || this == SHARED_RACK

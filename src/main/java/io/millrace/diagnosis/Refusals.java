@@ -55,6 +55,7 @@ public final class Refusals {
 
   private final TimeSource time;
   private final UnusedAddresses addresses;
+  private final UncheckedIds uncheckedIds;
   private final Map<Refusal, Count> counts = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<Refusal> loggedThisMinute = new HashSet<>();
   private long minute;
@@ -62,6 +63,11 @@ public final class Refusals {
   public Refusals(TimeSource time) {
     this.time = time;
     this.addresses = new UnusedAddresses(time);
+    this.uncheckedIds = new UncheckedIds(time);
+  }
+
+  public UncheckedIds uncheckedIds() {
+    return uncheckedIds;
   }
 
   /** The record of clients that do not arrive, whose problems are told with these. */

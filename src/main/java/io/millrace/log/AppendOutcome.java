@@ -36,6 +36,17 @@ public sealed interface AppendOutcome {
    */
   record Unverified(long producerId, short producerEpoch) implements AppendOutcome {}
 
+  /**
+   * A message id of the batch is in the log, perhaps not yet committed; nothing was written.
+   *
+   * @param index of the id among those of the batch
+   * @param isSame whether the stored message has the same content
+   * @param firstOffset of the stored message
+   * @param timeMs when it was appended
+   */
+  record Repeated(int index, boolean isSame, long firstOffset, long timeMs)
+      implements AppendOutcome {}
+
   /** A client's condition does not hold; nothing was written. */
   record Conflict(String reason, long actualOffset) implements AppendOutcome {}
 

@@ -224,6 +224,14 @@ public interface PartitionLog {
   /** About the size of the records from this offset on; exact from a segment's boundary. */
   long sizeBytesFrom(long offset);
 
+  /**
+   * An offset below which all records were appended to this replica before a time, in ms since
+   * 1970. It follows the broker's clock and not the records' timestamps, and may be too low.
+   */
+  default long firstOffsetWrittenSince(long timeMs) {
+    return firstOffset();
+  }
+
   /** The first offset from this one on at which a segment begins; else the log's end. */
   long segmentBoundary(long offset);
 

@@ -24,6 +24,8 @@ public enum AppendOrigin {
   VERIFIED_OLD_CLIENT,
   /** A queue: its dead letters, which need not have the schema that the topic demands. */
   DEAD_LETTERS,
+  /** An endpoint: clients' writes with message ids, under a {@link MessageIdProducers} id. */
+  MESSAGE_IDS,
   /** An erasure, whose marker no client can write. It is sent only once all nodes know it. */
   ERASURE,
 

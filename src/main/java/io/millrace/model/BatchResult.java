@@ -54,6 +54,32 @@ public record BatchResult(
     return baseOffset;
   }
 
+  /**
+   * The result of a batch with a message id that is committed already; nothing was written. The
+   * endpoint turns it into a success if the content is the same.
+   *
+   * @param index of that id among those of the batch
+   * @param firstOffset where the message is; -1 if it has other content
+   */
+  public static BatchResult repeated(int index, long firstOffset, long logAppendTimeMs) {
+    String reason =
+        firstOffset < 0
+            ? "the message id was already used for other keys or values; give each message its own"
+            : "";
+    return new BatchResult(
+        ErrorCode.MESSAGE_ID_REUSED, reason, firstOffset, logAppendTimeMs, -1, index);
+  }
+
+  /** After {@link #repeated}: which of the batch's ids is meant. */
+  public int messageIndex() {
+    return leaderEpoch;
+  }
+
+  /** After {@link #repeated}: whether the stored message has the same content. */
+  public boolean isSameMessage() {
+    return baseOffset >= 0;
+  }
+
   /** A copy with the partition's log start offset. */
   public BatchResult withLogStartOffset(long offset) {
     return new BatchResult(

@@ -166,7 +166,8 @@ public enum ErrorCode {
   CODEC_UNAVAILABLE(
       107, false, "The batch's compression library failed to load; the batch is not corrupt."),
   KEY_INDEX_INCOMPLETE(
-      108, false, "The key's latest record may be in a batch that the key index could not read.");
+      108, false, "The key's latest record may be in a batch that the key index could not read."),
+  MESSAGE_ID_REUSED(109, false, "The message id was already used for other records.");
 
   private final int id;
   private final boolean retriable;

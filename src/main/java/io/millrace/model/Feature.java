@@ -99,7 +99,9 @@ public enum Feature {
    * Tiered topics keep their whole log on the nodes without being compacted. An older node would
    * apply local retention to them.
    */
-  WHOLE_LOG_BACKUPS(10);
+  WHOLE_LOG_BACKUPS(10),
+  /** Topics may have a window for message ids, and leaders check those. */
+  MESSAGE_IDS(10);
 
   private final int version;
 

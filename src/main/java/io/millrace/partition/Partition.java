@@ -64,6 +64,7 @@ public final class Partition {
   private boolean isWrittenByServer;
   private boolean isClosed;
   private @Nullable KeyIndex keyIndex;
+  private @Nullable MessageIds messageIds;
   private @Nullable PartitionImage followed;
   private @Nullable PartitionImage afterTruncation;
   private Optional<String> offline = Optional.empty();
@@ -136,6 +137,15 @@ public final class Partition {
 
   void setKeyIndex(@Nullable KeyIndex index) {
     keyIndex = index;
+  }
+
+  /** Null unless the topic has message.id.window.ms. */
+  public @Nullable MessageIds messageIds() {
+    return messageIds;
+  }
+
+  void setMessageIds(@Nullable MessageIds ids) {
+    messageIds = ids;
   }
 
   ReplicaRole role() {

@@ -107,11 +107,16 @@ final class PartitionAppender {
       return true;
     }
     int sizeBytes = batch.remaining();
+    MessageIds.Check ids = MessageIds.checkOf(partition, batch, precondition);
+    Precondition check = ids == null ? precondition : ids;
     AppendOutcome outcome =
         partition
             .log()
-            .append(batch, partition.leaderEpoch(), originInLog(origin), precondition, prepared);
+            .append(batch, partition.leaderEpoch(), originInLog(origin), check, prepared);
     if (outcome instanceof AppendOutcome.Appended appended) {
+      if (ids != null) {
+        ids.onAppended(appended);
+      }
       KeyIndex keys = partition.keyIndex();
       if (keys != null) {
         keys.onAppended(batch, appended.baseOffset(), appended.lastOffset() + 1);
@@ -142,6 +147,8 @@ final class PartitionAppender {
           acks, original.baseOffset(), original.lastOffset(), original.logAppendTimeMs(), listener);
       acknowledgements.committed(current.highWatermark());
       acknowledgements.durable(partition.log().durableEndOffset());
+    } else if (outcome instanceof AppendOutcome.Repeated first) {
+      answerOnceCommitted(first, listener);
     } else if (outcome instanceof AppendOutcome.Conflict conflict) {
       listener.onProduced(BatchResult.conflict(conflict.reason(), conflict.actualOffset()));
     } else if (outcome instanceof AppendOutcome.Refused wrong) {
@@ -180,6 +187,13 @@ final class PartitionAppender {
       partition.role().onAcknowledgedEarly();
     }
     acknowledgements.add(acks, partition.countsDurable(), lastOffset, appended, listener);
+  }
+
+  /** Until the first write is committed, it may be lost, and its id with it. */
+  private void answerOnceCommitted(AppendOutcome.Repeated first, BatchResult.Listener listener) {
+    BatchResult result = MessageIds.resultOf(partition, first);
+    acknowledgements.add(Acks.ALL, true, first.firstOffset(), result, listener);
+    acknowledgements.committed(partition.highWatermark());
   }
 
   private BatchResult success(long baseOffset, long logAppendTimeMs) {

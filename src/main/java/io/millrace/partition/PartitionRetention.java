@@ -58,9 +58,8 @@ record PartitionRetention(Partition partition) {
   LogTask<?> enforce(long nowMs, long neededOffset) {
     PartitionLog log = partition.log();
     PartitionTier tier = partition.tier();
-    LogTask<?> task =
-        log.enforceRetention(
-            nowMs, Math.min(partition.lastStableOffset(), tier.uploadedEnd()), neededOffset);
+    long end = Math.min(partition.lastStableOffset(), MessageIds.firstNeededOffset(partition));
+    LogTask<?> task = log.enforceRetention(nowMs, Math.min(end, tier.uploadedEnd()), neededOffset);
     partition.consumerFetches().onLogStart(partition.logStartOffset());
     partition.changed();
     if (log.retentionAwaitsFlush()) {

@@ -191,7 +191,9 @@ public final class PartitionTier {
       return false;
     }
     long end = log.segmentBoundary(log.startOffset() + 1);
-    if (end <= log.startOffset() || end > Math.min(at.endOffset(), partition.lastStableOffset())) {
+    if (end <= log.startOffset()
+        || end > Math.min(at.endOffset(), partition.lastStableOffset())
+        || end > MessageIds.firstNeededOffset(partition)) {
       return false;
     }
     long maxBytes = partition.settings().get(TopicSettings.LOCAL_RETENTION_BYTES);

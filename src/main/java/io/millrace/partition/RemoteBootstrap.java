@@ -73,7 +73,10 @@ final class RemoteBootstrap {
     } else if (!startsOver(pointer)) {
       return null;
     } else if (known != null && known.offset() > end) {
-      return following.startOverAt(known.offset(), known.producers(), known.reason());
+      long leaderStart = answer.logStartOffset();
+      return needsLeadersLog() && end < leaderStart && leaderStart < known.offset()
+          ? following.startOverAt(leaderStart, ByteBuffer.allocate(0), known.reason())
+          : following.startOverAt(known.offset(), known.producers(), known.reason());
     }
     partition.changed();
     // While the store fails, a leader that has all records is the faster way.
@@ -94,7 +97,12 @@ final class RemoteBootstrap {
         && !pointer.manifest().isEmpty()
         && pointer.startOffset() <= pointer.endOffset()
         && log.endOffset() < pointer.endOffset()
-        && (isLeftBehind || log.endOffset() == log.startOffset());
+        && (isLeftBehind || (log.endOffset() == log.startOffset() && !needsLeadersLog()));
+  }
+
+  /** Uploaded records may have message ids in their window, which a leader loads from its disk. */
+  private boolean needsLeadersLog() {
+    return partition.messageIds() != null;
   }
 
   private boolean isElected() {

@@ -19,6 +19,7 @@ import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.KeyIndexProblems;
 import io.millrace.diagnosis.KeyScanProblems;
 import io.millrace.diagnosis.ListenerProblems;
+import io.millrace.diagnosis.MessageIdProblems;
 import io.millrace.diagnosis.MissingReplicas;
 import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.Readers;
@@ -29,6 +30,7 @@ import io.millrace.diagnosis.SlowNetwork;
 import io.millrace.diagnosis.StateNearBudget;
 import io.millrace.diagnosis.StoreProblems;
 import io.millrace.diagnosis.StrayRecords;
+import io.millrace.diagnosis.UncheckedIds;
 import io.millrace.diagnosis.UnleasedLeader;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.NodeState;
@@ -46,6 +48,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
+import io.millrace.partition.MessageIdMemory;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaValidation;
@@ -455,6 +458,10 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(
         new KeyScanProblems(
             () -> shards.topicMeters().repeatedKeyScans(TimeSource.SYSTEM.monotonicNanos())));
+    MessageIdMemory ids = shards.messageIds();
+    UncheckedIds unchecked = access.logins().journal().refusals().uncheckedIds();
+    sources.add(
+        new MessageIdProblems(metadataLog.self(), unchecked, ids::usedBytes, ids.limitBytes()));
     sources.add(links.problems());
     sources.add(
         new StoreProblems(

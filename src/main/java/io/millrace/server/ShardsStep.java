@@ -19,6 +19,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.UnservedPartitions;
+import io.millrace.partition.MessageIdMemory;
 import io.millrace.partition.storage.DirectoryLogs;
 import io.millrace.partition.storage.RecoverySummary;
 import io.millrace.tier.Manifests;
@@ -74,6 +75,7 @@ final class ShardsStep implements StartStep {
   private @Nullable TypedBus bus;
   private @Nullable DirectoryLogs logs;
   private @Nullable ScrubCycle scrubCycle;
+  private @Nullable MessageIdMemory messageIds;
   private @Nullable TopicMeters topicMeters;
   private @Nullable NodeKeyIndexes keyIndexes;
   private @Nullable BatchedTierCommits tierCommits;
@@ -207,6 +209,8 @@ final class ShardsStep implements StartStep {
     ReplicationEnvironment parts = replication.get();
     NodeLimits limits = new NodeLimits(settings, shards(), TimeSource.SYSTEM);
     scrubCycle = limits.scrubCycle();
+    messageIds = limits.messageIds();
+    messageIds.register(loops.metrics());
     for (int shard = 0; shard < shards(); shard++) {
       ShardEnvironment environment =
           new ShardEnvironment(
@@ -235,6 +239,10 @@ final class ShardsStep implements StartStep {
 
   LogOpenings openings() {
     return openings;
+  }
+
+  MessageIdMemory messageIds() {
+    return Objects.requireNonNull(messageIds, "the shards are not started");
   }
 
   /** Logs the summary of the recoveries and starts scrubbing; called once every log is open. */

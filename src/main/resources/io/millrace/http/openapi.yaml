@@ -59,6 +59,10 @@ paths:
           description: The partition of a binary body.
           schema: {type: integer, minimum: 0}
         - {$ref: '#/components/parameters/timeoutMs'}
+        - name: Idempotency-Key
+          in: header
+          description: A message id of 1 to 255 characters. Within the topic's message.id.window.ms, a retry is not stored again. With other keys or values, the status is 422.
+          schema: {type: string}
         - name: Millrace-Key
           in: header
           description: Like the key parameter, which is better for non-ASCII keys. A browser's fetch rejects or converts those in headers, and curl sends them in the terminal's
@@ -671,7 +675,7 @@ paths:
                 transactionalId: {type: string, description: 'The client''s own id, the same in all its transactions.'}
                 commitId:
                   type: string
-                  description: A unique value for each transaction of this id, which is used to deduplicate retries.
+                  description: A unique value for each transaction of this id. A retry is recognized only until the next transaction of this id is committed.
                 previousCommitId: {type: [string, 'null'], description: 'If another one was committed since, the error is PRODUCER_FENCED.'}
                 group: {type: string}
                 memberId: {type: string}
@@ -697,6 +701,7 @@ paths:
                   topics: {type: array, items: {$ref: '#/components/schemas/TopicResults'}}
                   duplicate: {type: boolean, description: Whether an earlier request already committed this transaction. If so there are no results.}
                   lastCommitId: {type: string}
+                  idempotencyChecked: {type: boolean, description: Only with Idempotency-Key. Always false.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/transactions/open:
@@ -2649,7 +2654,10 @@ components:
     Written:
       type: object
       required: [results]
-      properties: {results: {type: array, items: {$ref: '#/components/schemas/WrittenRange'}}}
+      properties:
+        results: {type: array, items: {$ref: '#/components/schemas/WrittenRange'}}
+        idempotencyChecked: {type: boolean, description: Only with Idempotency-Key. False if the topic has no message.id.window.ms.}
+        duplicate: {type: boolean, description: Only if the key was checked. Whether earlier requests had stored all records.}
     WrittenRange:
       type: object
       required: [partition, baseOffset, count, logAppendTimeMs, indexes]

@@ -212,18 +212,22 @@ export function historyOptions(given) {
   return withoutNulls({ forward, cursor: before ?? after, fromMs, toMs, limit, select, decode: decode === 'schema' });
 }
 
+/** @type {Kind} */
+const MESSAGE_ID = { name: 'a string of 1 to 255 characters', fits: (id) => TEXT.fits(id) && id.length > 0 && id.length <= 255 };
+
 /**
  * The options of send. The schemaId is null for records that are written as they are, and 0 for the topic's latest schema.
- * @type {(options: Members) => {condition: Members, schemaId: number | null}}
+ * @type {(options: Members) => {condition: Members, schemaId: number | null, messageId?: string}}
  */
 export function sendOptions(options) {
   requireKind('the condition', options, OBJECT);
-  check(options, { ...CONDITIONS, encode: CODING, schemaId: { name: 'the id of a schema', fits: (id) => INT.fits(id) && id > 0 } });
-  const { encode, schemaId, ...condition } = options;
+  check(options, { ...CONDITIONS, messageId: MESSAGE_ID, encode: CODING, schemaId: { name: 'the id of a schema', fits: (id) => INT.fits(id) && id > 0 } });
+  const { encode, schemaId, messageId, ...condition } = options;
+  if ('messageId' in options) requireKind('messageId', messageId, MESSAGE_ID);
   // An offset that is undefined by mistake must not make the write unconditional.
   for (const [name, offset] of Object.entries(condition)) requireKind(name, offset, WHOLE);
   if (encode === 'none' && schemaId != null) throw new TypeError('schemaId has no effect with encode none');
-  return { condition, schemaId: schemaId ?? (encode === 'schema' ? 0 : null) };
+  return { condition, messageId, schemaId: schemaId ?? (encode === 'schema' ? 0 : null) };
 }
 
 /**

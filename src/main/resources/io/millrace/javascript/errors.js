@@ -16,7 +16,7 @@ export class MillraceError extends Error {
 const FEATURES = {
   filters: 'filters and tables',
   keys: 'latest values and conditional writes',
-  produceOnce: 'retries of writes',
+  messageIds: 'message ids', produceOnce: 'retries of writes',
   keyHistory: 'the history of keys',
   historyBounds: 'time bounds for the history of keys',
   recordSchemas: 'encode and decode for this client',

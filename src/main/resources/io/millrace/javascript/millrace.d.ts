@@ -326,11 +326,14 @@ export class Millrace extends EventTarget {
   history(topic: string, key: string | Uint8Array, options?: HistoryOptions): Promise<HistoryPage>;
 
   /**
-   * Writes records; resolves when all in-sync replicas have them, with the place of each. Without a condition, they are retried after a lost
-   * connection, in order, and stored once. Otherwise, if the connection ends before the reply, the error is
-   * UNKNOWN_OUTCOME: the records may have been written. With a condition all are written or none, and a conflict is the error
-   * APPEND_CONDITION_FAILED.
+   * Writes records; resolves when all in-sync replicas have them, with the place of each. They are retried after a lost connection, in order, and
+   * stored once. With a condition all are written or none, and a conflict is the error APPEND_CONDITION_FAILED. A condition without a messageId is
+   * not retried: if the connection ends before the reply, the error is UNKNOWN_OUTCOME.
+   *
+   * With a messageId, a call from any client of the same user is stored once within the topic's message.id.window.ms. Then duplicate tells whether
+   * an earlier attempt had stored all records. Such sends keep their order if they share a key or name the same partition.
    */
+  send(topic: string, records: RecordToSend[], options: { messageId: string } & (Encoding | (Condition & Encoding))): Promise<{ partition: number; offset: bigint; duplicate: boolean }[]>;
   send(topic: string, records: RecordToSend[], options?: Encoding | (Condition & Encoding)): Promise<{ partition: number; offset: bigint }[]>;
 
   /**

@@ -17,6 +17,7 @@ const REQUESTS = {
   placeRecords: { isIdempotent: true, feature: 'produceOnce' },
   produceOnce: { changes: 'the records', isIdempotent: true, feature: 'produceOnce' },
   produceIf: { changes: 'the records', feature: 'keys' },
+  produceWithId: { changes: 'the records', isIdempotent: true, feature: 'messageIds' },
   produceTransaction: { changes: 'the transaction', isIdempotent: true },
   acknowledge: { changes: 'the acknowledgement', isIdempotent: true },
   acknowledgeFailure: { changes: 'the acknowledgement', isIdempotent: true },
@@ -255,7 +256,7 @@ export class Requests {
    */
   #fail(request, error) {
     const { changes } = request.kind;
-    const isUnknown = changes && (request.isInDoubt || request.isUnanswered);
+    const isUnknown = changes && (request.isInDoubt || request.isUnanswered) && error?.name !== 'MESSAGE_ID_REUSED';
     this.#remove(request).reject(isUnknown ? new MillraceError('UNKNOWN_OUTCOME', `${changes} may have been written: ${error?.message}`) : error);
   }
 

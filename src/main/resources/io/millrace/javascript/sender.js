@@ -1,6 +1,7 @@
 /**
  * The sends of a client to one topic. They go in rounds. A round takes the sends that wait, asks the broker for their partitions, and
- * writes batches with a producer and a sequence. Requests repeats each batch unchanged, so the log stores it once.
+ * writes batches with a producer and a sequence. Requests repeats each batch unchanged, so the log stores it once. Sends with a condition or a
+ * message id have rounds of their own, and go as they are.
  */
 import { MillraceError } from './errors.js';
 import { sizeOf } from './requests.js';
@@ -16,7 +17,7 @@ const PRODUCER_IDLE_MS = 300_000;
  * @typedef {Record<string, any>} Json
  *
  * @typedef {object} Send
- * @property {Json} message produceRecords or produceIf
+ * @property {Json} message produceRecords, produceIf or produceWithId
  * @property {number} sinceMs
  * @property {number} bytes
  * @property {Json} reply as if the message had been sent as it is
@@ -32,6 +33,15 @@ const withoutContent = ({ key, keyBase64, value, valueBase64, headers = [], part
   value: (value ?? valueBase64) == null ? null : '',
   headers: headers.map((/** @type {Json} */ { name }) => ({ name, value: null })),
 });
+
+/**
+ * The names of the sequences in which a record keeps its place: that of its key's bytes, and that of the partition that it names.
+ * @type {(record: Json) => string[]}
+ */
+function orderOf({ key, keyBase64, partition }) {
+  const bytes = key == null ? keyBase64 && atob(keyBase64) : Array.from(new TextEncoder().encode(key), (byte) => String.fromCharCode(byte)).join('');
+  return [...(bytes == null ? [] : [`key ${bytes}`]), ...(partition == null ? [] : [`partition ${partition}`])];
+}
 
 /** @type {(send: Send) => Entry[]} */
 const entriesOf = (send) => send.message.records.map((/** @type {Json} */ record, /** @type {number} */ index) => ({ send, index, record }));
@@ -91,19 +101,23 @@ export class Sender {
   async #run() {
     while (this.#sends.length) {
       const round = this.#nextRound();
-      await (round[0].message.type === 'produceIf' ? this.#sendAsTheyAre(round) : this.#sendOnce(round));
+      await (round[0].message.type !== 'produceRecords' ? this.#sendAsTheyAre(round) : this.#sendOnce(round));
       for (const send of this.#sends.splice(0, round.length)) send.settle();
     }
   }
 
-  /** A deletion ends a round, since it can change the partition of its key. */
+  /** A deletion ends a round, since it can change the partition of its key. Sends with ids are retried one by one, so they share no key in a round. */
   #nextRound() {
     /** @type {Send[]} */
     const round = [];
     let bytes = 0;
+    const keys = new Set();
     for (const send of this.#sends) {
       bytes += send.bytes;
       if (round.length && (bytes > ROUND_BYTES || send.message.type !== round[0].message.type)) break;
+      const own = send.message.type === 'produceWithId' ? send.message.records.flatMap(orderOf) : [];
+      if (own.some((/** @type {string} */ key) => keys.has(key))) break;
+      for (const key of own) keys.add(key);
       round.push(send);
       if (entriesOf(send).some(({ record }) => withoutContent(record).value === null)) break;
     }

@@ -68,9 +68,10 @@ export class Writes {
    * @param {object} options
    */
   async send(topic, records, options) {
-    const { condition, schemaId } = sendOptions(options);
+    const { condition, schemaId, messageId } = sendOptions(options);
     const given = toTopicRecords(topic, records, schemaId !== null);
-    const head = { type: Object.keys(condition).length ? 'produceIf' : 'produceRecords', ...condition };
+    const withoutId = { type: Object.keys(condition).length ? 'produceIf' : 'produceRecords', ...condition };
+    const head = messageId === undefined ? withoutId : { ...withoutId, type: 'produceWithId', messageId };
     const sent = schemaId === null && !this.#lastTurn ? this.#submit({ ...head, ...given }) : this.#sendInTurn(head, given, schemaId);
     this.#note(sent, [given]);
     const reply = await sent;
@@ -78,8 +79,9 @@ export class Writes {
       throw Object.assign(new MillraceError('APPEND_CONDITION_FAILED', reply.message), { partition: reply.partition, actualOffset: BigInt(reply.actualOffset) });
     }
     const written = [];
+    const ofId = messageId === undefined ? {} : { duplicate: reply.duplicate };
     for (const { partition, baseOffset, count, indexes } of reply.results) {
-      for (let i = 0; i < count; i++) written[indexes.length ? indexes[i] : i] = { partition, offset: BigInt(baseOffset) + BigInt(i) };
+      for (let i = 0; i < count; i++) written[indexes.length ? indexes[i] : i] = { partition, offset: BigInt(baseOffset) + BigInt(i), ...ofId };
     }
     return written;
   }

@@ -63,6 +63,8 @@ class RowsTest {
           List.of(TopicSettings.TICKET_SUBJECT_HEADER),
           "it only concerns a producer that a partition has forgotten",
           List.of(Feature.ANY_FIRST_SEQUENCE),
+          "it only concerns writes with an id, which MessageIdsIT combines with other features",
+          List.of(TopicSettings.MESSAGE_ID_WINDOW_MS, Feature.MESSAGE_IDS),
           "it only refuses or undoes an operator's orders",
           List.of(
               TopicSettings.DELETION_PROTECTION, Feature.SAFE_REMOVAL, Feature.REQUESTED_BACKUPS),

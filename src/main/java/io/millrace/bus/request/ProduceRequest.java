@@ -39,8 +39,9 @@ public record ProduceRequest(
       Optional<ProducerTransaction> transaction,
       Optional<ClientCondition> clientCondition) {
     public Entry {
+      boolean isOfClient = origin == AppendOrigin.CLIENT || origin == AppendOrigin.MESSAGE_IDS;
       if (clientCondition.isPresent()
-          && (condition.isPresent() || origin != AppendOrigin.CLIENT || transaction.isPresent())) {
+          && (condition.isPresent() || !isOfClient || transaction.isPresent())) {
         throw new IllegalArgumentException("only a client's plain batch has a client's condition");
       }
     }

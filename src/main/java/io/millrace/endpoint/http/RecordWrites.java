@@ -108,7 +108,15 @@ final class RecordWrites {
       TopicImage topic,
       ProduceRecords message,
       ByteBuf bytes) {
-    SpecificRecord asked = underCondition(context.request(), message);
+    HttpServerRequest request = context.request();
+    SpecificRecord asked = underCondition(request, message);
+    if (IdempotencyKeys.areChecked(context, loop, topic)) {
+      SpecificRecord withId =
+          IdempotencyKeys.withId(
+              request, message, offset(request, "ifKeyOffset"), offset(request, "ifEndOffset"));
+      write(context, access, withId, bytes, reply -> answer(context, reply));
+      return;
+    }
     if (message.getAcks() == 0 && KeyPartitions.areLookedUp(topic)) {
       // Answered at once, the client's next request could overtake this one's lookup.
       ProduceRecords awaited =
@@ -132,7 +140,10 @@ final class RecordWrites {
   }
 
   private static void accept(RoutingContext context) {
-    JsonReply.send(context, 202, new JsonObject().put("results", List.of()));
+    JsonReply.send(
+        context,
+        202,
+        IdempotencyKeys.describe(context, new JsonObject().put("results", List.of())));
   }
 
   /** Refuses a key, partition or condition in a place where this write does not look for it. */
@@ -221,7 +232,7 @@ final class RecordWrites {
   /** A conflict is a reply in the stream protocol, and here an error with the reply's members. */
   private static void answer(RoutingContext context, JsonObject reply) {
     if (!reply.containsKey("actualOffset")) {
-      JsonReply.send(context, 200, reply);
+      JsonReply.send(context, 200, IdempotencyKeys.describe(context, reply));
       return;
     }
     JsonObject body = HttpErrors.body(new StreamException(ErrorCode.APPEND_CONDITION_FAILED));

@@ -111,7 +111,10 @@ final class RequestFilter implements Handler<RoutingContext> {
         .putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_METHODS, METHODS)
         .putHeader(
             HttpHeaders.ACCESS_CONTROL_ALLOW_HEADERS,
-            "Authorization, Content-Type, Content-Encoding, Last-Event-ID, " + KEY_HEADER)
+            "Authorization, Content-Type, Content-Encoding, Last-Event-ID, "
+                + KEY_HEADER
+                + ", "
+                + IdempotencyKeys.HEADER)
         .putHeader(HttpHeaders.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_AGE_SECONDS)
         .end();
   }

@@ -91,6 +91,22 @@ final class SegmentRetention {
     }
   }
 
+  /** The end of the newest segment whose file was last written before a time. */
+  long firstOffsetWrittenSince(long timeMs) {
+    SegmentList segments = state.segments();
+    try {
+      for (int i = segments.size() - 1; i >= 0; i--) {
+        Segment segment = segments.get(i);
+        if (segment.sizeBytes() > 0 && state.disk().lastModifiedMs(segment.log().path()) < timeMs) {
+          return segment.nextOffset();
+        }
+      }
+    } catch (IOException e) {
+      SegmentLogger.LOG.debug("{}: taking all segments for recent", state.directory(), e);
+    }
+    return segments.first().baseOffset();
+  }
+
   private static long after(long timeMs, long delayMs) {
     return timeMs > Long.MAX_VALUE - delayMs ? Long.MAX_VALUE : timeMs + delayMs;
   }

@@ -375,6 +375,11 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
+  public long firstOffsetWrittenSince(long timeMs) {
+    return closed || truncation.isRunning() ? 0 : retention.firstOffsetWrittenSince(timeMs);
+  }
+
+  @Override
   public long segmentBoundary(long offset) {
     return truncation.isRunning() ? endOffset() : new UploadPoints(state).boundary(offset);
   }

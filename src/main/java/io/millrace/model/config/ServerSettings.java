@@ -35,6 +35,10 @@ public final class ServerSettings {
       Setting.longInteger("key.index.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(
               "Memory for the key indexes of all replicas, 32 to 64 bytes a key, within state.memory.bytes. 0 for 1/4 of the heap.");
+  public static final Setting<Long> MESSAGE_ID_MEMORY_BYTES =
+      Setting.longInteger("message.id.memory.bytes", 0, 0, Long.MAX_VALUE)
+          .doc(
+              "Memory for the message ids of the partitions that this node leads, 64 bytes each; beyond it new ids are throttled. 0 for 1/8 of the heap.");
   public static final Setting<Long> REQUEST_MEMORY_BYTES =
       Setting.longInteger("request.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(

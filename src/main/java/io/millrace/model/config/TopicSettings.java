@@ -260,6 +260,15 @@ public final class TopicSettings {
           .withoutBrokerDefault()
           .doc("Whether the records of a key, or single records, can be erased.");
 
+  public static final Setting<Long> MESSAGE_ID_WINDOW_MS =
+      Setting.longInteger("message.id.window.ms", 0, 0, 7 * 24 * 3_600_000L)
+          .in(RECORDS)
+          .since(Feature.MESSAGE_IDS)
+          .notInKafka()
+          .withoutBrokerDefault()
+          .doc(
+              "How long a retry with the same message id or Idempotency-Key is not stored again; 0 for no check.");
+
   public static final Setting<String> TICKET_SUBJECT_HEADER =
       Setting.text("ticket.subject.header", "")
           .in(RECORDS)
@@ -369,6 +378,12 @@ public final class TopicSettings {
   public static String withoutKeyIndex(TopicName topic) {
     return "topic '%s' has no key index; turn it on with 'millrace topic alter %s --config %s=true'"
         .formatted(topic, topic, KEY_INDEX_ENABLE);
+  }
+
+  /** The sentence for a write with a message id to a topic that checks none. */
+  public static String withoutMessageIds(TopicName topic) {
+    return "topic '%s' does not check message ids; turn that on with 'millrace topic alter %s --config %s=5m'"
+        .formatted(topic, topic, MESSAGE_ID_WINDOW_MS);
   }
 
   /** The sentence for a request that would delete from a protected topic. */

@@ -123,6 +123,9 @@ public final class Features {
   /** All nodes know placeRecords and produceOnce. */
   public static final String PRODUCE_ONCE = "produceOnce";
 
+  /** The server knows produceWithId. */
+  public static final String MESSAGE_IDS = "messageIds";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

@@ -122,7 +122,9 @@ import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
+import io.millrace.protocol.stream.message.ProduceWithId;
 import io.millrace.protocol.stream.message.Produced;
+import io.millrace.protocol.stream.message.ProducedWithId;
 import io.millrace.protocol.stream.message.ProducerInitialized;
 import io.millrace.protocol.stream.message.Progress;
 import io.millrace.protocol.stream.message.PromoteLink;
@@ -218,6 +220,8 @@ public enum MessageType {
   PLACE_RECORDS(PlaceRecords.class, 0x08a5c5cb59c9531dL),
   RECORDS_PLACED(RecordsPlaced.class, 0x88faf5890589f96bL),
   PRODUCE_ONCE(ProduceOnce.class, 0x816b9d6a86f24c39L),
+  PRODUCE_WITH_ID(ProduceWithId.class, 0x43e990aeb01c27e5L),
+  PRODUCED_WITH_ID(ProducedWithId.class, 0x04a703973ea3137dL),
   PRODUCE_TRANSACTION(ProduceTransaction.class, 0x42e572fd759cbcf6L),
   TRANSACTION_PRODUCED(TransactionProduced.class, 0x330c42ae5363a49bL),
   SUBSCRIBE(Subscribe.class, 0x0d405459a5f3ff1bL),

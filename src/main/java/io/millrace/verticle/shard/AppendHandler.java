@@ -20,10 +20,12 @@ import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionVersion;
 import io.millrace.partition.ErasureRules;
 import io.millrace.partition.KeyIndex;
+import io.millrace.partition.MessageIds;
 import io.millrace.partition.Partition;
 import io.millrace.partition.TransactionalAppend;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressionType;
+import io.millrace.record.MessageStamp;
 import io.millrace.verticle.Outbox;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -133,6 +135,9 @@ final class AppendHandler {
     }
 
     private long plan(Partition partition, ByteBuffer bytes) {
+      if (entry.origin() == AppendOrigin.MESSAGE_IDS) {
+        MessageStamp.setTime(bytes, time.wallClockMs());
+      }
       KeyIndex keys = partition.keyIndex();
       if (keys != null
           && entry.clientCondition().orElse(null) instanceof ClientCondition.KeyOffset) {
@@ -258,9 +263,11 @@ final class AppendHandler {
         || (entry.origin().isMarker() && !hosted.partition().name().topic().isInternal());
   }
 
-  /** To the log, dead letters are the records of a client. */
+  /** To the log, dead letters and writes with message ids are the records of a client. */
   private static AppendOrigin originInLog(ProduceRequest.Entry entry) {
-    return entry.origin() == AppendOrigin.DEAD_LETTERS ? AppendOrigin.CLIENT : entry.origin();
+    return entry.origin() == AppendOrigin.DEAD_LETTERS || entry.origin() == AppendOrigin.MESSAGE_IDS
+        ? AppendOrigin.CLIENT
+        : entry.origin();
   }
 
   /** Why a batch does not go to its partition; null if it does. */
@@ -286,8 +293,10 @@ final class AppendHandler {
     } else if (entry.origin() == AppendOrigin.ERASURE) {
       return ErasureRules.refuse(hosted.partition(), entry.batch().bytes(), maxErasureBytes);
     }
-    return isOfServer || entry.origin() == AppendOrigin.DEAD_LETTERS
-        ? null
+    BatchResult ofIds =
+        MessageIds.refuse(hosted.partition(), entry.origin(), entry.batch().bytes());
+    return ofIds != null || isOfServer || entry.origin() == AppendOrigin.DEAD_LETTERS
+        ? ofIds
         : ofRecords.refuse(topic, hosted.partition().settings(), entry.batch().bytes());
   }
 

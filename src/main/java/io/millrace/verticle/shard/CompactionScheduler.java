@@ -8,6 +8,7 @@ import io.millrace.log.segment.SegmentedLog;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.partition.KeyIndex;
+import io.millrace.partition.MessageIds;
 import io.millrace.partition.Partition;
 import java.io.IOException;
 import java.util.HashMap;
@@ -58,6 +59,7 @@ final class CompactionScheduler {
     }
     long end = Math.min(partition.partition().lastStableOffset(), checkpointedEnds.applyAsLong(id));
     end = Math.min(end, partition.partition().tier().compactionLimit());
+    end = Math.min(end, MessageIds.firstNeededOffset(partition.partition()));
     KeyIndex keys = partition.partition().keyIndex();
     return keys == null ? end : Math.min(end, keys.compactionLimit());
   }

@@ -8,6 +8,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.ShareSettings;
+import io.millrace.partition.MessageIdMemory;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -23,12 +24,14 @@ public final class NodeLimits {
   private final AppendFiles appendFiles;
   private final ScrubCycle scrubCycle = new ScrubCycle();
   private final Admission queueReads;
+  private final MessageIdMemory messageIds;
   private final AtomicInteger jointFlushes = new AtomicInteger();
   private final Map<Tasks.Pool, AtomicInteger> waitingReads =
       Map.of(Tasks.Pool.READ, new AtomicInteger(), Tasks.Pool.DOWNLOAD, new AtomicInteger());
 
   public NodeLimits(SettingValues broker, int shards, TimeSource time) {
     this.shards = shards;
+    this.messageIds = new MessageIdMemory(broker);
     long nowNanos = time.monotonicNanos();
     this.moveThrottle =
         new ByteRateLimit(
@@ -55,6 +58,10 @@ public final class NodeLimits {
   /** The memory of all {@link QueueReadCache}s. */
   Admission queueReads() {
     return queueReads;
+  }
+
+  public MessageIdMemory messageIds() {
+    return messageIds;
   }
 
   AppendFiles appendFiles() {

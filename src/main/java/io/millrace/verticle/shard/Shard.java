@@ -122,6 +122,7 @@ final class Shard {
     // Tiers come first: a tiered partition needs its host before another part uses it.
     parts.add(new TierScheduler(environment, tasks, partitions, upkeep, replies, handBack));
     parts.add(new SyncedMarks(environment, tasks, partitions::latestImage));
+    parts.add(new MessageIdScheduler(environment, tasks));
     parts.addAll(List.of(keyIndexes, upkeep, fetcher));
     parts.add(new MirrorFetcher(environment, tasks, flushes, replies, handBack));
     parts.add(new ReplicaMoves(environment, tasks, flushes, partitions::latestImage));

@@ -108,6 +108,7 @@ final class ConnectionHandlers {
                 Features.STORE_CLAIMS,
                 Features.PREVIEWS,
                 Features.RESTORE_RECORDS,
+                Features.MESSAGE_IDS,
                 Features.TICKET_CHANGES,
                 Features.AUTH));
     if (loop.image().supports(Feature.PERSONAL_TICKETS)) {

@@ -31,6 +31,7 @@ import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.group.MemberClaims;
 import io.millrace.endpoint.session.read.SharedReads;
 import io.millrace.endpoint.session.write.EndpointProducers;
+import io.millrace.endpoint.session.write.MessageIdWrites;
 import io.millrace.endpoint.session.write.TicketWrites;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
@@ -113,6 +114,7 @@ import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
+import io.millrace.protocol.stream.message.ProduceWithId;
 import io.millrace.protocol.stream.message.PromoteLink;
 import io.millrace.protocol.stream.message.PurgeQueue;
 import io.millrace.protocol.stream.message.PurgeTrash;
@@ -255,6 +257,10 @@ public final class MessageHandlers implements MessageDispatcher {
     add(ProduceOnce.class, Needs.to(WRITE, TOPIC), ofTickets::produce);
     add(LocateKeys.class, Needs.to(WRITE, TOPIC), keys::locateKeys);
     add(ProduceIf.class, Needs.to(WRITE, TOPIC).and(READ, TOPIC), keys::produceIf);
+    add(
+        ProduceWithId.class,
+        Needs.to(WRITE, TOPIC).and(READ, TOPIC),
+        new MessageIdWrites(producers)::produce);
   }
 
   private void addSchemas() {

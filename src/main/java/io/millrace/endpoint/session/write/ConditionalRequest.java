@@ -24,7 +24,6 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.ConditionFailed;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.ProduceIf;
-import io.millrace.protocol.stream.message.Produced;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One produceIf request. A conflict tells a key's offset, so that condition needs the right to
@@ -73,6 +73,11 @@ public final class ConditionalRequest {
    * @throws StreamException if the request is invalid
    */
   public void begin(ByteBuf frame) {
+    begin(frame, null);
+  }
+
+  /** Begins as above; with an id, as a produceWithId. */
+  void begin(ByteBuf frame, @Nullable MessageId messageId) {
     loop.image().require(Feature.KEY_INDEX, "write under a condition");
     session.requireNotDraining();
     Promise<PlainPart> done = Promise.promise();
@@ -107,7 +112,7 @@ public final class ConditionalRequest {
               part.require(guarded(condition, keys));
               return part;
             })
-        .onSuccess(part -> producers.of(topic.partitionId(part.partition)).add(part))
+        .onSuccess(part -> producers.add(topic, part, messageId))
         .onFailure(
             cause -> {
               release.run();
@@ -189,7 +194,7 @@ public final class ConditionalRequest {
     }
     release.run();
     if (part.error() == ErrorCode.NONE) {
-      request.succeed(new Produced(message.getRequestId(), PlainRequest.ranges(List.of(part))));
+      request.succeed(PlainRequest.reply(message.getRequestId(), List.of(part)));
     } else {
       request.refuseRecords(
           topic.name().value(), new StreamException(part.error(), at(part) + part.reason()));

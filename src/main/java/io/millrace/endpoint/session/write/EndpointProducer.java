@@ -6,6 +6,7 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.Backoff;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.MessageIdProducers;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * is in flight, and records that arrive meanwhile are collected for the next. So records keep the
  * order in which they arrived, and a batch whose result is unknown can be resent without being
  * written twice. Records with a condition are a batch of their own; while the leader cannot decide
- * it, they step aside and others pass them.
+ * it, they step aside and others pass them. Writes with message ids have a producer of their own,
+ * so that a leader which throttles them holds up no others.
  *
  * <pre>
  *   IDLE -- records --> NEEDS_ID -- allocated --> SENDING -- answered --> IDLE or SENDING
@@ -65,6 +67,7 @@ final class EndpointProducer {
   private final SessionLoop loop;
   private final EndpointProducers producers;
   private final PartitionId partition;
+  private final boolean hasMessageIds;
   private final Pump pump = new Pump(this::step);
   private final ArrayDeque<PlainPart> queue = new ArrayDeque<>();
   private final Set<PlainPart> deferred = new HashSet<>();
@@ -77,7 +80,9 @@ final class EndpointProducer {
   private boolean closed;
   private @Nullable PlainBatch sending;
 
-  EndpointProducer(SessionLoop loop, EndpointProducers producers, PartitionId partition) {
+  EndpointProducer(
+      SessionLoop loop, EndpointProducers producers, PartitionId partition, boolean hasMessageIds) {
+    this.hasMessageIds = hasMessageIds;
     this.loop = loop;
     this.producers = producers;
     this.partition = partition;
@@ -116,7 +121,7 @@ final class EndpointProducer {
   }
 
   private boolean takeIdleId() {
-    NodeProducers.IdleId idle = producers.takeId(partition);
+    NodeProducers.IdleId idle = producers.takeId(partition, hasMessageIds);
     if (idle != null) {
       producerId = idle.producerId();
       nextSequence = idle.nextSequence();
@@ -158,7 +163,8 @@ final class EndpointProducer {
             allocated -> {
               busy = false;
               if (allocated.succeeded()) {
-                producerId = allocated.result();
+                producerId =
+                    hasMessageIds ? MessageIdProducers.of(allocated.result()) : allocated.result();
                 nextSequence = 0;
               } else {
                 failQueued(allocated.cause());
@@ -212,6 +218,9 @@ final class EndpointProducer {
       } else {
         giveUp(batch, result);
       }
+    } else if (error == ErrorCode.MESSAGE_ID_REUSED && !closed) {
+      producerId = batch.mayBeWritten() ? BatchHeader.NO_PRODUCER_ID : producerId;
+      settle(() -> batch.repeated(result, queue));
     } else if (error == ErrorCode.APPEND_CONDITION_FAILED && conditional != null) {
       settle(() -> conditional.conflicted(result));
     } else if (error == ErrorCode.KEY_INDEX_BEHIND && conditional != null && timeLeft) {

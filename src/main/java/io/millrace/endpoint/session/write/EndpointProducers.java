@@ -5,6 +5,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class EndpointProducers {
   private final SessionLoop loop;
   private final Map<PartitionId, EndpointProducer> byPartition = new HashMap<>();
+  private final Map<PartitionId, EndpointProducer> ofMessageIds = new HashMap<>();
   private final NodeProducers node;
   private final Set<PlainPart> open = new LinkedHashSet<>();
   private long nextDeadlineNanos;
@@ -33,7 +35,19 @@ public final class EndpointProducers {
 
   EndpointProducer of(PartitionId partition) {
     return byPartition.computeIfAbsent(
-        partition, missing -> new EndpointProducer(loop, this, missing));
+        partition, missing -> new EndpointProducer(loop, this, missing, false));
+  }
+
+  /** Queues the records of a request for one partition. */
+  void add(TopicImage topic, PlainPart part, @Nullable MessageId id) {
+    PartitionId partition = topic.partitionId(part.partition);
+    part.identify(id);
+    EndpointProducer producer =
+        id == null
+            ? of(partition)
+            : ofMessageIds.computeIfAbsent(
+                partition, missing -> new EndpointProducer(loop, this, missing, true));
+    producer.add(part);
   }
 
   /** Whether a partition is so far behind that further records could time out in its queue. */
@@ -118,7 +132,7 @@ public final class EndpointProducers {
 
   /** The number of partitions with a producer. */
   int size() {
-    return byPartition.size();
+    return byPartition.size() + ofMessageIds.size();
   }
 
   /** The number of topics with a round robin position. */
@@ -127,8 +141,8 @@ public final class EndpointProducers {
   }
 
   /** See {@link NodeProducers#takeId}. */
-  NodeProducers.@Nullable IdleId takeId(PartitionId partition) {
-    return node.takeId(partition);
+  NodeProducers.@Nullable IdleId takeId(PartitionId partition, boolean isForMessageIds) {
+    return node.takeId(partition, isForMessageIds);
   }
 
   /** Leaves an id to the next producer of this partition, on any loop. */
@@ -141,11 +155,14 @@ public final class EndpointProducers {
   /** Removes a producer that has nothing to do. */
   void forget(PartitionId partition, EndpointProducer producer) {
     byPartition.remove(partition, producer);
+    ofMessageIds.remove(partition, producer);
   }
 
   /** Answers all waiting requests. */
   public void close() {
     List.copyOf(byPartition.values()).forEach(EndpointProducer::close);
     byPartition.clear();
+    List.copyOf(ofMessageIds.values()).forEach(EndpointProducer::close);
+    ofMessageIds.clear();
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session.write;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.MessageIdProducers;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
@@ -34,16 +35,20 @@ public final class NodeProducers {
   /** A producer id without a batch in flight, and the sequence that its partition expects. */
   record IdleId(long producerId, int nextSequence) {}
 
+  /** The ids that one kind of producer may use in a partition. */
+  private record Pool(int partition, boolean isForMessageIds) {}
+
   private static final class OfTopic {
     private final AtomicInteger turn = new AtomicInteger();
-    private final Map<Integer, ArrayDeque<IdleId>> idle = new HashMap<>();
+    private final Map<Pool, ArrayDeque<IdleId>> idle = new HashMap<>();
 
     synchronized void push(int partition, IdleId id) {
-      idle.computeIfAbsent(partition, first -> new ArrayDeque<>(1)).push(id);
+      Pool pool = new Pool(partition, MessageIdProducers.contains(id.producerId()));
+      idle.computeIfAbsent(pool, first -> new ArrayDeque<>(1)).push(id);
     }
 
-    synchronized @Nullable IdleId poll(int partition) {
-      ArrayDeque<IdleId> ids = idle.get(partition);
+    synchronized @Nullable IdleId poll(Pool pool) {
+      ArrayDeque<IdleId> ids = idle.get(pool);
       return ids == null ? null : ids.poll();
     }
   }
@@ -91,9 +96,9 @@ public final class NodeProducers {
   /**
    * Takes the id that was released last, which is then the caller's alone; null if none is idle.
    */
-  @Nullable IdleId takeId(PartitionId partition) {
+  @Nullable IdleId takeId(PartitionId partition, boolean isForMessageIds) {
     OfTopic topic = topics.get(partition.topicId());
-    return topic == null ? null : topic.poll(partition.partition());
+    return topic == null ? null : topic.poll(new Pool(partition.partition(), isForMessageIds));
   }
 
   void releaseId(PartitionId partition, IdleId id) {

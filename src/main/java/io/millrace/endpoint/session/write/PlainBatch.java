@@ -4,6 +4,7 @@ import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.Acks;
+import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
@@ -13,6 +14,7 @@ import io.millrace.protocol.stream.message.PlainHeader;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressionType;
+import io.millrace.record.MessageStamp;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
@@ -21,6 +23,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlainBatch {
   private static final int MAX_BYTES = 1 << 20;
+
+  /** The leader names one repeated id in each answer, and the others are sent again. */
+  private static final int MAX_MESSAGES = 128;
 
   /** A number of consecutive records of one request. */
   private record Run(PlainPart part, int count) {}
@@ -77,6 +84,9 @@ final class PlainBatch {
         if (isConditional && !runs.isEmpty()) {
           break;
         }
+        if (part.messageId() != null && !hasRoomForId(runs, part)) {
+          break;
+        }
         int count = takeFrom(part, builder, isConditional ? Integer.MAX_VALUE : maxBytes, nowMs);
         if (count > 0) {
           runs.add(new Run(part, count));
@@ -97,8 +107,39 @@ final class PlainBatch {
     }
   }
 
+  /** The leader compares a batch's ids with those in its log, and not with each other. */
+  private static boolean hasRoomForId(List<Run> runs, PlainPart part) {
+    return runs.size() < MAX_MESSAGES
+        && runs.stream().noneMatch(run -> Objects.equals(run.part.messageId(), part.messageId()));
+  }
+
+  private static int takeMessage(
+      PlainPart part, RecordBatchBuilder builder, int maxBytes, long nowMs) {
+    if (builder.recordCount() > 0
+        && builder.sizeBytes() + part.sizeBytes() + MessageStamp.HEADER_BYTES > maxBytes) {
+      return 0;
+    }
+    List<PlainRecord> records = part.nextOfMessage(maxBytes);
+    for (int i = 0; i < records.size(); i++) {
+      PlainRecord record = records.get(i);
+      List<RecordHeader> headers = headers(record);
+      if (i == 0) {
+        headers = new ArrayList<>(headers);
+        headers.add(part.stamp(records.size()));
+      }
+      Long timestampMs = record.getTimestampMs();
+      builder.append(
+          timestampMs == null ? nowMs : timestampMs, record.getKey(), record.getValue(), headers);
+      part.take();
+    }
+    return records.size();
+  }
+
   private static int takeFrom(
       PlainPart part, RecordBatchBuilder builder, int maxBytes, long nowMs) {
+    if (part.messageId() != null && part.hasNext()) {
+      return takeMessage(part, builder, maxBytes, nowMs);
+    }
     int count = 0;
     if (part.isKeptTogether()
         && builder.recordCount() > 0
@@ -139,9 +180,13 @@ final class PlainBatch {
   /** The entry of a produce request, with a {@link #copy}. */
   ProduceRequest.Entry entry(PartitionId partition) {
     ClientCondition condition = runs.get(0).part.condition();
-    return condition == null
-        ? new ProduceRequest.Entry(partition, copy())
-        : new ProduceRequest.Entry(partition, copy(), condition);
+    return new ProduceRequest.Entry(
+        partition,
+        copy(),
+        Optional.empty(),
+        runs.get(0).part.messageId() == null ? AppendOrigin.CLIENT : AppendOrigin.MESSAGE_IDS,
+        Optional.empty(),
+        Optional.ofNullable(condition));
   }
 
   /** The number of requests with records in the batch. */
@@ -158,6 +203,16 @@ final class PlainBatch {
         queue.addFirst(run.part);
       }
     }
+  }
+
+  /** Settles the records whose id the leader knows, and returns the others to the queue. */
+  void repeated(BatchResult result, ArrayDeque<PlainPart> queue) {
+    putBack(queue);
+    if (mayBeWritten) {
+      runs.forEach(run -> run.part.noteUnclearAttempt());
+    }
+    Run known = runs.get(result.messageIndex());
+    known.part.repeated(known.count, result);
   }
 
   /** Sets the producer's id and sequence. */

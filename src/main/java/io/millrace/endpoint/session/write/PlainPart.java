@@ -7,9 +7,12 @@ import io.millrace.model.ErrorCode;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.MessageStamp;
 import io.millrace.record.RecordBatchBuilder;
+import io.millrace.record.RecordHeader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,10 @@ final class PlainPart {
   private boolean done;
   private boolean isKeptTogether;
   private @Nullable ClientCondition condition;
+  private @Nullable MessageId messageId;
+  private long content;
+  private int repeated;
+  private boolean isInDoubt;
   private int deferrals;
   private long actualOffset = -1;
   private ErrorCode error = ErrorCode.NONE;
@@ -89,6 +96,58 @@ final class PlainPart {
 
   @Nullable ClientCondition condition() {
     return condition;
+  }
+
+  /** Gives the records an id, once all are added. */
+  void identify(@Nullable MessageId id) {
+    messageId = id;
+    content = id == null ? 0 : id.contentOf(records);
+  }
+
+  @Nullable MessageId messageId() {
+    return messageId;
+  }
+
+  /**
+   * The records of a message for its next batch. They do not depend on the batch's other records,
+   * so a retry is divided in the same way.
+   */
+  List<PlainRecord> nextOfMessage(int maxBatchBytes) {
+    long left = (long) maxBatchBytes - BatchHeader.SIZE_BYTES - MessageStamp.HEADER_BYTES;
+    int end = sizeBytes <= left ? records.size() : taken;
+    for (; end < records.size(); end++) {
+      left -= sizeBytes(records.get(end));
+      if (left < 0 && end > taken) {
+        break;
+      }
+    }
+    return records.subList(taken, end);
+  }
+
+  /** The stamp for so many of the next records. */
+  RecordHeader stamp(int count) {
+    return Objects.requireNonNull(messageId).stamp(content, taken, count);
+  }
+
+  /** An earlier request has written the next {@code count} records, or others under their id. */
+  void repeated(int count, BatchResult first) {
+    if (first.isSameMessage()) {
+      taken += count;
+      repeated += count;
+      appended(count, first.baseOffset(), first.logAppendTimeMs());
+    } else {
+      failed(first.error(), first.reason());
+    }
+  }
+
+  /** Whether earlier requests had written all records. */
+  boolean isDuplicate() {
+    return repeated == settled;
+  }
+
+  /** Records that were put back may have been written by an attempt without a result. */
+  void noteUnclearAttempt() {
+    isInDoubt = true;
   }
 
   /** The leader cannot decide the condition yet; returns how often that was so before. */
@@ -146,7 +205,7 @@ final class PlainPart {
   /** Records failed, or their result is unknown. */
   void failed(ErrorCode code, String why) {
     if (!done) {
-      error = code;
+      error = isInDoubt && code != ErrorCode.MESSAGE_ID_REUSED ? ErrorCode.UNKNOWN_OUTCOME : code;
       reason = why;
       finish();
     }

@@ -14,6 +14,7 @@ import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducedRange;
+import io.millrace.protocol.stream.message.ProducedWithId;
 import io.millrace.record.KeyHash;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Promise;
@@ -25,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import org.apache.avro.specific.SpecificRecord;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One produceRecords request: its records are distributed to partitions, and it is answered when
@@ -43,6 +46,7 @@ public final class PlainRequest {
   private final Acks acks;
   private Map<Integer, PlainPart> parts = Map.of();
   private int open;
+  private @Nullable MessageId messageId;
   private final Promise<Void> settled = Promise.promise();
 
   public PlainRequest(
@@ -111,6 +115,12 @@ public final class PlainRequest {
         turn);
   }
 
+  /** Begins as above, as a produceWithId. */
+  void begin(ByteBuf frame, MessageId id) {
+    messageId = id;
+    begin(frame);
+  }
+
   private boolean hasBacklog() {
     return parts.keySet().stream().map(topic::partitionId).anyMatch(producers::hasBacklog);
   }
@@ -118,7 +128,7 @@ public final class PlainRequest {
   private void passOn() {
     open = parts.size();
     for (PlainPart part : List.copyOf(parts.values())) {
-      producers.of(topic.partitionId(part.partition)).add(part);
+      producers.add(topic, part, messageId);
     }
   }
 
@@ -177,7 +187,7 @@ public final class PlainRequest {
     } else if (acks == Acks.NONE) {
       request.endSilently();
     } else {
-      request.succeed(new Produced(message.getRequestId(), ranges(parts.values())));
+      request.succeed(reply(message.getRequestId(), parts.values()));
     }
     settled.complete();
   }
@@ -199,7 +209,22 @@ public final class PlainRequest {
             + (appended == 0
                 ? ""
                 : " (" + appended + " of " + message.getRecords().size() + " records are written)");
-    return new StreamException(failed.error(), text);
+    // The id makes a retry safe, and its sender must not conclude that nothing is written.
+    boolean isOpen =
+        messageId != null
+            && failed.error().retriable()
+            && (appended > 0
+                || parts.values().stream()
+                    .anyMatch(part -> part.error() == ErrorCode.UNKNOWN_OUTCOME));
+    return new StreamException(isOpen ? ErrorCode.UNKNOWN_OUTCOME : failed.error(), text);
+  }
+
+  /** The reply to a request whose parts are all written. */
+  static SpecificRecord reply(long requestId, Collection<PlainPart> parts) {
+    return parts.iterator().next().messageId() == null
+        ? new Produced(requestId, ranges(parts))
+        : new ProducedWithId(
+            requestId, ranges(parts), parts.stream().allMatch(PlainPart::isDuplicate));
   }
 
   /** Where the records of these parts are. */

@@ -84,8 +84,8 @@ final class NodeProducersTest {
 
     // then
     assertThat(first.producers.size()).isZero();
-    assertThat(node.takeId(topic.partitionId(0))).isEqualTo(new NodeProducers.IdleId(1, 2));
-    assertThat(node.takeId(topic.partitionId(0))).isNull();
+    assertThat(node.takeId(topic.partitionId(0), false)).isEqualTo(new NodeProducers.IdleId(1, 2));
+    assertThat(node.takeId(topic.partitionId(0), false)).isNull();
   }
 
   @Test
@@ -117,6 +117,6 @@ final class NodeProducersTest {
     first.broker.answerProduces();
 
     // then
-    assertThat(node.takeId(topic.partitionId(0))).isNull();
+    assertThat(node.takeId(topic.partitionId(0), false)).isNull();
   }
 }

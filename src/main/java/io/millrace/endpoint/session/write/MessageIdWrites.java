@@ -1,0 +1,78 @@
+package io.millrace.endpoint.session.write;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.Acks;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.PlainHeader;
+import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.protocol.stream.message.ProduceIf;
+import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.ProduceWithId;
+import io.millrace.record.MessageStamp;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+
+/**
+ * The handler of produceWithId. It runs as a produceRecords or a produceIf whose parts have the id.
+ *
+ * <p>Threading: its loop's event loop.
+ */
+public final class MessageIdWrites {
+  private final EndpointProducers producers;
+
+  public MessageIdWrites(EndpointProducers producers) {
+    this.producers = producers;
+  }
+
+  public void produce(
+      StreamSession session, ProduceWithId message, ByteBuf frame, ClientAccess access) {
+    List<PlainRecord> records = message.getRecords();
+    TopicImage topic = WrittenKeys.requireTopic(access, message.getTopic(), records);
+    if (topic.settings().get(TopicSettings.MESSAGE_ID_WINDOW_MS) == 0) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, TopicSettings.withoutMessageIds(topic.name()));
+    } else if (records.isEmpty()) {
+      throw new StreamException(ErrorCode.INVALID_REQUEST, "produceWithId has no records");
+    }
+    MessageId id = MessageId.of(access.identity(), message.getMessageId());
+    records.forEach(MessageIdWrites::removeCopiedStamps);
+    if (message.getIfKeyOffset() != null || message.getIfEndOffset() != null) {
+      new ConditionalRequest(session, producers, conditional(message), access).begin(frame, id);
+      return;
+    }
+    SubjectStamp.add(topic, access.identity().holder(), records);
+    for (PlainRecord record : records) {
+      if (record.getKey() == null && record.getPartition() == null) {
+        record.put("partition", id.partition(topic.partitions().size()));
+      }
+    }
+    ProduceRecords plain =
+        new ProduceRecords(
+            message.getRequestId(), message.getTopic(), records, -1, message.getTimeoutMs());
+    new PlainRequest(session, producers, plain, topic, Acks.ALL).begin(frame, id);
+  }
+
+  private static ProduceIf conditional(ProduceWithId message) {
+    return new ProduceIf(
+        message.getRequestId(),
+        message.getTopic(),
+        message.getRecords(),
+        message.getIfKeyOffset(),
+        message.getIfEndOffset(),
+        message.getTimeoutMs());
+  }
+
+  /** A record that was read and is passed on has the stamp of its source, which must not count. */
+  private static void removeCopiedStamps(PlainRecord record) {
+    List<PlainHeader> headers = record.getHeaders();
+    if (!headers.isEmpty()) {
+      record.put(
+          "headers",
+          headers.stream().filter(each -> !each.getName().equals(MessageStamp.HEADER)).toList());
+    }
+  }
+}
