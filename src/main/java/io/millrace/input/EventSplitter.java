@@ -182,7 +182,11 @@ public final class EventSplitter {
       }
       key = keyField.key();
     } else {
-      throw invalid(line, "is not a JSON object, which keyField needs");
+      boolean mayBeEvents = format != EventFormat.JSON && parser.hasToken(JsonToken.START_ARRAY);
+      throw invalid(
+          line,
+          "is not a JSON object, which keyField needs"
+              + (mayBeEvents ? "; for an array of events, add format=json" : ""));
     }
     int end = start + (int) parser.currentLocation().getByteOffset();
     while (body[end - 1] <= ' ') {

@@ -160,9 +160,16 @@ final class AvroRecords implements RecordReader {
     if (end <= 0) {
       throw new IOException("a block is corrupt");
     }
-    byte[] content =
-        readAll(
-            CompressionType.SNAPPY.decompress(ByteBuffer.wrap(stored, 0, end), MAX_BLOCK_BYTES));
+    CompressionType.SNAPPY.requireCodec();
+    byte[] content;
+    try {
+      content =
+          readAll(
+              CompressionType.SNAPPY.decompress(ByteBuffer.wrap(stored, 0, end), MAX_BLOCK_BYTES));
+    } catch (RuntimeException e) {
+      // The library reports damaged data unchecked.
+      throw new IOException("a block cannot be decompressed: " + e.getMessage(), e);
+    }
     CRC32 crc = new CRC32();
     crc.update(content);
     if (ByteBuffer.wrap(stored).getInt(end) != (int) crc.getValue()) {
