@@ -32,6 +32,8 @@ release() {
   client kafka-clients 2.8.2 4.4.0
   client kafka-tools
   long_run 47-manual 20
+  long_run 51-log-shippers 5
+  long_run 93-dashboard 5
   long_run 89-chart 10
   long_run 89-controllers 15
   step 89-compose 15 scripts/full.d/89-compose.sh one-node three-nodes
