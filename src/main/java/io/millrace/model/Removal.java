@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The reason why records leave a node's log. Only compaction removes records without one. The
- * labels are stored and shown, so a constant is never renamed.
+ * The reason why records leave a node's log. Only compaction and erasure remove records without
+ * one. The labels are stored and shown, so a constant is never renamed.
  */
 public sealed interface Removal {
   String name();

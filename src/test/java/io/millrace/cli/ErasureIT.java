@@ -9,6 +9,7 @@ import io.millrace.client.Subscription;
 import io.millrace.testing.Await;
 import io.millrace.testing.FileSearch;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -49,6 +50,10 @@ final class ErasureIT {
             data,
             "kafka.port",
             "0",
+            "log.erasure.pending.bytes",
+            "4096",
+            "log.cleaner.backoff.ms",
+            "100",
             "log.checkpoint.interval.ms",
             "100",
             "transaction.state.log.num.partitions",
@@ -171,6 +176,29 @@ final class ErasureIT {
   }
 
   @Test
+  void shouldEraseFromTheWriteAheadLog() throws IOException {
+    // given
+    create("durable", 8, "flush.mode=ack");
+    JsonArray everywhere = new JsonArray();
+    for (int partition = 0; partition < 8; partition++) {
+      everywhere.add(JsonObject.of("key", "ann", "value", "Pine Alley", "partition", partition));
+    }
+    Await.until(
+        () -> {
+          http.post("/v1/topics/durable/records", everywhere);
+          String files = FileSearch.filesWith(data, "Pine Alley").toString();
+          Await.require(files.contains("write-journal"), files);
+          return files;
+        });
+
+    // when
+    complete("durable", erase("durable", JsonObject.of("key", "ann")));
+
+    // then
+    assertThat(FileSearch.filesWith(data, "Pine Alley")).isEmpty();
+  }
+
+  @Test
   void shouldHideRecordsFarIntoALargeRead() throws IOException {
     // given
     create("large", 1);
@@ -186,6 +214,9 @@ final class ErasureIT {
     assertThat(broker.values("large").lines().filter(line -> !line.isEmpty()))
         .hasSize(22)
         .doesNotContain("secret");
+    JsonObject found = http.get("/v1/topics/large/find?limit=100");
+    assertThat(Http.objects(found, "records")).hasSize(22);
+    assertThat(read("/v1/topics/large/history/ann")).isEmpty();
   }
 
   @Test
@@ -357,6 +388,74 @@ final class ErasureIT {
     }
     assertThat(FileSearch.filesWith(data, "Maple Lane")).isEmpty();
     assertThat(readAll("pending", "")).containsExactly("2:kept", "3:{key:ann}");
+  }
+
+  @LongRun
+  @Test
+  void shouldRewriteEarlyWhenErasuresPileUpAndShareTheLogWithCompaction() throws IOException {
+    // given
+    create(
+        "busy", 1, "cleanup.policy=compact", "segment.bytes=1024", "min.cleanable.dirty.ratio=0");
+    rewriteOnce("busy");
+    String id = "";
+
+    // when
+    for (int i = 0; i < 40; i++) {
+      write("busy", "c" + i + "=Willow Way", "stock=" + i + " ".repeat(300));
+      id = erase("busy", JsonObject.of("key", "c" + i));
+    }
+    complete("busy", id);
+
+    // then
+    assertThat(FileSearch.filesWith(data, "Willow Way")).isEmpty();
+    List<String> left = readAll("busy", "");
+    assertThat(left).filteredOn(one -> one.contains("{key:c")).hasSize(40);
+    assertThat(left).anyMatch(one -> one.contains(":39 "));
+  }
+
+  @LongRun
+  @Test
+  void shouldEraseFromAMirrorWhichStillEqualsItsSource(@TempDir Path otherData) throws Exception {
+    // given
+    create("copied", 1);
+    write("copied", "ann=Hazel Court", "bob=1");
+    write("copied", "ann=Hazel Court");
+    try (CommandBroker other = new CommandBroker(otherData, "log.checkpoint.interval.ms", "100")) {
+      other.talk("link", "create", "old", "--from", broker.kafka(), "--topics", "copied");
+      awaitFiles(otherData, "Hazel Court", true);
+
+      // when
+      erase("copied", JsonObject.of("key", "ann"));
+
+      // then
+      awaitFiles(otherData, "Hazel Court", false);
+      CommandResult compared = other.talk("link", "promote", "old", "--dry-run", "--records");
+      assertThat(compared.exitCode()).as(compared.out() + compared.err()).isZero();
+      assertThat(describe(other.web().get(records("copied", ""))))
+          .containsExactly("1:1", "3:{key:ann}");
+    }
+  }
+
+  private static void awaitFiles(Path folder, String text, boolean exist) {
+    Await.until(
+        () -> {
+          List<Path> files = FileSearch.filesWith(folder, text);
+          Await.require(files.isEmpty() != exist, "found in " + files);
+          return files;
+        });
+  }
+
+  @Test
+  void shouldRefuseAKeyThatNoRecordCanHave() throws IOException {
+    // given
+    create("small", 1, "max.message.bytes=1000");
+
+    // when
+    HttpResponse<String> answer =
+        http.send("POST", "/v1/topics/small/erasures", JsonObject.of("key", "k".repeat(1_100_000)));
+
+    // then
+    assertThat(answer.body()).contains("MESSAGE_TOO_LARGE");
   }
 
   @Test

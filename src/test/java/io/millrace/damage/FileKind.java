@@ -44,6 +44,7 @@ enum FileKind {
   LEADER_EPOCHS("@leader-epoch"),
   ABORTED_TABLE("@aborted"),
   COMPACTION_CHECKPOINT("@compaction"),
+  ERASURE_CHECKPOINT("@erasures"),
   FIRST_SEGMENT("@\\d+\\.log", Position.FIRST, Where.BOTH),
   MIDDLE_SEGMENT("@\\d+\\.log", Position.MIDDLE, Where.BOTH),
   LAST_SEGMENT("@\\d+\\.log", Position.LAST, Where.BOTH),

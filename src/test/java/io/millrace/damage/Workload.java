@@ -104,6 +104,7 @@ final class Workload {
         "PATCH",
         "/v1/topics/" + COMPACTED,
         "{'settings':{'cleanup.policy':'compact','min.cleanable.dirty.ratio':'0.01'}}");
+    change("PATCH", "/v1/topics/" + COMPACTED, "{'settings':{'erasure.enable':'true'}}");
   }
 
   private void create(Http node, String topic) {

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 
 /** Any bytes in a partition's small files, with a frame that is right or not: read or refused. */
 class SmallFilesFuzzTest {
-  private static final int[] MAGICS = {0x4d525053, 0x4d524c45, 0x4d52504d, 0x4d524343};
+  private static final int[] MAGICS = {0x4d525053, 0x4d524c45, 0x4d52504d, 0x4d524343, 0x4d524552};
   private static final long OFFSET = 77;
 
   /** The first byte chooses the file and whether its frame is made right. */
@@ -32,7 +32,8 @@ class SmallFilesFuzzTest {
           }
         }
         case 2 -> PartitionMeta.parse(file);
-        default -> CompactionCheckpoint.parse(file);
+        case 3 -> CompactionCheckpoint.parse(file);
+        default -> ErasureCheckpoint.parse(file);
       }
     } catch (IOException expected) {
       // The parsers' only way to refuse.
