@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param positions the positions after the records from which these were made; null for none
  * @param commitId another text for each transaction of the same {@code transactional.id}, by which
- *     an application that restarts can send its last one again without writing it twice; empty for
- *     one that the producer chooses
+ *     an application that restarts can send its last one again without writing it twice. An earlier
+ *     one is written again. Empty for one that the producer chooses
  */
 public record Transaction(
     List<ProducerRecord> records, @Nullable GroupPositions positions, String commitId) {
