@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class MessageIdBenchmark {
   private static final int RATE = 1_000;
   private static final int CONNECTIONS = 8;
-  private static final int WINDOW_SECONDS = 300;
+  private static final int WINDOW_SECONDS = Integer.getInteger("window", 300);
   private static final String VALUE = "v".repeat(200);
 
   private static long nextNumber;
@@ -62,14 +63,14 @@ public final class MessageIdBenchmark {
     cases.put("Millrace with ids", withIds);
     cases.put("NATS without ids", new Case(natsPid, () -> new OverNats(natsPort), false));
     cases.put("NATS with ids", new Case(natsPid, () -> new OverNats(natsPort), true));
-    compare(cases, Integer.getInteger("seconds", 10));
+    compare(cases, Integer.getInteger("seconds", 7));
   }
 
   private static void compare(Map<String, Case> cases, int seconds) {
     Map<String, List<Double>> results = new LinkedHashMap<>();
     for (int round = -2; round < 5; round++) {
       for (Map.Entry<String, Case> each : cases.entrySet()) {
-        double micros = run(each.getValue(), seconds);
+        double micros = run(each.getValue(), new long[seconds * RATE]);
         if (round >= 0) { // The others warm up.
           results.computeIfAbsent(each.getKey(), name -> new ArrayList<>()).add(micros);
         }
@@ -91,11 +92,12 @@ public final class MessageIdBenchmark {
   /** Writes for longer than the window, and then retries an id at either side of its edge. */
   private static void holdWindow(Case withIds, Http http) throws IOException {
     long begunNanos = System.nanoTime();
-    run(withIds, WINDOW_SECONDS + 30);
+    long[] writtenNanos = new long[(WINDOW_SECONDS + 30) * RATE];
+    run(withIds, writtenNanos);
     double seconds = (System.nanoTime() - begunNanos) / 1e9;
     try (Wire wire = withIds.connect().get()) {
-      boolean isKept = wire.write(idOf(nextNumber - RATE * (WINDOW_SECONDS - 5L)));
-      boolean isForgotten = !wire.write(idOf(nextNumber - RATE * (WINDOW_SECONDS + 5L)));
+      boolean isKept = wire.write(idAged(WINDOW_SECONDS - 5, writtenNanos));
+      boolean isForgotten = !wire.write(idAged(WINDOW_SECONDS + 5, writtenNanos));
       System.out.printf(Locale.ROOT, "%d ids in %.1f s%n", nextNumber, seconds);
       http.text("GET", "/metrics")
           .lines()
@@ -104,14 +106,25 @@ public final class MessageIdBenchmark {
       if (!isKept || !isForgotten) {
         throw new AssertionError("kept: " + isKept + ", forgotten: " + isForgotten);
       }
-      System.out.println("an id from 295 s ago is a duplicate, and one from 305 s ago is not");
+      System.out.println(
+          "an id 5 s within the window is a duplicate, and one 5 s beyond it is not");
     }
   }
 
-  /** Returns the server's CPU time for a write, in microseconds. */
-  private static double run(Case which, int seconds) {
+  /** A write can be later than its schedule, as while the broker warms up. */
+  private static String idAged(int seconds, long[] writtenNanos) {
+    long thenNanos = System.nanoTime() - TimeUnit.SECONDS.toNanos(seconds);
+    return idOf(
+        IntStream.range(0, writtenNanos.length)
+            .boxed()
+            .min(Comparator.comparingLong(at -> Math.abs(writtenNanos[at] - thenNanos)))
+            .orElseThrow());
+  }
+
+  /** Makes a write for each element; returns the server's microseconds of CPU time for one. */
+  private static double run(Case which, long[] writtenNanos) {
     long first = nextNumber;
-    int writes = seconds * RATE;
+    int writes = writtenNanos.length;
     nextNumber += writes;
     long cpuBefore = cpuNanos(which.pid());
     long begunNanos = System.nanoTime();
@@ -119,11 +132,12 @@ public final class MessageIdBenchmark {
         IntStream.range(0, CONNECTIONS).boxed().toList(),
         connection -> {
           try (Wire wire = which.connect().get()) {
-            for (long at = connection; at < writes; at += CONNECTIONS) {
+            for (int at = connection; at < writes; at += CONNECTIONS) {
               LockSupport.parkNanos(begunNanos + at * 1_000_000_000L / RATE - System.nanoTime());
               if (wire.write(which.hasIds() ? idOf(first + at) : null)) {
                 throw new AssertionError("a new id was taken for a duplicate");
               }
+              writtenNanos[at] = System.nanoTime();
             }
             return true;
           } catch (IOException e) {
