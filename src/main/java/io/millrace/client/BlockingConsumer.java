@@ -383,6 +383,12 @@ public final class BlockingConsumer implements AutoCloseable {
     return BlockingCalls.await(consumer.history(query));
   }
 
+  /** Waits for {@link Consumer#rows}. */
+  public RowPage rows(RowQuery query) throws InterruptedException {
+    BlockingCalls.requireMayBlock(consumer.isOnLoop());
+    return BlockingCalls.await(consumer.rows(query));
+  }
+
   /** Waits for {@link Consumer#startCursor}. */
   public String startCursor() throws InterruptedException {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());

@@ -141,6 +141,16 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   }
 
   /**
+   * Lists a page of a table's current rows, whatever is subscribed.
+   *
+   * @return a page that is empty only if it is the last; fails with INVALID_REQUEST if the topic
+   *     has no index
+   */
+  public Future<RowPage> rows(RowQuery query) {
+    return onLoop((Promise<RowPage> done) -> keys.rows(query, done));
+  }
+
+  /**
    * The cursor at which the subscription began, from which {@link #history} reads the earlier
    * records. It fails with INVALID_REQUEST in a group, and before {@link #subscribe} is complete.
    */

@@ -64,6 +64,10 @@ final class KeyRequests {
     new HistoryRequest(loop, connection, timeoutMs, query, promise).begin();
   }
 
+  void rows(RowQuery query, Promise<RowPage> promise) {
+    new RowRequest(loop, connection, timeoutMs, query, promise).send();
+  }
+
   /** The refusal of a lookup with this key and these texts, if it exceeds the broker's frames. */
   static @Nullable StreamException tooLarge(ByteBuffer key, String texts, Welcome broker) {
     long sizeBytes = LOOKUP_OVERHEAD_BYTES + key.remaining() + 3L * texts.length();

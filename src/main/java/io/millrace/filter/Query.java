@@ -92,6 +92,15 @@ public final class Query {
     return new Query(allowed, new Condition.Or(either), select);
   }
 
+  /**
+   * The same selection of the records whose stored key has a prefix. Call it before {@link
+   * #within}.
+   */
+  public Query withStoredPrefix(ByteBuffer prefix) {
+    return new Query(
+        allowed, new Condition.StartsWith(Field.STORED_KEY, new Datum.Text(prefix)), select);
+  }
+
   /** The same query with a further condition of the reader. Call it before {@link #within}. */
   public Query and(String condition) {
     return new Query(

@@ -95,6 +95,9 @@ public enum Feature {
   /** Records can be erased. An older node would keep them, and ignore the markers. */
   ERASURE(10),
 
+  /** Key indexes list their keys by prefix, and nodes ask each other for the rows. */
+  ROW_LISTS(10),
+
   /**
    * Tiered topics keep their whole log on the nodes without being compacted. An older node would
    * apply local retention to them.

@@ -7,8 +7,10 @@ import io.millrace.bus.request.ShardRequest;
 import io.millrace.bus.request.ShareResult;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.KeyPage;
 import io.millrace.model.KeyResult;
 import io.millrace.model.OffsetResult;
+import io.millrace.model.keys.RowBatches;
 import io.millrace.model.share.ShareStatus;
 import io.millrace.record.ReadResult;
 import java.util.Optional;
@@ -44,6 +46,16 @@ public final class FailedRequest {
       KeyResult failed = KeyResult.failed(ERROR, ERROR.sentence());
       return Optional.of(
           new ShardReply.KeysFound(id, find.partitions().stream().map(e -> failed).toList()));
+    }
+    if (request instanceof ShardRequest.ListKeys list) {
+      KeyPage failed = KeyPage.failed(ERROR, ERROR.sentence());
+      return Optional.of(
+          new ShardReply.KeysListed(id, list.partitions().stream().map(e -> failed).toList()));
+    }
+    if (request instanceof ShardRequest.ReadRows read) {
+      RowBatches failed = RowBatches.failed(ERROR, ERROR.sentence());
+      return Optional.of(
+          new ShardReply.RowsRead(id, read.entries().stream().map(e -> failed).toList()));
     }
     if (request instanceof ShardRequest.DescribeLogs describe) {
       LogsReply.Result failed = LogsReply.Result.failed(ERROR, ERROR.sentence());

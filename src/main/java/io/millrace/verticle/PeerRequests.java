@@ -62,6 +62,18 @@ final class PeerRequests {
       find(find);
     } else if (request instanceof ShardRequest.FindKeys find) {
       find(find);
+    } else if (request instanceof ShardRequest.ListKeys list) {
+      keys.list(
+              list.partitions(),
+              list.prefix(),
+              list.after(),
+              list.limit(),
+              list.imageVersion(),
+              list.deadlineNanos())
+          .onSuccess(pages -> reply(list, new ShardReply.KeysListed(list.correlationId(), pages)));
+    } else if (request instanceof ShardRequest.ReadRows read) {
+      keys.read(read.entries(), read.maxBytes(), read.imageVersion(), read.deadlineNanos())
+          .onSuccess(rows -> reply(read, new ShardReply.RowsRead(read.correlationId(), rows)));
     } else if (request instanceof ShardRequest.DeleteRecords delete) {
       delete(delete);
     } else if (request instanceof ShardRequest.DescribeLogs describe) {

@@ -249,15 +249,21 @@ const MAX_LINKED_KEY_BYTES = 1024;
  * A link to the timeline of a record's key; the fallback if it has no key, or one that is too long.
  * @param {{topic: string, record: Record<string, any>, children: unknown, fallback?: unknown, tabindex?: number}} props
  */
-function KeyLink({topic, record, children, fallback = null, tabindex}) {
+export function KeyLink({topic, record, children, fallback = null, tabindex}) {
   const key = decode(record, 'key');
   if (!key.size || key.size > MAX_LINKED_KEY_BYTES || record.keyBytes) return fallback;
   return html`<a href=${timelineAddress(topic, key.bytes)} tabindex=${tabindex} onClick=${(e) => e.stopPropagation()}>${children}</a>`;
 }
 
+/**
+ * The beginning of a record's value.
+ * @param {{record: Record<string, any>}} props
+ */
+export const ValueLine = ({record: r}) => html`<bdi>${r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi>`;
+
 const Row = ({topic, record: r, current, choose}) => html`<tr class=${current ? 'current' : ''} onClick=${() => choose(r)}>
   <td class="time"><button class="open">${clock(r.timestampMs)}<span class="hidden">, partition ${r.partition}, offset ${r.offset}</span></button></td><td class="num part p2">${r.partition}</td><td class="num offset p2">${r.offset}</td>
-  <td class="rkey"><bdi><${KeyLink} topic=${topic} record=${r} tabindex=${-1} fallback=${r.keyLine ?? html`<i>none</i>`}>${r.keyLine}<//></bdi></td><td class="value"><bdi>${r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi></td><td class="num size p3">${bytes(r.size)}</td></tr>`;
+  <td class="rkey"><bdi><${KeyLink} topic=${topic} record=${r} tabindex=${-1} fallback=${r.keyLine ?? html`<i>none</i>`}>${r.keyLine}<//></bdi></td><td class="value"><${ValueLine} record=${r} /></td><td class="num size p3">${bytes(r.size)}</td></tr>`;
 
 /** Longer values are shown so far, until somebody asks for the rest. */
 const SHOWN = 50000;

@@ -5,6 +5,7 @@ import {Chart} from './chart.js';
 import {bytes, count, duration, plural, short} from './format.js';
 import {GroupTable} from './groups.js';
 import {Records} from './records.js';
+import {Rows} from './rows.js';
 import {Settings} from './settings.js';
 import {KeyField, Timeline} from './timeline.js';
 
@@ -22,7 +23,7 @@ export default function Topic({name, tab = 'records', query, turn}) {
   const crumb = html`<p class="crumb"><a href="#/topics">Topics</a></p>`;
   if (!t) return html`<${Awaited} title=${name} crumb=${crumb} error=${error} /><${Failed} error=${error} again=${again}>${error?.status === 404 && html`<${Near} name=${name} />`}<//>`;
   const replicas = t.replicationFactor;
-  const tabs = [['records', 'Records', ''], ['partitions', 'Partitions', '/partitions'], ...(groups ? [['groups', `Groups ${groups.length}`, '/groups']] : []), ...(t.settings ? [['settings', 'Settings', '/settings']] : [])];
+  const tabs = [['records', 'Records', ''], ...(t.keyIndex ? [['rows', 'Rows', '/rows']] : []), ['partitions', 'Partitions', '/partitions'], ...(groups ? [['groups', `Groups ${groups.length}`, '/groups']] : []), ...(t.settings ? [['settings', 'Settings', '/settings']] : [])];
   return html`
     <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>${t.mirror && html`<p class="soft">A read-only mirror of <${Text} of=${t.mirror.sourceTopic} />${t.mirror.source && html` at <${Text} of=${t.mirror.source} />`}, by the link <a href=${linkAddress(t.mirror.link)}><${Text} of=${t.mirror.link} /></a>: <${Warn} when=${t.mirror.state !== 'copying'}>${t.mirror.state}<//>.</p>`}
       <div class="actions">${!t.mirror && html`<button onClick=${() => setLike({})}>Write a record</button>`}<${KeyField} topic=${name} /></div></div>
@@ -30,6 +31,7 @@ export default function Topic({name, tab = 'records', query, turn}) {
     <${Tabs} label="About this topic" current=${tab === 'timeline' ? 'records' : tab} tabs=${tabs.map(([id, label, rest]) => [id, label, topicAddress(name, rest)])} />
     <${Failed} error=${error} again=${again} />
     ${tab === 'records' && html`<${Records} key=${turn} topic=${t} query=${query} writeLike=${!t.mirror && setLike} />`}
+    ${tab === 'rows' && html`<${Rows} key=${turn} topic=${t} query=${query} />`}
     ${tab === 'timeline' && html`<${Timeline} key=${turn} topic=${t} keyBase64=${query.get('key') ?? ''} />`}
     ${tab === 'partitions' && html`<${Partitions} topic=${t} query=${query} again=${again} />`}
     ${tab === 'groups' && groups && (groups.length ? html`<${GroupTable} groups=${groups} />` : html`<p class="empty">No group reads this topic.</p>`)}

@@ -293,6 +293,39 @@ paths:
           content:
             application/json: {schema: {$ref: '#/components/schemas/Written'}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/topics/{topic}/rows:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+    get:
+      operationId: listRows
+      tags: [records]
+      summary: List a page of a table's current rows
+      description: The latest committed record of each key, in the order of the keys' bytes. The topic needs key.index.enable.
+      parameters:
+        - {name: prefix, in: query, description: 'The bytes with which the stored keys begin, at most 4,096.', schema: {type: string}}
+        - name: encoding
+          in: query
+          description: base64 if the prefix is in Base64, with either alphabet.
+          schema: {type: string, enum: [none, base64], default: none}
+        - {name: after, in: query, description: The next of an earlier page. Repeat the prefix with it., schema: {type: string}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
+        - {$ref: '#/components/parameters/decode'}
+        - {$ref: '#/components/parameters/select'}
+        - {$ref: '#/components/parameters/timeoutMs'}
+      responses:
+        '200':
+          description: Whole records. A page can be short or empty although more is true.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [rows, next, more]
+                properties:
+                  rows: {type: array, items: {$ref: '#/components/schemas/Record'}}
+                  next: {type: string, description: The cursor for the following page.}
+                  more: {type: boolean, description: False if no further key has the prefix.}
+        default: {$ref: '#/components/responses/Failure'}
+
   /v1/topics/{topic}/find:
     parameters:
       - {$ref: '#/components/parameters/topic'}

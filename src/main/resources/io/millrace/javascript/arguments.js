@@ -52,6 +52,9 @@ const OF_LOOKUPS = { partition: INT, select: TEXT, decode: DECODING };
 /** @type {Kind} */
 const DIRECTION = { name: '"backward" or "forward"', fits: (value) => value === 'backward' || value === 'forward' };
 const OF_HISTORY = { ...allOf(TEXT, 'before after select'), ...allOf(WHOLE, 'fromMs toMs'), direction: DIRECTION, limit: intFrom(1), decode: DECODING };
+/** @type {Kind} */
+export const BYTES = { name: 'a Uint8Array or a string of whole characters', fits: (value) => value instanceof Uint8Array || TEXT.fits(value) };
+const OF_ROWS = { prefix: BYTES, ...allOf(TEXT, 'after select'), limit: intFrom(1), decode: DECODING };
 
 /** The starts that use each kind of position; the first is meant if none is given. */
 const STARTS = { offsets: ['continue', 'offsets', 'table'], timestampMs: ['timestamp'], lastRecords: ['last'], resumeToken: ['resume', 'table'] };
@@ -214,6 +217,17 @@ export function historyOptions(given) {
 
 /** @type {Kind} */
 const MESSAGE_ID = { name: 'a string of 1 to 255 characters', fits: (id) => TEXT.fits(id) && id.length > 0 && id.length <= 255 };
+
+/**
+ * The options of rows but the prefix, as members of the message listRows.
+ * @type {(given: Members) => Members}
+ */
+export function rowOptions(given) {
+  requireKind('the options', given, OBJECT);
+  const select = joined(given.select);
+  check({ ...given, select }, OF_ROWS);
+  return withoutNulls({ cursor: given.after, limit: given.limit, select, decode: given.decode === 'schema' });
+}
 
 /**
  * The options of send. The schemaId is null for records that are written as they are, and 0 for the topic's latest schema.

@@ -19,6 +19,7 @@ const FEATURES = {
   messageIds: 'message ids', produceOnce: 'retries of writes',
   keyHistory: 'the history of keys',
   historyBounds: 'time bounds for the history of keys',
+  rows: 'lists of rows',
   recordSchemas: 'encode and decode for this client',
 };
 

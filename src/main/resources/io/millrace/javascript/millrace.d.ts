@@ -184,6 +184,27 @@ export interface HistoryPage<Item = ReceivedRecord> {
   more: boolean;
 }
 
+export interface RowOptions {
+  /** The bytes with which the stored keys begin: by default all keys are listed. Repeat it with each cursor. */
+  prefix?: string | Uint8Array;
+  /** The next of an earlier page. */
+  after?: string;
+  /** The maximum number of rows, from 1 to 1,000: by default 50. */
+  limit?: number;
+  /** As in a Subscription. */
+  select?: string | string[];
+  decode?: 'schema' | 'json' | 'none';
+}
+
+export interface RowPage<Item = ReceivedRecord> {
+  /** The latest record of each key, in the order of the keys' bytes. There can be fewer than the limit although more follow. */
+  rows: Item[];
+  /** The cursor for the following page. */
+  next: string;
+  /** False if no further key has the prefix. */
+  more: boolean;
+}
+
 export interface LatestOptions {
   /** By default all are asked; if several have the key, the error is KEY_IN_SEVERAL_PARTITIONS. */
   partition?: number;
@@ -324,6 +345,10 @@ export class Millrace extends EventTarget {
   /** A page of the records of one key, from all partitions. */
   history<Value = unknown, Key = unknown>(topic: string, key: NonNullable<unknown>, options: HistoryOptions & Decoding): Promise<HistoryPage<ReceivedRecord & Decoded<Value, Key>>>;
   history(topic: string, key: string | Uint8Array, options?: HistoryOptions): Promise<HistoryPage>;
+
+  /** A page of the current rows of a topic with key.index.enable. */
+  rows<Value = unknown, Key = unknown>(topic: string, options: RowOptions & Decoding): Promise<RowPage<ReceivedRecord & Decoded<Value, Key>>>;
+  rows(topic: string, options?: RowOptions): Promise<RowPage>;
 
   /**
    * Writes records; resolves when all in-sync replicas have them, with the place of each. They are retried after a lost connection, in order, and

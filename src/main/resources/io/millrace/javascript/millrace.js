@@ -10,6 +10,7 @@ import { readHistory, toCursor } from './history.js';
 import { QueueStream } from './queue.js';
 import { parseExactly, toLookup, toRecord } from './records.js';
 import { Requests, backoffDelayMs, sizeOf, tooLarge } from './requests.js';
+import { readRows } from './rows.js';
 import { Tickets, describeTicket } from './tickets.js';
 import { JobWorker, QueueWorker } from './workers.js';
 import { Writes, randomId } from './writes.js';
@@ -182,6 +183,11 @@ export class Millrace extends EventTarget {
   async history(topic, key, options = {}, surplus = undefined) {
     refuseSurplus(surplus);
     return readHistory((message) => this.#requests.add(message), topic, key, options);
+  }
+
+  async rows(topic, options = {}, surplus = undefined) {
+    refuseSurplus(surplus);
+    return readRows((message) => this.#requests.add(message), topic, options);
   }
 
   async send(topic, records, options = {}, surplus = undefined) {

@@ -179,6 +179,9 @@ export function toLookup(topic, key, isDecoded) {
   return { topic, ...write('key', isBytes ? key : exactJson('key', key)) };
 }
 
+/** @type {(prefix: unknown) => Fields} */
+export const toPrefix = (prefix) => write('prefix', prefix);
+
 /**
  * A received record. If it is decoded, a value that is plain JSON gets valueJson too, as do the fields that select has left of a value.
  * @type {(position: Fields, fields: Fields, isDecoded: boolean) => Fields}

@@ -23,6 +23,7 @@ const REQUESTS = {
   acknowledgeFailure: { changes: 'the acknowledgement', isIdempotent: true },
   getHistory: { feature: 'keyHistory' },
   getHistoryBetween: { feature: 'historyBounds' },
+  listRows: { feature: 'rows' },
   getLatest: { feature: 'keys' },
   getLatestDecoded: { feature: 'recordSchemas' },
   encodeRecords: { feature: 'recordSchemas' },

@@ -81,6 +81,7 @@ class RowsTest {
               Feature.SETTING_HINTS,
               Feature.NAMED_LISTENERS,
               Feature.LIVE_ID_EXPIRY,
+              Feature.ROW_LISTS,
               Listener.SCHEMA_REGISTRY));
 
   @Test

@@ -12,6 +12,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -102,6 +103,31 @@ final class ConsoleKeysIT {
     console.click("timeline of ann");
     page.awaitText("Timeline of ann");
     awaitValues("noise");
+  }
+
+  @Test
+  void shouldPageThroughTheRowsWithAPrefix() throws Exception {
+    // given
+    create("orders", Map.of("key.index.enable", true));
+    write("orders", IntStream.range(10, 62).mapToObj(i -> "a+n/" + i + "=open").toArray(String[]::new));
+    write("orders", "a+n/61=paid", "bob/1=other", KEY + "=markup");
+    console.visit("#/topics/orders");
+    console.click("Rows");
+    page.awaitText(KEY);
+
+    // when
+    console.fill("[name=prefix]", "a+n/");
+    console.click("List");
+    var unused = page.await("document.querySelector('td').textContent === 'a+n/10'");
+    console.click("Next");
+
+    // then
+    awaitValues("open", "paid");
+    console.assertUsable("rows");
+    console.click("Previous");
+    page.awaitText("Page 1, 50 rows");
+    console.click("a+n/10");
+    page.awaitText("Timeline of a+n/10");
   }
 
   @Test

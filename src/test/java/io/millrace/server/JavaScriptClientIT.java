@@ -45,6 +45,20 @@ class JavaScriptClientIT {
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
+  /** Runs a script that must succeed. */
+  static void run(String... arguments) throws Exception {
+    Process node = node(arguments);
+    node.onExit()
+        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(
+            late -> {
+              node.toHandle().destroyForcibly();
+              return node;
+            });
+    String output = new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(node.waitFor()).as(output).isZero();
+  }
+
   @Test
   void shouldReadEachRecordOnceWhileTheBrokerIsRestarted() throws Exception {
     Tools.requireNode();

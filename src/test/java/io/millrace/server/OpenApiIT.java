@@ -226,6 +226,7 @@ class OpenApiIT {
         "readRecords?select=price",
         "getLatest",
         "getKeyHistory",
+        "listRows",
         "getKeyHistory?direction=forward&decode=schema",
         "findRecords");
     call("readRecords?offset=99", "{}", 416);

@@ -6,17 +6,21 @@ import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.Backoff;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.KeyOffsets;
+import io.millrace.model.KeyPage;
 import io.millrace.model.KeyResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.keys.RowBatches;
+import io.millrace.model.keys.RowOffsets;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -138,6 +142,38 @@ public final class BusKeyClient implements KeyClient {
     }
     KeyResult only = results.get(having.get(0));
     return new LatestRecord.Found(numbers.get(0), only.offsets().get(0), only.batch());
+  }
+
+  @Override
+  public Future<List<KeyPage>> list(
+      List<PartitionId> partitions,
+      OpaqueBytes prefix,
+      Optional<OpaqueBytes> after,
+      int limit,
+      long version,
+      long deadlineNanos) {
+    RepeatableCall<PartitionId, KeyPage> call =
+        new RepeatableCall<>(
+            (id, replyTo, some) ->
+                new ShardRequest.ListKeys(
+                    id, replyTo, some, prefix, after, limit, version, deadlineNanos),
+            reply -> ((ShardReply.KeysListed) reply).results(),
+            KeyPage::failed,
+            deadlineNanos);
+    return call.start(loop, ports, partitions, Function.identity());
+  }
+
+  @Override
+  public Future<List<RowBatches>> read(
+      List<RowOffsets> entries, int maxBytes, long version, long deadlineNanos) {
+    RepeatableCall<RowOffsets, RowBatches> call =
+        new RepeatableCall<>(
+            (id, replyTo, some) ->
+                new ShardRequest.ReadRows(id, replyTo, some, maxBytes, version, deadlineNanos),
+            reply -> ((ShardReply.RowsRead) reply).results(),
+            RowBatches::failed,
+            deadlineNanos);
+    return call.start(loop, ports, entries, RowOffsets::partition);
   }
 
   private static Future<List<PartitionId>> partitionsOf(TopicImage topic, OptionalInt partition) {

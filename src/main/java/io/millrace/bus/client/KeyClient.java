@@ -2,12 +2,18 @@ package io.millrace.bus.client;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.KeyOffsets;
+import io.millrace.model.KeyPage;
+import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.keys.RowBatches;
+import io.millrace.model.keys.RowOffsets;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -38,6 +44,30 @@ public interface KeyClient {
    */
   Future<LatestRecord> latest(
       TopicImage topic, OptionalInt partition, ByteBuffer key, long deadlineNanos);
+
+  /**
+   * Lists the current keys with a prefix. It asks each partition once, and never fails.
+   *
+   * @param after the key after which to begin; empty for the first
+   * @param limit the most keys of each partition
+   * @return one result for each partition, in their order
+   */
+  Future<List<KeyPage>> list(
+      List<PartitionId> partitions,
+      OpaqueBytes prefix,
+      Optional<OpaqueBytes> after,
+      int limit,
+      long imageVersion,
+      long deadlineNanos);
+
+  /**
+   * Reads the records of listed keys. It asks each partition once, and never fails.
+   *
+   * @param maxBytes of each partition; the record that reaches it is the last one
+   * @return one result for each entry, in their order
+   */
+  Future<List<RowBatches>> read(
+      List<RowOffsets> entries, int maxBytes, long imageVersion, long deadlineNanos);
 
   /**
    * Checks that a topic has a key index.

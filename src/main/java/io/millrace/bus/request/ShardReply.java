@@ -2,11 +2,14 @@ package io.millrace.bus.request;
 
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.KeyPage;
 import io.millrace.model.KeyResult;
 import io.millrace.model.OffsetResult;
+import io.millrace.model.keys.RowBatches;
 import io.millrace.model.share.ShareStatus;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** A shard's reply to a {@link ShardRequest}. */
@@ -82,6 +85,28 @@ public sealed interface ShardReply extends BusReply {
     public long sizeBytes() {
       return results.stream()
           .mapToLong(each -> (long) Long.BYTES * each.offsets().size() + each.batch().remaining())
+          .sum();
+    }
+  }
+
+  /** One result per partition of the request, in its order. */
+  record KeysListed(long correlationId, List<KeyPage> results) implements ShardReply {
+    @Override
+    public long sizeBytes() {
+      return results.stream()
+          .flatMap(page -> page.entries().stream())
+          .mapToLong(entry -> Long.BYTES + (long) entry.key().remaining())
+          .sum();
+    }
+  }
+
+  /** One result per entry of the request, in its order. */
+  record RowsRead(long correlationId, List<RowBatches> results) implements ShardReply {
+    @Override
+    public long sizeBytes() {
+      return results.stream()
+          .flatMap(rows -> rows.batches().stream())
+          .mapToLong(ByteBuffer::remaining)
           .sum();
     }
   }

@@ -5,8 +5,10 @@ import io.millrace.model.AppendOrigin;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.group.OpaqueBytes;
+import io.millrace.model.keys.RowOffsets;
 import io.millrace.model.share.ShareInspection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A request to a log shard. Each is answered by one {@link ShardReply} with its correlation id,
@@ -210,6 +212,38 @@ public sealed interface ShardRequest extends BusMessage {
       return keys.stream().mapToLong(OpaqueBytes::size).sum();
     }
   }
+
+  /**
+   * Lists the current keys with a prefix in each of the partitions; answered by {@link
+   * ShardReply.KeysListed}.
+   *
+   * @param after the key after which to begin; empty for the first
+   * @param limit the most keys of each partition
+   */
+  record ListKeys(
+      long correlationId,
+      Address<ReplyBatch> replyTo,
+      List<PartitionId> partitions,
+      OpaqueBytes prefix,
+      Optional<OpaqueBytes> after,
+      int limit,
+      long imageVersion,
+      long deadlineNanos)
+      implements ShardRequest {}
+
+  /**
+   * Reads the records of listed keys; answered by {@link ShardReply.RowsRead}.
+   *
+   * @param maxBytes of each partition; the record that reaches it is the last one
+   */
+  record ReadRows(
+      long correlationId,
+      Address<ReplyBatch> replyTo,
+      List<RowOffsets> entries,
+      int maxBytes,
+      long imageVersion,
+      long deadlineNanos)
+      implements ShardRequest {}
 
   /** Raises a log start offset; answered by {@link ShardReply.RecordsDeleted}. */
   record DeleteRecords(

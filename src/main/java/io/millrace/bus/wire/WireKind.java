@@ -100,6 +100,12 @@ enum WireKind {
   // Dead letters that queues remember; earlier releases do not know it.
   DEAD_LETTERS(112, "DeadLettersQuestion", ShardRequest.InspectShares.class),
 
+  // Lists of a table's rows; earlier releases do not know them.
+  LIST_KEYS(113, "ListKeysRequest", ShardRequest.ListKeys.class),
+  KEYS_LISTED(114, "ListKeysReply", ShardReply.KeysListed.class),
+  READ_ROWS(115, "ReadRowsRequest", ShardRequest.ReadRows.class),
+  ROWS_READ(116, "ReadRowsReply", ShardReply.RowsRead.class),
+
   // Reads of some keys; earlier releases do not know them.
   KEYED_READ(120, "KeyedReadRequest", ShardRequest.Read.class),
   KEYED_READ_DONE(121, "KeyedReadReply", ShardReply.ReadDone.class),

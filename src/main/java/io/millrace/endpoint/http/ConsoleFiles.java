@@ -59,6 +59,7 @@ final class ConsoleFiles {
           "records.js",
           "repair.js",
           "restore.js",
+          "rows.js",
           "schemas.js",
           "search.js",
           "settings.js",

@@ -12,14 +12,17 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.read.Finding;
 import io.millrace.endpoint.session.read.HistoryRead;
 import io.millrace.endpoint.session.read.KeyLookup;
+import io.millrace.endpoint.session.read.RowRead;
 import io.millrace.endpoint.session.read.TimeBounds;
 import io.millrace.endpoint.session.write.RecordEncoder;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
+import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ContentDecoder;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -37,12 +40,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes to the latest record of a key and to its history.
+ * The routes to the latest record of a key, to its history, and to the rows of a table.
  *
  * <p>Threading: one event loop.
  */
 final class KeyRoutes implements HttpRoutes {
   private static final Pattern PATH = Pattern.compile("/v1/topics/[^/]+/(?:keys|history)/(.*)");
+  private static final int MAX_PARAMETERS = 1_024;
 
   private final SessionLoop sessions;
   private final OutgoingMemory memory;
@@ -75,6 +79,60 @@ final class KeyRoutes implements HttpRoutes {
             "select",
             "encoding")
         .end();
+    resources
+        .at("/v1/topics/:topic/rows")
+        .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::rows)
+        .taking("prefix", "encoding", "after", "limit", "timeoutMs", "decode", "select")
+        .end();
+  }
+
+  private void rows(RoutingContext context, ClientAccess client) {
+    ClientAccess access = client.filteringKeys();
+    HttpServerRequest request = context.request();
+    TopicImage topic = TopicRoutes.topic(context, READ, access);
+    boolean decodes = ContentDecoder.isAsked("decode", request.getParam("decode"));
+    RowRead read =
+        new RowRead(
+            sessions,
+            access,
+            topic,
+            new RowRead.Options(
+                prefix(request),
+                request.getParam("after"),
+                ReadQuery.number(
+                    request, "limit", HistoryRead.DEFAULT_LIMIT, HistoryRead.MAX_LIMIT),
+                request.getParam("select"),
+                ReadQuery.number(request, "timeoutMs", 0, RecordWrites.MAX_TIMEOUT_MS)));
+    read.read()
+        .compose(
+            page -> {
+              memory.requireRoom();
+              JsonObject rest =
+                  new JsonObject().put("next", page.next()).put("more", page.hasMore());
+              return read.toJson(page, decodes).map(rows -> json("rows", rows, rest));
+            })
+        .onSuccess(json -> JsonReply.send(context, 200, json))
+        .onFailure(context::fail);
+  }
+
+  private static OpaqueBytes prefix(HttpServerRequest request) {
+    // A semicolon belongs to the prefix, and each character is one of its bytes.
+    List<String> given =
+        new QueryStringDecoder(
+                request.uri(), StandardCharsets.ISO_8859_1, true, MAX_PARAMETERS, true)
+            .parameters().entrySet().stream()
+                .filter(parameter -> parameter.getKey().equalsIgnoreCase("prefix"))
+                .flatMap(parameter -> parameter.getValue().stream())
+                .toList();
+    String encoding = request.getParam("encoding", "none");
+    String text = given.isEmpty() ? "" : given.get(0);
+    try {
+      return OpaqueBytes.of(
+          bytes(encoding.equals("base64") ? text.replace(' ', '+') : text, encoding));
+    } catch (IllegalArgumentException e) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "the prefix cannot be decoded: " + e.getMessage(), e);
+    }
   }
 
   private void history(RoutingContext context, ClientAccess client) {
@@ -134,10 +192,6 @@ final class KeyRoutes implements HttpRoutes {
   }
 
   private static Buffer json(HistoryRead.Page page, List<Buffer> records) {
-    Buffer json = Buffer.buffer("{\"records\":[");
-    for (int i = 0; i < records.size(); i++) {
-      json.appendString(i == 0 ? "" : ",").appendBuffer(records.get(i));
-    }
     JsonArray gaps = new JsonArray();
     for (Finding.Missing gap : page.gaps()) {
       gaps.add(
@@ -153,6 +207,15 @@ final class KeyRoutes implements HttpRoutes {
             .put("previous", page.previous())
             .put("next", page.next())
             .put("more", page.hasMore());
+    return json("records", records, rest);
+  }
+
+  /** An object with an array of records, and further members. */
+  private static Buffer json(String name, List<Buffer> records, JsonObject rest) {
+    Buffer json = Buffer.buffer("{\"" + name + "\":[");
+    for (int i = 0; i < records.size(); i++) {
+      json.appendString(i == 0 ? "" : ",").appendBuffer(records.get(i));
+    }
     return json.appendString("],").appendString(rest.encode().substring(1));
   }
 
@@ -208,17 +271,20 @@ final class KeyRoutes implements HttpRoutes {
       // Each character is one byte. A plus sign means a space only in queries.
       String key =
           URLDecoder.decode(parts.group(1).replace("+", "%2B"), StandardCharsets.ISO_8859_1);
-      return ByteBuffer.wrap(
-          switch (encoding) {
-            case "none" -> key.getBytes(StandardCharsets.ISO_8859_1);
-            case "base64" -> Base64.getDecoder().decode(key.replace('-', '+').replace('_', '/'));
-            default ->
-                throw new StreamException(
-                    ErrorCode.INVALID_REQUEST, "encoding must be none or base64");
-          });
+      return ByteBuffer.wrap(bytes(key, encoding));
     } catch (IllegalArgumentException e) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST, "the key in the path cannot be decoded: " + e.getMessage(), e);
     }
+  }
+
+  /** The bytes of a key whose characters are bytes, or Base64 in either alphabet. */
+  private static byte[] bytes(String key, String encoding) {
+    return switch (encoding) {
+      case "none" -> key.getBytes(StandardCharsets.ISO_8859_1);
+      case "base64" -> Base64.getDecoder().decode(key.replace('-', '+').replace('_', '/'));
+      default ->
+          throw new StreamException(ErrorCode.INVALID_REQUEST, "encoding must be none or base64");
+    };
   }
 }

@@ -47,7 +47,7 @@ public final class Scans {
     return searchReads;
   }
 
-  /** The turns to collect a page of a key's history, which bound the matches in memory. */
+  /** The turns to collect a page of history or of rows, which bound the matches in memory. */
   public Turns historyPages() {
     return historyPages;
   }

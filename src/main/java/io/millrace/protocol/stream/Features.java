@@ -91,6 +91,9 @@ public final class Features {
   /** The server knows getHistoryBetween. */
   public static final String HISTORY_BOUNDS = "historyBounds";
 
+  /** The server knows listRows. */
+  public static final String ROWS = "rows";
+
   /** The server knows locateKeys. */
   public static final String LOCATE_KEYS = "locateKeys";
 

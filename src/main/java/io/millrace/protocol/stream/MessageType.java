@@ -92,6 +92,7 @@ import io.millrace.protocol.stream.message.LinksDescribed;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
 import io.millrace.protocol.stream.message.ListOffsets;
+import io.millrace.protocol.stream.message.ListRows;
 import io.millrace.protocol.stream.message.ListTrash;
 import io.millrace.protocol.stream.message.LocateKeys;
 import io.millrace.protocol.stream.message.LoginDescribed;
@@ -152,6 +153,7 @@ import io.millrace.protocol.stream.message.RestoreTopic;
 import io.millrace.protocol.stream.message.Restored;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Revoked;
+import io.millrace.protocol.stream.message.RowsListed;
 import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.SettingsAltered;
 import io.millrace.protocol.stream.message.SettingsDescribed;
@@ -214,6 +216,8 @@ public enum MessageType {
   GET_HISTORY(GetHistory.class, 0x5e0aacfe8befb9a9L),
   GET_HISTORY_BETWEEN(GetHistoryBetween.class, 0x382e4f6c9b6285a2L),
   HISTORY_REPLY(HistoryReply.class, 0x0795b12a511e5d89L),
+  LIST_ROWS(ListRows.class, 0x632ec4899045db98L),
+  ROWS_LISTED(RowsListed.class, 0xf4d85175c7eb6f2bL),
   DESCRIBE_KEY_HISTORY(DescribeKeyHistory.class, 0xcfb3df2342aa1ce2L),
   KEY_HISTORY_DESCRIBED(KeyHistoryDescribed.class, 0x81ca1145c016071fL),
   RECORDS_ENCODED(RecordsEncoded.class, 0xe101e18a5596c3edL),

@@ -41,6 +41,7 @@ import io.millrace.protocol.stream.message.SettingDescription;
 import io.millrace.protocol.stream.message.SettingOnNodes;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.StreamPartition;
+import io.millrace.protocol.stream.message.TableRow;
 import io.millrace.protocol.stream.message.TopicDescription;
 import io.millrace.protocol.stream.message.TopicLoadEntry;
 import io.millrace.protocol.stream.message.TopicPreview;
@@ -80,6 +81,7 @@ final class NestedRecords {
               PartitionDescription::new,
               HistoryGap::new,
               HistoryRecord::new,
+              TableRow::new,
               PlainHeader::new,
               PlainRecord::new,
               Position::new,

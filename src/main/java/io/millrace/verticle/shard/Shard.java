@@ -51,6 +51,7 @@ final class Shard {
   private final ShareHandler shares;
   private final OffsetsHandler offsets;
   private final KeysHandler keys;
+  private final RowsHandler rows;
   private final DeletionHandler deletions;
   private final DescriptionHandler descriptions;
   private final ReplicaFetchHandler replicaFetches;
@@ -107,6 +108,8 @@ final class Shard {
         new QueueRetention(partitions, sharePeers, upkeep, environment.settings())::run);
     this.offsets = new OffsetsHandler(partitions, tasks, outbox);
     this.keys = new KeysHandler(partitions, keyIndexes, environment.keyIndexes(), tasks, outbox);
+    long decompressionBytes = environment.keyIndexes().decompressionBytes();
+    this.rows = new RowsHandler(partitions, keyIndexes, decompressionBytes, tasks, outbox);
     PendingDeletions pendingDeletions = new PendingDeletions(partitions, outbox, time);
     this.replicaFetches =
         new ReplicaFetchHandler(
@@ -268,6 +271,10 @@ final class Shard {
       offsets.handle(find);
     } else if (request instanceof ShardRequest.FindKeys find) {
       keys.handle(find);
+    } else if (request instanceof ShardRequest.ListKeys list) {
+      rows.handle(list);
+    } else if (request instanceof ShardRequest.ReadRows read) {
+      rows.handle(read);
     } else if (request instanceof ShardRequest.DeleteRecords delete) {
       deletions.handle(delete);
     } else if (request instanceof ShardRequest.DescribeLogs describe) {

@@ -38,6 +38,7 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
+import io.millrace.model.KeyPage;
 import io.millrace.model.KeyResult;
 import io.millrace.model.LogDescription;
 import io.millrace.model.LogDescription.ActiveProducer;
@@ -57,6 +58,8 @@ import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.keys.KeyHint;
 import io.millrace.model.keys.KeyRanges;
+import io.millrace.model.keys.RowBatches;
+import io.millrace.model.keys.RowOffsets;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
@@ -165,6 +168,7 @@ final class WireSamples {
           inspect(new ShareInspection(PARTITION, 5, 90, 0, false, DeadLetterAction.CLAIM, 3, 9));
       case SHARES_INSPECTED -> sharesInspected();
       case CONDITIONAL_APPEND, FIND_KEYS, KEYS_FOUND, KEYED_READ, KEYED_READ_DONE -> ofKeys(kind);
+      case LIST_KEYS, KEYS_LISTED, READ_ROWS, ROWS_READ -> ofRows(kind);
       default -> ofCluster(kind);
     };
   }
@@ -201,6 +205,31 @@ final class WireSamples {
         ? new ShardRequest.FindKeys(12, LOOP, List.of(PARTITION), keys, true, 77, DEADLINE_NANOS)
         : new ShardReply.KeysFound(
             12, List.of(found, KeyResult.failed(ErrorCode.KEY_INDEX_FULL, "full")));
+  }
+
+  private static BusMessage ofRows(WireKind kind) {
+    OpaqueBytes prefix = OpaqueBytes.of(new byte[] {1});
+    ByteBuffer key = ByteBuffer.wrap(new byte[] {1, 2});
+    KeyPage page =
+        new KeyPage(ErrorCode.NONE, "", 9, List.of(new KeyPage.Entry(key, 8)), Optional.of(key));
+    RowBatches rows = new RowBatches(ErrorCode.NONE, "", List.of(batch(), ByteBuffer.allocate(0)));
+    return switch (kind) {
+      case LIST_KEYS ->
+          new ShardRequest.ListKeys(
+              12, LOOP, List.of(PARTITION), prefix, Optional.of(prefix), 5, 77, DEADLINE_NANOS);
+      case KEYS_LISTED ->
+          new ShardReply.KeysListed(
+              12, List.of(page, KeyPage.failed(ErrorCode.KEY_INDEX_BEHIND, "behind")));
+      case READ_ROWS ->
+          new ShardRequest.ReadRows(
+              12,
+              LOOP,
+              List.of(new RowOffsets(PARTITION, List.of(8L, 3L))),
+              500,
+              77,
+              DEADLINE_NANOS);
+      default -> new ShardReply.RowsRead(12, List.of(rows));
+    };
   }
 
   private static ProduceRequest.Entry conditional(ClientCondition condition) {

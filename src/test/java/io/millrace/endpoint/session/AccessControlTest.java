@@ -89,6 +89,7 @@ class AccessControlTest {
           "'type':'getLatest','topic':'?','key':'k','select':'..'",
           "'type':'describeKeyHistory','topic':'?'",
           "'type':'getHistoryBetween','topic':'?','key':'k','fromMs':'-1'",
+          "'type':'listRows','topic':'?','limit':0",
           "'type':'getHistory','topic':'?','key':'k','select':'..'",
           "'type':'getLatestDecoded','topic':'?','key':'k','select':'..'",
           "'type':'encodeRecords','topic':'?','records':[{'value':'1'}]",

@@ -250,7 +250,11 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
   }
 
   public Log log(TopicImage topic, int partition) {
-    return logs.computeIfAbsent(topic.partitionId(partition), missing -> new Log());
+    return log(topic.partitionId(partition));
+  }
+
+  Log log(PartitionId partition) {
+    return logs.computeIfAbsent(partition, missing -> new Log());
   }
 
   /** Appends one batch with these values and wakes who waits. */

@@ -98,6 +98,7 @@ final class ConnectionHandlers {
                 Features.KEYS,
                 Features.KEY_HISTORY,
                 Features.HISTORY_BOUNDS,
+                Features.ROWS,
                 Features.RECORD_SCHEMAS,
                 Features.LOCATE_KEYS,
                 Features.MAINTENANCE,

@@ -11,6 +11,7 @@ import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.read.Finding;
 import io.millrace.endpoint.session.read.HistoryRead;
 import io.millrace.endpoint.session.read.KeyLookup;
+import io.millrace.endpoint.session.read.RowRead;
 import io.millrace.endpoint.session.read.TimeBounds;
 import io.millrace.endpoint.session.write.ConditionalRequest;
 import io.millrace.endpoint.session.write.EndpointProducers;
@@ -20,6 +21,7 @@ import io.millrace.filter.Query;
 import io.millrace.model.Buffers;
 import io.millrace.model.access.Operation;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.GetHistory;
 import io.millrace.protocol.stream.message.GetHistoryBetween;
@@ -31,10 +33,13 @@ import io.millrace.protocol.stream.message.HistoryReply;
 import io.millrace.protocol.stream.message.KeysLocated;
 import io.millrace.protocol.stream.message.LatestDecoded;
 import io.millrace.protocol.stream.message.LatestReply;
+import io.millrace.protocol.stream.message.ListRows;
 import io.millrace.protocol.stream.message.LocateKeys;
 import io.millrace.protocol.stream.message.PlainHeader;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.ProduceIf;
+import io.millrace.protocol.stream.message.RowsListed;
+import io.millrace.protocol.stream.message.TableRow;
 import io.millrace.record.RecordReader;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
@@ -206,6 +211,57 @@ final class KeyHandlers {
     try (RecordReader record = match.read()) {
       return new HistoryRecord(
           match.partition(), match.offset(), match.timestampMs(), record.value(), headers(record));
+    }
+  }
+
+  static void listRows(
+      StreamSession session, ListRows message, ByteBuf frame, ClientAccess client) {
+    ClientAccess access = client.filteringKeys();
+    TopicImage topic = access.requireTopic(READ, message.getTopic());
+    ByteBuffer prefix = message.getPrefix();
+    RowRead read =
+        new RowRead(
+            session.loop(),
+            access,
+            topic,
+            new RowRead.Options(
+                prefix == null ? OpaqueBytes.EMPTY : OpaqueBytes.copyOf(prefix),
+                message.getCursor(),
+                message.getLimit(),
+                message.getSelect(),
+                message.getTimeoutMs()));
+    Request request = beginLookup(session, message, frame, topic);
+    request.answer(
+        read.read()
+            .compose(
+                page ->
+                    message.getDecode()
+                        ? read.toJson(page, true)
+                            .map(json -> rowsListed(message, page, List.of(), json))
+                        : Future.succeededFuture(
+                            rowsListed(message, page, page.rows(), List.of()))),
+        reply -> reply);
+  }
+
+  private static RowsListed rowsListed(
+      ListRows asked, RowRead.Page page, List<Finding.Match> plain, List<Buffer> decoded) {
+    return new RowsListed(
+        asked.getRequestId(),
+        plain.stream().map(KeyHandlers::tableRow).toList(),
+        decoded.stream().map(Buffer::toString).toList(),
+        page.next(),
+        page.hasMore());
+  }
+
+  private static TableRow tableRow(Finding.Match row) {
+    try (RecordReader record = row.read()) {
+      return new TableRow(
+          row.partition(),
+          row.offset(),
+          row.timestampMs(),
+          record.key(),
+          record.value(),
+          headers(record));
     }
   }
 

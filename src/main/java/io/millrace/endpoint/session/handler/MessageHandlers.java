@@ -100,6 +100,7 @@ import io.millrace.protocol.stream.message.LeaveQueue;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
 import io.millrace.protocol.stream.message.ListOffsets;
+import io.millrace.protocol.stream.message.ListRows;
 import io.millrace.protocol.stream.message.ListTrash;
 import io.millrace.protocol.stream.message.LocateKeys;
 import io.millrace.protocol.stream.message.Pause;
@@ -251,6 +252,7 @@ public final class MessageHandlers implements MessageDispatcher {
     add(GetLatest.class, Needs.to(READ, TOPIC), KeyHandlers::getLatest);
     add(GetHistory.class, Needs.to(READ, TOPIC), KeyHandlers::getHistory);
     add(GetHistoryBetween.class, Needs.to(READ, TOPIC), KeyHandlers::getHistoryBetween);
+    add(ListRows.class, Needs.to(READ, TOPIC), KeyHandlers::listRows);
     add(DescribeKeyHistory.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeKeyHistory);
     TicketWrites ofTickets = new TicketWrites(producers);
     add(PlaceRecords.class, Needs.to(WRITE, TOPIC), ofTickets::place);

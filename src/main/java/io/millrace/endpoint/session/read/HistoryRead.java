@@ -1,10 +1,8 @@
 package io.millrace.endpoint.session.read;
 
-import io.millrace.bus.client.LatestRecord;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
-import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
@@ -15,7 +13,6 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.QuotaKey;
-import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.ResumeToken;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -45,7 +42,6 @@ public final class HistoryRead {
   public static final int MAX_PAGE_BYTES = 512 << 10;
 
   private static final int MAX_HELD_BYTES = 2 * MAX_PAGE_BYTES;
-  private static final int MAX_JSON_BYTES = 32 * MAX_PAGE_BYTES;
   private static final int MAX_READ_MS = 1_000;
 
   private final SessionLoop loop;
@@ -106,15 +102,18 @@ public final class HistoryRead {
     this.topic = topic;
     this.options = options;
     this.deadlineNanos = Request.deadline(loop, options.timeoutMs());
-    if (options.limit() < 1 || options.limit() > MAX_LIMIT) {
-      throw new StreamException(
-          ErrorCode.INVALID_REQUEST,
-          "limit is %s, expected 1 to %s".formatted(options.limit(), MAX_LIMIT));
-    }
+    requireLimit(options.limit());
     if (options.cursor() != null) {
       parseCursor(options.cursor());
     }
     access.quotas().require(QuotaKey.CONSUMER_BYTE_RATE);
+  }
+
+  static void requireLimit(int limit) {
+    if (limit < 1 || limit > MAX_LIMIT) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "limit is %s, expected 1 to %s".formatted(limit, MAX_LIMIT));
+    }
   }
 
   private void parseCursor(String text) {
@@ -339,27 +338,6 @@ public final class HistoryRead {
    * @param decodes whether keys and values are shown by their schemas
    */
   public Future<List<Buffer>> toJson(Page found, boolean decodes) {
-    return UnparsedSchemaException.onceParsed(
-        () -> {
-          access.requireStill(Operation.READ, ResourceType.TOPIC, topic.name().value());
-          ContentDecoder decoder = decodes ? loop.schemas().view(access).of(topic.name()) : null;
-          List<Buffer> all = new ArrayList<>();
-          long jsonBytes = 0;
-          for (Finding.Match match : found.records()) {
-            if (jsonBytes > MAX_JSON_BYTES) {
-              throw new StreamException(
-                  ErrorCode.MESSAGE_TOO_LARGE,
-                  "the decoded page exceeds %s bytes; ask for a limit of %s"
-                      .formatted(MAX_JSON_BYTES, all.size()));
-            }
-            Buffer json =
-                KeyLookup.json(
-                    new LatestRecord.Found(match.partition(), match.offset(), match.batch()),
-                    decoder);
-            jsonBytes += json.length();
-            all.add(json);
-          }
-          return all;
-        });
+    return PageJson.of(loop, access, topic, found.records(), decodes);
   }
 }

@@ -10,6 +10,7 @@ import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
+import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -139,17 +140,16 @@ public final class KeyLookup {
     RecordSlice record = BufferSlice.covering(found.batch(), offset, offset + 1, 1);
     return loop.scans()
         .scan(new Scan(query, access, topic.name(), record, offset, 1, Integer.MAX_VALUE))
-        .map(
-            left -> {
-              if (left.damagedEndOffset() >= 0) {
-                throw new StreamException(
-                    ErrorCode.CORRUPT_MESSAGE,
-                    "the key's record is corrupt, or too large to be filtered");
-              }
-              return left.records() == 0
-                  ? Optional.empty()
-                  : Optional.of(new Found(found.partition(), offset, left.batch()));
-            });
+        .map(left -> passed(left).map(batch -> new Found(found.partition(), offset, batch)));
+  }
+
+  /** The batch that the scan of one record has left; empty if the record has not passed. */
+  static Optional<ByteBuffer> passed(Filtered left) {
+    if (left.damagedEndOffset() >= 0) {
+      throw new StreamException(
+          ErrorCode.CORRUPT_MESSAGE, "the key's record is corrupt, or too large to be filtered");
+    }
+    return left.records() == 0 ? Optional.empty() : Optional.of(left.batch());
   }
 
   /** The record of a key that is in several partitions; a ticket may hide it in some, or in all. */

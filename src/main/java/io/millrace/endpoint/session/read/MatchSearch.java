@@ -258,7 +258,7 @@ final class MatchSearch {
             });
   }
 
-  private static void requireNone(ErrorCode error, String reason) {
+  static void requireNone(ErrorCode error, String reason) {
     if (error != ErrorCode.NONE) {
       throw new StreamException(error, reason.isEmpty() ? error.sentence() : reason);
     }
