@@ -74,7 +74,7 @@ function useAddress(name, fields) {
   }, Object.values(fields));
 }
 
-export function Records({topic, query, writeLike}) {
+export function Records({topic, query, writeLike, isErased, erase}) {
   const {name} = topic;
   const [way, setWay] = useState(WAYS.some(([w]) => w === query.get('from')) ? query.get('from') : 'live');
   const [at, setAt] = useState({timestamp: '1 h ago', offset: '0', ...(query.get('at') && {[query.get('from')]: query.get('at')})});
@@ -85,9 +85,11 @@ export function Records({topic, query, writeLike}) {
   const {match, where, select} = asked;
   const narrowed = match || where;
   const searchedKey = /(?:^|\s)key:(\S+)/.exec(match)?.[1];
-  const [state, setState] = useState({records: [], busy: true});
+  const [loaded, setState] = useState({records: [], busy: true});
+  const state = {...loaded, records: loaded.records.filter((r) => !isErased(r))};
   const [live, setLive] = useState({});
-  const [open, setOpen] = useState(null);
+  const [chosen, setOpen] = useState(null);
+  const open = chosen && !isErased(chosen) ? chosen : null;
   const [paused, setPaused] = useState(false);
   const [turned, setTurned] = useState(null);
   const [downloads, setDownloads] = useState(false);
@@ -238,7 +240,7 @@ export function Records({topic, query, writeLike}) {
         ${state.over && !state.busy && !state.done && !state.end && state.records.length < PAGE && way !== 'live' && html`<p class="more">Searched ${short(state.scanned)} records, as far as ${clock(state.reached, true, false)}. <button onClick=${() => turnTo(state.onward)}>Search further</button></p>`}
         ${way !== 'live' && state.records.length > 15 && pager('Pages, below the list')}
       </div>
-      ${open && html`<${Opened} key=${open.id} record=${select ? {...open, isCut: true} : open} topic=${name} step=${step} close=${shut} writeLike=${writeLike} />`}
+      ${open && html`<${Opened} key=${open.id} record=${select ? {...open, isCut: true} : open} topic=${name} step=${step} close=${shut} writeLike=${writeLike} erase=${!topic.keyIndex && !topic.compact && !open.erased && erase} />`}
     </div>`;
 }
 
@@ -259,7 +261,7 @@ export function KeyLink({topic, record, children, fallback = null, tabindex}) {
  * The beginning of a record's value.
  * @param {{record: Record<string, any>}} props
  */
-export const ValueLine = ({record: r}) => html`<bdi>${r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi>`;
+export const ValueLine = ({record: r}) => html`<bdi>${r.erased ? html`<i>${r.erased.offset ? `erased offset ${r.erased.offset}` : 'erased'}</i>` : r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi>`;
 
 const Row = ({topic, record: r, current, choose}) => html`<tr class=${current ? 'current' : ''} onClick=${() => choose(r)}>
   <td class="time"><button class="open">${clock(r.timestampMs)}<span class="hidden">, partition ${r.partition}, offset ${r.offset}</span></button></td><td class="num part p2">${r.partition}</td><td class="num offset p2">${r.offset}</td>
@@ -278,7 +280,7 @@ function inFull(of, part) {
   return kind === 'null' ? html`<i>none</i>` : kind === 'bytes' ? html`<i>bytes</i> ${spacedHex(all.slice(0, SHOWN))}${all.length > SHOWN && ' …'}` : html`<bdi>${oneLine(text, SHOWN)}</bdi>`;
 }
 
-function Opened({record, topic, step, close, writeLike}) {
+function Opened({record, topic, step, close, writeLike, erase}) {
   const [whole, setWhole] = useState(record.isCut ? null : record);
   const [shape, setShape] = useState('');
   const [all, setAll] = useState(false);
@@ -303,13 +305,13 @@ function Opened({record, topic, step, close, writeLike}) {
     <header><h2 ref=${head} tabindex="-1">Partition ${r.partition}, offset ${count(r.offset)}</h2>
       <button class="quiet" aria-label="Record above" onClick=${() => step(-1)}>↑</button><button class="quiet" aria-label="Record below" onClick=${() => step(1)}>↓</button><button class="quiet" aria-label="Close" onClick=${close}>✕</button></header>
     <p class="soft">${clock(r.timestampMs, true)}</p>
-    <p class="actions">${whole && html`<${Copy} label="Copy as JSON" text=${() => asJson(r)} /><${Copy} label="Copy value" text=${() => v.text ?? r.valueBase64 ?? ''} />`}<${Copy} label="Copy link" text=${() => location.href} />${writeLike && html`<button onClick=${() => writeLike(r)}>Write one like it</button>`}</p>
+    <p class="actions">${whole && html`<${Copy} label="Copy as JSON" text=${() => asJson(r)} /><${Copy} label="Copy value" text=${() => v.text ?? r.valueBase64 ?? ''} />`}<${Copy} label="Copy link" text=${() => location.href} />${writeLike && html`<button onClick=${() => writeLike(r)}>Write one like it</button>`}${erase && html`<button onClick=${() => erase({target: {partition: r.partition, offset: r.offset}})}>Erase…</button>`}</p>
     <div class="value-head"><h3>Key</h3><${KeyLink} topic=${topic} record=${r}>Timeline<//></div><pre class="one">${inFull(r, 'key')}</pre>
     <div class="value-head"><h3>Headers</h3>${trace && traceUrl && html`<a href=${traceUrl.replace('{traceId}', encodeURIComponent(trace))} target="_blank" rel="noreferrer">Open trace</a>`}</div>${r.headers.length === 0 ? html`<p class="soft">none</p>` : html`<dl class="headers">${r.headers.map((h) => html`<div><dt><${Text} of=${h.name} /></dt><dd>${inFull(h, 'value')}</dd></div>`)}</dl>`}
     <div class="value-head"><h3>Value</h3><span class="soft">${v.kind === 'null' ? '' : bytes(r.size ?? v.size)}${r.valueSchemaId ?? r.schemaId ? `, schema ${r.valueSchemaId ?? r.schemaId}` : ''}</span>
       ${v.kind !== 'null' && html`<fieldset class="segments small"><legend class="hidden">Show the value as</legend>${shapes.map(([s, label]) => html`<label key=${s}><input type="radio" name="shape" checked=${s === chosen} onChange=${() => setShape(s)} /><span>${label}</span></label>`)}</fieldset>`}</div>
     ${r.schemaError && html`<p class="note"><${Text} of=${r.schemaError} /></p>`}
-    ${v.kind === 'null' ? html`<p>No value (a tombstone): the key is deleted.</p>` : html`<pre class="whole" tabindex="0" aria-label="Value"><bdi>${content()}</bdi></pre>`}
+    ${v.kind === 'null' ? html`<p>${r.erased ? `A marker: ${r.erased.offset ? `the record at offset ${r.erased.offset} is` : 'the earlier records of a key are'} erased.` : 'No value (a tombstone): the key is deleted.'}</p>` : html`<pre class="whole" tabindex="0" aria-label="Value"><bdi>${content()}</bdi></pre>`}
     ${!whole && html`<p class="soft">Loading the rest.</p>`}
     ${whole && !all && v.size > (chosen === 'hex' ? 4096 : SHOWN) && html`<p class="more"><button onClick=${() => setAll(true)}>Show all ${bytes(v.size)}</button></p>`}
   </aside>`;

@@ -20,8 +20,8 @@ async function readPage(url) {
   return {...page, rows: page.rows.map((/** @type {Json} */ row) => toRow(row))};
 }
 
-/** @param {{topic: Json, query: URLSearchParams}} props */
-export function Rows({topic: {name}, query}) {
+/** @param {{topic: Json, query: URLSearchParams, isErased: (row: Json) => boolean}} props */
+export function Rows({topic: {name}, query, isErased}) {
   const [typed, setTyped] = useState(query.get('prefix') ?? '');
   // The cursors are those of the pages that led here, and of this one.
   const [{prefix, cursors}, setAsked] = useState({prefix: typed, cursors: []});
@@ -30,7 +30,7 @@ export function Rows({topic: {name}, query}) {
   useEffect(() => history.replaceState(null, '', topicAddress(name, `/rows${prefix && `?prefix=${encodeURIComponent(prefix)}`}`)), [prefix]);
   const list = (/** @type {string} */ text) => setAsked({prefix: text, cursors: []});
   /** @type {Json[]} */
-  const rows = answer && !(stale && error) ? answer.rows : [];
+  const rows = answer && !(stale && error) ? answer.rows.filter((/** @type {Json} */ row) => !isErased(row)) : [];
   return html`
     <form class="bar records-bar" onSubmit=${(/** @type {Event} */ e) => { e.preventDefault(); list(typed); }}>
       <label class="grow"><span>Key prefix</span><input type="search" name="prefix" spellcheck=${false} autocapitalize="off" value=${typed} placeholder="All keys"

@@ -2,6 +2,7 @@
 import {html, useEffect, useRef, useState, Failed, Text, recordAddress, timelineAddress, topicAddress} from './ui.js';
 import {later, request} from './api.js';
 import {bytes, clock, plural} from './format.js';
+import {ValueLine} from './records.js';
 import {decode, toRow} from './value.js';
 
 /**
@@ -99,18 +100,18 @@ export function KeyField({topic}) {
 }
 
 /**
- * The key of an address as a line of text, or of bytes if it is not UTF-8.
+ * The key of an address as a record has it: as text if it is UTF-8, which then also names the forms that a key schema gives it.
  * @param {string} keyBase64
+ * @returns {Json}
  */
-function keyLine(keyBase64) {
-  if (!/^([A-Za-z\d+/]{4})*([A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/.test(keyBase64)) return keyBase64;
-  const stored = decode({keyBase64}, 'key');
-  const text = new TextDecoder().decode(stored.bytes);
-  return text.includes('\ufffd') ? stored.line : text;
+function keyOf(keyBase64) {
+  if (!/^([A-Za-z\d+/]{4})*([A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/.test(keyBase64)) return {key: keyBase64};
+  const key = new TextDecoder('utf-8', {ignoreBOM: true}).decode(decode({keyBase64}, 'key').bytes);
+  return key.includes('\ufffd') ? {keyBase64} : {key};
 }
 
-/** @param {{topic: Json, keyBase64: string}} props */
-export function Timeline({topic: {name, keyHistory}, keyBase64}) {
+/** @param {{topic: Json, keyBase64: string, isErased: (row: Json) => boolean, erase?: (what: Json) => void}} props */
+export function Timeline({topic: {name, keyHistory}, keyBase64, isErased, erase}) {
   const [state, setState] = useState(LOADING);
   const reader = useRef();
   useEffect(() => {
@@ -118,12 +119,13 @@ export function Timeline({topic: {name, keyHistory}, keyBase64}) {
     return reader.current.stop;
   }, []);
   const {pages, isBusy, hasOlder, error} = /** @type {State} */ (state);
-  const rows = rowsOf(pages);
-  const key = rows.length > 0 ? decode(rows[0], 'key').line : keyLine(keyBase64);
+  const rows = rowsOf(pages).filter((row) => !isErased(row));
+  const key = decode(rows[0] ?? keyOf(keyBase64), 'key').line;
   const status = isBusy ? 'Searching' : `${plural(rows.length, 'record')}${hasOlder ? ' so far' : ''}. New ones appear at the top.`;
   return html`
     <h2 class="timeline">Timeline of <${Text} of=${key} /></h2>
-    <div class="status-line"><span role="status">${status}</span><a href=${topicAddress(name)}>All keys</a></div>
+    <div class="status-line"><span role="status">${status}</span>
+      ${erase && rows.length > 0 && html`<button class="quiet" onClick=${() => erase({target: keyOf(keyBase64), keyLine: key})}>Erase this key…</button>`}<a href=${topicAddress(name)}>All keys</a></div>
     <${Failed} error=${error} />
     ${keyHistory === false && html`<p class="soft">This topic has no key history index, so the timeline scans it. Set key.history.enable to make it fast.</p>`}
     ${pages.flatMap((page) => page.gaps).map((gap) => html`<p class="note">Partition ${gap.partition} could not be searched from offset ${gap.fromOffset} to ${gap.toOffset} (${gap.cause}).</p>`)}
@@ -131,7 +133,7 @@ export function Timeline({topic: {name, keyHistory}, keyBase64}) {
       <tbody>${rows.map((r) => html`<tr key=${r.id}>
         <td class="time"><a href=${recordAddress(name, r.partition, r.offset)}>${clock(r.timestampMs)}<span class="hidden">, partition ${r.partition}, offset ${r.offset}</span></a></td>
         <td class="num part p2">${r.partition}</td><td class="num offset p2">${r.offset}</td>
-        <td class="value"><bdi>${r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi></td><td class="num size p3">${bytes(r.size)}</td></tr>`)}</tbody></table>
+        <td class="value"><${ValueLine} record=${r} /></td><td class="num size p3">${bytes(r.size)}</td></tr>`)}</tbody></table>
     ${!hasOlder && rows.length === 0 && html`<p class="empty">No record has the key "<span class="one"><${Text} of=${key} /></span>". Case and spaces must match.</p>`}
     ${hasOlder && pages.length > 0 && html`<p class="more"><button disabled=${isBusy} onClick=${() => reader.current.loadOlder()}>Older</button></p>`}`;
 }

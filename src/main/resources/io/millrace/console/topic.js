@@ -2,6 +2,7 @@
 import {html, useRef, useState, useAnswer, useLinked, Awaited, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Warn, linkAddress, topicAddress} from './ui.js';
 import {kept, recordCount, useGroups, useTopics} from './answers.js';
 import {Chart} from './chart.js';
+import {useErasures} from './erasures.js';
 import {bytes, count, duration, plural, short} from './format.js';
 import {GroupTable} from './groups.js';
 import {Records} from './records.js';
@@ -20,8 +21,11 @@ export default function Topic({name, tab = 'records', query, turn}) {
   const {answer: t, error, again} = useAnswer(`v1/topics/${encodeURIComponent(name)}`, 5000);
   const groups = useGroups().answer?.groups.filter((g) => g.topics?.includes(name));
   const [like, setLike] = useState(null);
+  const [erasing, setErasing] = useState(null);
+  const {isReady, reloads, isErased} = useErasures(name, Boolean(t?.erasable));
   const crumb = html`<p class="crumb"><a href="#/topics">Topics</a></p>`;
   if (!t) return html`<${Awaited} title=${name} crumb=${crumb} error=${error} /><${Failed} error=${error} again=${again}>${error?.status === 404 && html`<${Near} name=${name} />`}<//>`;
+  const list = {key: `${turn} ${reloads}`, topic: t, isErased, erase: t.erasable && !t.mirror && setErasing};
   const replicas = t.replicationFactor;
   const tabs = [['records', 'Records', ''], ...(t.keyIndex ? [['rows', 'Rows', '/rows']] : []), ['partitions', 'Partitions', '/partitions'], ...(groups ? [['groups', `Groups ${groups.length}`, '/groups']] : []), ...(t.settings ? [['settings', 'Settings', '/settings']] : [])];
   return html`
@@ -30,12 +34,13 @@ export default function Topic({name, tab = 'records', query, turn}) {
     <${Facts} facts=${[['Records', recordCount(t)], ['Records/s', short(t.recordsInPerSecond)], ['Bytes/s', bytes(t.bytesInPerSecond)], ['Size', bytes(t.sizeBytes)], ['Retention', kept(t)], ['Partitions', `${t.partitionCount} × ${plural(replicas, 'replica')}`]]} />
     <${Tabs} label="About this topic" current=${tab === 'timeline' ? 'records' : tab} tabs=${tabs.map(([id, label, rest]) => [id, label, topicAddress(name, rest)])} />
     <${Failed} error=${error} again=${again} />
-    ${tab === 'records' && html`<${Records} key=${turn} topic=${t} query=${query} writeLike=${!t.mirror && setLike} />`}
-    ${tab === 'rows' && html`<${Rows} key=${turn} topic=${t} query=${query} />`}
-    ${tab === 'timeline' && html`<${Timeline} key=${turn} topic=${t} keyBase64=${query.get('key') ?? ''} />`}
+    ${tab === 'records' && isReady && html`<${Records} ...${list} query=${query} writeLike=${!t.mirror && setLike} />`}
+    ${tab === 'rows' && isReady && html`<${Rows} ...${list} query=${query} />`}
+    ${tab === 'timeline' && isReady && html`<${Timeline} ...${list} keyBase64=${query.get('key') ?? ''} />`}
     ${tab === 'partitions' && html`<${Partitions} topic=${t} query=${query} again=${again} />`}
     ${tab === 'groups' && groups && (groups.length ? html`<${GroupTable} groups=${groups} />` : html`<p class="empty">No group reads this topic.</p>`)}
     ${tab === 'settings' && t.settings && html`<${Settings} topic=${t} groups=${groups || []} again=${again} />`}
+    ${erasing && html`<${OnDemand} file="erase" topic=${name} ...${erasing} close=${() => setErasing(null)} />`}
     ${like && html`<${OnDemand} file="write" name=${name} partitions=${t.partitionCount} like=${like} close=${() => setLike(null)} />`}`;
 }
 

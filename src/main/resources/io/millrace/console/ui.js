@@ -174,9 +174,9 @@ export function useSubmit(run) {
 }
 
 /** Asks before something that does not come back: what it does, and the name typed. */
-export function Confirm({title, children, name, label, run, close}) {
+export function Confirm({title, children, name, label, run, close, staysOpen}) {
   const [typed, setTyped] = useState('');
-  const {submit, error} = useSubmit(async () => { await run(); close(); });
+  const {submit, error} = useSubmit(async () => { await run(); if (!staysOpen) close(); });
   return html`<${Dialog} title=${title} close=${close}><form class="stack" onSubmit=${submit}>${children}
     <label><span>To confirm, type <${Text} of=${name} /></span><input value=${typed} onInput=${(e) => setTyped(e.target.value)} autofocus autocomplete="off" spellcheck="false" /></label>
     <${Failed} error=${error} />

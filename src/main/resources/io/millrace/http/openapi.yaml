@@ -2580,6 +2580,7 @@ components:
         compact: {type: boolean}
         keyIndex: {type: boolean, description: The setting key.index.enable.}
         keyHistory: {type: boolean, description: The setting key.history.enable.}
+        erasable: {type: boolean, description: The setting erasure.enable.}
         partitions: {type: array, items: {$ref: '#/components/schemas/Partition'}, description: Not in lists.}
         settings:
           type: object

@@ -46,7 +46,7 @@ const OF_SUBSCRIPTIONS = {
   ...allOf(TEXT, 'pattern start where select resumeToken onSlow onOutOfRange memberId instanceId assignor'),
   ...allOf(WHOLE, 'timestampMs lastRecords'),
   ...allOf(INT, 'memberEpoch autoCommitIntervalMs maxPollIntervalMs rebalanceTimeoutMs'),
-  ...allOf(ofType('function'), 'onGap onCaughtUp onReset'),
+  ...allOf(ofType('function'), 'onGap onCaughtUp onReset onErased'),
 };
 const OF_LOOKUPS = { partition: INT, select: TEXT, decode: DECODING };
 /** @type {Kind} */

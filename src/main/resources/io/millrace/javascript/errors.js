@@ -20,6 +20,7 @@ const FEATURES = {
   keyHistory: 'the history of keys',
   historyBounds: 'time bounds for the history of keys',
   rows: 'lists of rows',
+  erasure: 'erasure',
   recordSchemas: 'encode and decode for this client',
 };
 

@@ -86,6 +86,40 @@ export interface Gap {
   cause: 'retention' | 'deleted' | 'truncation' | 'compaction' | 'skipped' | 'damaged' | 'reset' | 'incomplete' | 'permissions';
 }
 
+/** A stream's notice that earlier records of one partition were erased. */
+export interface Erasure {
+  topic: string;
+  partition: number;
+  /** Only records below this offset are affected. */
+  markerOffset: bigint;
+  /** The erased record; null if a whole key was erased. */
+  offset: bigint | null;
+  /** The erased key; null if one record was erased, and with needsReload. */
+  key: Bytes;
+  /** True if the key is not told, for example because the ticket may hide it. Drop the records that this covers, and read them again. */
+  needsReload: boolean;
+  /** Whether a record was erased, or with needsReload may have been. The record must be read with the subscription's decode. */
+  covers(record: Pick<ReceivedRecord, 'topic' | 'partition' | 'offset' | 'key'>): boolean;
+}
+
+/** All records of a key, or one record. A string also names the forms that the topic's key schema gives it. */
+export type ErasureTarget = { key: string | Uint8Array } | { partition: number; offset: bigint | number };
+
+export interface CommittedErasure {
+  /** For describeErasure. */
+  id: string;
+  markers: { partition: number; offset: bigint }[];
+}
+
+export interface ErasureStatus {
+  /** True once the bytes are gone from every replica and from the current objects in the store. */
+  complete: boolean;
+  /** The replicas that have not confirmed. The partition is -1 for a whole node. */
+  waiting: { node: number; partition: number; reason: string }[];
+  /** The other copies that may have the records, such as older backups. untilMs is null for one that stays until it is deleted. */
+  copies: { kind: string; description: string; untilMs: bigint | null }[];
+}
+
 export interface Options {
   /** For pages: a ticket of POST /v1/tickets, or a function that gets a new one within 10 s. It is called for each connection, and before a ticket expires. */
   ticket?: string | (() => string | Promise<string>);
@@ -151,6 +185,8 @@ export interface Subscription {
    * Without it, the loop ends with the error OFFSET_OUT_OF_RANGE.
    */
   onReset?: () => void;
+  /** Called in order with the records when earlier ones were erased. For an erased key, the loop may then get its tombstone. */
+  onErased?: (erasure: Erasure) => void;
 }
 
 export interface HistoryOptions {
@@ -366,6 +402,15 @@ export class Millrace extends EventTarget {
    * topic, and otherwise at maxBlockMs or timeoutMs. Nothing is written then, unless the error is UNKNOWN_OUTCOME.
    */
   sendTransaction(recordsByTopic: Record<string, RecordToSend[]>, options?: Pick<Encoding, 'encode'>): Promise<void>;
+
+  /**
+   * Erases records of a topic with erasure.enable, and resolves when reads leave them out. It needs DELETE on the topic, and a ticket cannot erase.
+   * After UNKNOWN_OUTCOME, call it again: that also erases the records that the key has got meanwhile.
+   */
+  erase(topic: string, target: ErasureTarget): Promise<CommittedErasure>;
+
+  /** Whether an erasure's bytes are gone. With rewriteNow, the replicas do not wait for their next scheduled rewrite. */
+  describeErasure(topic: string, id: string, options?: { rewriteNow?: boolean }): Promise<ErasureStatus>;
 
   /**
    * Fetches a new ticket now, and resolves when the broker has accepted it. If its permissions differ, tables call onReset, and other streams call

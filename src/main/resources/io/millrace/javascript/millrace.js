@@ -5,6 +5,7 @@
  * In the sources it consists of several modules. A broker serves them as one file, /millrace.js, which can be copied on its own.
  */
 import { clientOptions, jobOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, toJson } from './arguments.js';
+import { describeErasure, erase, toErasure } from './erasure.js';
 import { MillraceError, unsupported } from './errors.js';
 import { readHistory, toCursor } from './history.js';
 import { QueueStream } from './queue.js';
@@ -198,6 +199,16 @@ export class Millrace extends EventTarget {
   async sendTransaction(recordsByTopic, options, surplus) {
     refuseSurplus(surplus);
     return this.#writes.sendTransaction(recordsByTopic, options);
+  }
+
+  async erase(topic, target, surplus = undefined) {
+    refuseSurplus(surplus);
+    return erase((message) => this.#requests.add(message), topic, target);
+  }
+
+  async describeErasure(topic, id, options = {}, surplus = undefined) {
+    refuseSurplus(surplus);
+    return describeErasure((message) => this.#requests.add(message), topic, id, options);
   }
 
   async renewTicket() {
@@ -741,7 +752,10 @@ class Reader {
       if (this.#isBehind(message, position.offset)) continue;
       this.#move(message, position.offset + 1n);
       this.#inHand = position;
-      yield toRecord(position, fields, this.#stream.isDecoded);
+      const record = toRecord(position, fields, this.#stream.isDecoded);
+      if (fields.erased) this.#options.onErased?.(toErasure(position, fields));
+      // A marker with a key is also that key's tombstone.
+      if (!message.isDropped && !(fields.erased && record.key === null)) yield record;
       this.#inHand = null;
       this.#commitAtTimes();
     }

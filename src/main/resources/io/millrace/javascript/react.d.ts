@@ -40,7 +40,7 @@ export interface Table<Value> extends ViewStatus {
   rows: readonly (ReceivedRecord & Decoded<Value>)[];
 }
 
-/** The last records of a key, then each new one. It returns to the last page when the ticket's permissions change. */
+/** The last records of a key, then each new one, without those that are erased. It returns to the last page when the ticket's permissions change. */
 export function useStream<Value = unknown>(client: Millrace, options: StreamOptions): Stream<Value>;
 
 /** The rows of a topic with key.index.enable. */

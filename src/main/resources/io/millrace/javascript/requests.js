@@ -23,6 +23,8 @@ const REQUESTS = {
   acknowledgeFailure: { changes: 'the acknowledgement', isIdempotent: true },
   getHistory: { feature: 'keyHistory' },
   getHistoryBetween: { feature: 'historyBounds' },
+  erase: { changes: 'the erasure', feature: 'erasure' },
+  describeErasure: { feature: 'erasure' },
   listRows: { feature: 'rows' },
   getLatest: { feature: 'keys' },
   getLatestDecoded: { feature: 'recordSchemas' },

@@ -5,9 +5,10 @@ const RENDER_MS = 16;
 /**
  * @typedef {import('./millrace.js').Millrace} Millrace
  * @typedef {import('./millrace.js').ReceivedRecord} ReceivedRecord
+ * @typedef {import('./millrace.js').Erasure} Erasure
  * @typedef {Record<string, any>} Members
  * @typedef {{subscribe: (onChange: () => void) => () => void, snapshot: () => Members}} View
- * @typedef {(changes: () => Members) => void} Publish
+ * @typedef {(changes: (shown: Members) => Members) => void} Publish
  */
 
 /**
@@ -21,6 +22,7 @@ function toView(empty, start) {
     subscribe(onChange) {
       /** @type {ReturnType<typeof setTimeout> | undefined} */
       let timer;
+      /** @type {Parameters<Publish>[0]} */
       let latest = () => snapshot;
       let isStopped = false;
       const stop = start((changes) => {
@@ -28,7 +30,7 @@ function toView(empty, start) {
         timer ??= setTimeout(() => {
           timer = undefined;
           if (isStopped) return;
-          snapshot = { ...snapshot, ...latest() };
+          snapshot = { ...snapshot, ...latest(snapshot) };
           onChange();
         }, RENDER_MS);
       });
@@ -86,10 +88,11 @@ export const tableView = (client, { topic, decode = 'json', ...query }) => toVie
 });
 
 /**
- * Follows the last records of a key, and returns the function that stops it.
- * @type {(client: Millrace, options: import('./react.js').StreamOptions, publish: Publish, restart: () => void) => () => void}
+ * Follows the last records of a key, and returns the function that stops it. The last argument collects the erasures that arrive while a page is
+ * loaded, since that page and the content that is still shown may have their records.
+ * @type {(client: Millrace, options: import('./react.js').StreamOptions, publish: Publish, restart: () => void, erased: Erasure[]) => () => void}
  */
-function followKey(client, { topic, key, pageSize = 50, decode = 'json', select }, publish, restart) {
+function followKey(client, { topic, key, pageSize = 50, decode = 'json', select }, publish, restart, erased) {
   /** @type {ReceivedRecord[]} */
   let records = [];
   /** @type {import('./millrace.js').Reader | undefined} */
@@ -100,26 +103,41 @@ function followKey(client, { topic, key, pageSize = 50, decode = 'json', select 
   let loading = null;
   /** @type {unknown} */
   let error = null;
+  /** @type {Erasure | undefined} */
+  let marker;
   let [hasOlder, isLoading, isStopped] = [true, true, false];
-  const show = () => void (isStopped || publish(() => (isLoading ? { isLoading } : { records: [...records], hasOlder, isLoading, error, loadOlder })));
+  /** @type {(some: ReceivedRecord[], erasures: Erasure[]) => ReceivedRecord[]} */
+  const without = (some, erasures) => some.filter((record) => !erasures.some((erasure) => erasure.covers(record)));
+  const show = () => void (isStopped || publish((shown) => (isLoading ? { isLoading, records: erased.length ? without(shown.records, erased) : shown.records } : { records: [...records], hasOlder, isLoading, error, loadOlder })));
   const readPage = async () => {
+    const known = erased.length;
     try {
       const page = await client.history(topic, key, { before: cursor ?? reader?.startCursor, limit: pageSize, decode, select });
-      [records, cursor, hasOlder, error] = [page.records.reverse().concat(records), page.next, page.more, null];
+      [records, cursor, hasOlder, error] = [without(page.records.reverse(), erased.slice(known)).concat(records), page.next, page.more, null];
     } catch (failure) {
       error = failure;
     }
     [loading, isLoading] = [null, false];
+    if (!isStopped) erased.length = 0;
     show();
   };
   const loadOlder = async () => void (hasOlder && !isStopped && (await (loading ??= readPage())));
   const loadFirst = () => void (cursor ?? loadOlder());
   /** @param {import('./millrace.js').Gap} gap */
   const onGap = ({ cause }) => void (['permissions', 'truncation', 'reset'].includes(cause) && !isStopped && restart());
+  /** @param {Erasure} erasure */
+  const onErased = (erasure) => {
+    marker = erasure;
+    records = records.filter((record) => !erasure.covers(record));
+    if (erasure.needsReload || loading || isLoading) erased.push(erasure);
+    if (erasure.needsReload) restart();
+    else show();
+  };
   const read = async () => {
-    reader = client.subscribe({ topics: [topic], where: `key = '${key.replaceAll("'", "''")}'`, decode, select, onGap, onCaughtUp: loadFirst });
+    reader = client.subscribe({ topics: [topic], where: `key = '${key.replaceAll("'", "''")}'`, decode, select, onGap, onErased, onCaughtUp: loadFirst });
     for await (const record of reader) {
-      records.push(record);
+      // The history has no markers either.
+      if (record.partition !== marker?.partition || record.offset !== marker.markerOffset) records.push(record);
       loadFirst();
       show();
     }
@@ -141,9 +159,11 @@ function followKey(client, { topic, key, pageSize = 50, decode = 'json', select 
 /** @type {(client: Millrace, options: import('./react.js').StreamOptions) => View} */
 export const streamView = (client, options) => toView({ records: [], hasOlder: false, isLoading: true, error: null, loadOlder: async () => {} }, (publish) => {
   let stop = () => {};
+  /** @type {Erasure[]} */
+  const erased = [];
   const restart = () => {
     stop();
-    stop = followKey(client, options, publish, restart);
+    stop = followKey(client, options, publish, restart, erased);
   };
   restart();
   return () => stop();

@@ -11,6 +11,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -109,7 +110,9 @@ final class ConsoleKeysIT {
   void shouldPageThroughTheRowsWithAPrefix() throws Exception {
     // given
     create("orders", Map.of("key.index.enable", true));
-    write("orders", IntStream.range(10, 62).mapToObj(i -> "a+n/" + i + "=open").toArray(String[]::new));
+    write(
+        "orders",
+        IntStream.range(10, 62).mapToObj(i -> "a+n/" + i + "=open").toArray(String[]::new));
     write("orders", "a+n/61=paid", "bob/1=other", KEY + "=markup");
     console.visit("#/topics/orders");
     console.click("Rows");
@@ -128,6 +131,79 @@ final class ConsoleKeysIT {
     page.awaitText("Page 1, 50 rows");
     console.click("a+n/10");
     page.awaitText("Timeline of a+n/10");
+  }
+
+  @Test
+  void shouldEraseARecordAndThenAKey() throws Exception {
+    // given
+    create("messages", Map.of("key.history.enable", true, "erasure.enable", true));
+    write("messages", KEY + "=first", KEY + "=second", KEY + "=third");
+    console.visit("#/topics/messages/records?from=newest");
+    awaitValues("third", "second", "first");
+
+    // when
+    var unused = page.eval("document.querySelectorAll('.open')[1].click()");
+    console.click("Erase\u2026");
+    console.confirm("messages", "Erase");
+
+    // then
+    awaitValues("third", "first");
+    assertThat(page.eval("document.body.textContent")).asString().doesNotContain("second");
+    page.awaitText("Reads no longer return");
+    console.click("Close");
+    console.awaitNoDialog();
+    console.click(KEY);
+    console.click("Erase this key\u2026");
+    page.awaitText("cannot be undone");
+    console.assertUsable("erase");
+    console.confirm("messages", "Erase");
+    awaitValues();
+    // The first erasure was rewritten at once, and the next rewrite is an hour later.
+    console.click("Rewrite now");
+    page.awaitText("gone from every replica");
+    console.assertUsable("erased");
+    console.click("Close");
+    console.awaitNoDialog();
+  }
+
+  @Test
+  void shouldDropFromAPausedTailWhatAnotherClientErases() throws Exception {
+    // given
+    create("people", Map.of("erasure.enable", true));
+    write("people", "ann=address");
+    console.visit("#/topics/people");
+    awaitValues("address");
+    write("people", "bob=stays");
+    awaitValues("stays", "address");
+    console.click("Pause");
+
+    // when
+    broker.post("/v1/topics/people/erasures", "{\"key\":\"ann\"}");
+
+    // then
+    var unused = page.await("!document.body.textContent.includes('address')");
+    console.click("Resume");
+    page.awaitText("erased");
+    assertThat(page.eval("document.body.textContent")).asString().contains("stays");
+    console.assertUsable("tail");
+  }
+
+  @Test
+  void shouldEraseInJavaScriptWhileHooksAreMounted() throws Exception {
+    // given
+    Tools.requireNode();
+    create("chat", Map.of("key.history.enable", true, "erasure.enable", true));
+    create("customers", Map.of("key.index.enable", true, "erasure.enable", true));
+    JsonObject all = JsonObject.of("topics", List.of("*"), "operations", List.of("read"));
+    JsonObject narrow = all.copy().put("where", "value.isPublic = TRUE");
+
+    // when // then
+    JavaScriptClientIT.run(
+        "src/test/resources/javascript/erasure.mjs",
+        broker.uri("/").toString(),
+        broker.password(),
+        broker.post("/v1/tickets", all.encode()).getString("ticket"),
+        broker.post("/v1/tickets", narrow.encode()).getString("ticket"));
   }
 
   @Test

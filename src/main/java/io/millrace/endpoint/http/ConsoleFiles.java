@@ -44,6 +44,8 @@ final class ConsoleFiles {
           "create.js",
           "diff.js",
           "download.js",
+          "erase.js",
+          "erasures.js",
           "events.js",
           "format.js",
           "group.js",

@@ -152,6 +152,7 @@ final class TopicListing {
     return json.put(
             "compact", settings.get(TopicSettings.CLEANUP_POLICY).contains(CleanupPolicy.COMPACT))
         .put("keyIndex", settings.get(TopicSettings.KEY_INDEX_ENABLE))
-        .put("keyHistory", settings.get(TopicSettings.KEY_HISTORY_ENABLE));
+        .put("keyHistory", settings.get(TopicSettings.KEY_HISTORY_ENABLE))
+        .put("erasable", settings.get(TopicSettings.ERASURE_ENABLE));
   }
 }
