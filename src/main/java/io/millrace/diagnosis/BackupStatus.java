@@ -2,6 +2,7 @@ package io.millrace.diagnosis;
 
 import io.millrace.model.TopicPartition;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /**
@@ -14,6 +15,8 @@ import java.util.OptionalLong;
  * @param isRefused whether that problem is that the store is not this cluster's
  * @param sweepProblem why the last sweep left something out; empty if it did not
  * @param unnamed the first folders that nothing names
+ * @param erasedBelow by folder, the offset below which erasures had reached all backups at the last
+ *     sweep
  */
 public record BackupStatus(
     long sinceMs,
@@ -22,7 +25,8 @@ public record BackupStatus(
     String problem,
     boolean isRefused,
     String sweepProblem,
-    List<String> unnamed) {
+    List<String> unnamed,
+    Map<String, Long> erasedBelow) {
 
   /** The age of the newest catalog; without one, the time since it was first due. */
   public long ageMs(long nowMs) {

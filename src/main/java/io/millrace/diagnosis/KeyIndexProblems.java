@@ -112,8 +112,9 @@ public final class KeyIndexProblems implements ProblemSource {
         "It cannot read a batch: " + batch.cause() + ".",
         List.of(new Evidence("first offset of the batch", String.valueOf(batch.baseOffset()))),
         "Make sure that the compression codec can load, or raise decompression.max.bytes, and"
-            + " restart the node. If the batch is corrupt, write the keys again and delete the"
-            + " records up to its end.",
+            + " restart the node. If the batch is corrupt, copy the other records into a new topic."
+            + " A table, which needs no older records, can instead get its keys written again,"
+            + " and the records up to the batch's end deleted.",
         "millrace topic describe " + topic,
         List.of(Resource.topic(topic.value())));
   }

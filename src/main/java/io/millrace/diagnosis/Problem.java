@@ -143,6 +143,8 @@ public record Problem(
     KEY_SCANS("reads by key scan a topic", "topics are scanned by reads by key"),
     MESSAGE_IDS_UNCHECKED(
         "a topic does not check Idempotency-Key", "topics do not check Idempotency-Key"),
+    LOCAL_RETENTION_UNUSED(
+        "a topic ignores its local retention", "topics ignore their local retention"),
     DRAINING("a node is being drained", "nodes are being drained"),
     MOVING("a topic's replicas are moving", "topics' replicas are moving"),
     SHARED_RACK("a topic is not spread over the racks", "topics are not spread over the racks"),
@@ -174,6 +176,7 @@ public record Problem(
               || this == UNRESTORED_BACKUP
               || this == ADVERTISED_ADDRESS
               || this == KEY_SCANS
+              || this == LOCAL_RETENTION_UNUSED
               || this == MESSAGE_IDS_UNCHECKED
               || this == DRAINING
               || this == MOVING

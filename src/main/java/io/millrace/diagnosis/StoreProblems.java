@@ -15,6 +15,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TieredTopics;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TierOwner;
 import java.time.Instant;
@@ -63,7 +64,7 @@ public final class StoreProblems implements ProblemSource {
             .map(backup -> refused(backup, status, image));
     status.uploads().stream()
         .filter(upload -> upload.stall() != StoreStall.NONE)
-        .forEach(upload -> problems.add(stalled(upload, wrongStore)));
+        .forEach(upload -> problems.add(stalled(upload, wrongStore, image)));
     if (!status.late().isEmpty()) {
       problems.add(late(status, image));
     }
@@ -75,6 +76,7 @@ public final class StoreProblems implements ProblemSource {
     // up.
     if (image.controller().equals(Optional.of(self)) && image.supports(Feature.SAFE_REMOVAL)) {
       withoutBackup(status, image).ifPresent(problems::add);
+      problems.addAll(UnusedLocalRetention.of(image, settings));
     }
     return problems;
   }
@@ -94,7 +96,7 @@ public final class StoreProblems implements ProblemSource {
   /**
    * @param wrongStore gives the cause and the advice, since no records should be given up for it
    */
-  private Problem stalled(Upload upload, Optional<Problem> wrongStore) {
+  private Problem stalled(Upload upload, Optional<Problem> wrongStore, ClusterImage image) {
     String name = nameOf(upload.partition());
     String text;
     String todo;
@@ -128,6 +130,12 @@ public final class StoreProblems implements ProblemSource {
                 + " restore it, or make this node the leader so that it uploads the object again.";
       }
     }
+    if (image
+        .topic(upload.partition().topic())
+        .filter(topic -> TieredTopics.isBackupOnly(topic.settings()))
+        .isPresent()) {
+      todo = adviceForWholeLog(upload.stall());
+    }
     return new Problem(
         upload.stall() == StoreStall.LEADING ? Kind.NO_LEADER : Kind.OBJECT_NEEDED,
         List.of("partition " + name, "topic " + upload.partition().topic(), "node " + self),
@@ -138,6 +146,15 @@ public final class StoreProblems implements ProblemSource {
         wrongStore.map(Problem::todo).orElse(todo),
         "",
         List.of(Resource.CLUSTER));
+  }
+
+  /** No record of a topic that keeps its whole log has to be given up for the store's sake. */
+  private static String adviceForWholeLog(StoreStall stall) {
+    return stall == StoreStall.LEADING
+        ? "Fix the object store, or restore the object. Keep tiered storage enabled: the store may"
+            + " have the only copy of these records."
+        : "The leader has all records, and uploads them again. Check that it can write to the"
+            + " object store, and that remote.log.copy.disable is not set.";
   }
 
   private Problem late(StoreStatus status, ClusterImage image) {

@@ -30,9 +30,6 @@ import java.util.Optional;
  * catches up with the store after {@code cluster recover}.
  */
 final class TierRules {
-  /** So that the name of a folder stays within the 255 bytes of a file name. */
-  private static final int MAX_TOPIC_IN_FOLDER = 180;
-
   private final NodeSettings settings;
   private final TopicRules topics;
 
@@ -111,14 +108,13 @@ final class TierRules {
     if (!pinned.isEmpty()) {
       draft.add(new TopicSettingsChanged(topic.id(), pinned));
     }
-    String name = topic.name().value();
     String folder =
         "%s%s-%s-%s-%s-%s"
             .formatted(
                 TierPointer.FOLDERS,
                 owner,
                 draft.state().index() + 1,
-                name.substring(0, Math.min(name.length(), MAX_TOPIC_IN_FOLDER)),
+                TierPointer.inFolder(topic.name()),
                 partition,
                 topic.id());
     return new TierPointer(folder, 0, "", startOffset, startOffset, -1, 0);

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.bus.report.ErasureReport;
 import io.millrace.bus.report.ErasureReport.Question;
+import io.millrace.diagnosis.OlderBackups;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.KeptDirectories;
 import io.millrace.log.directory.PartitionDirectory;
@@ -12,6 +13,7 @@ import io.millrace.model.ErasureStatus.Copy;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Removal;
+import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.partition.NodeErasures;
 import io.millrace.partition.NodeErasures.Progress;
@@ -25,6 +27,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The answers of this node to {@link ErasureReport}, which it makes on a worker. */
 final class NodeErasureReports implements NodeReportVerticle.Source {
@@ -34,8 +38,15 @@ final class NodeErasureReports implements NodeReportVerticle.Source {
   private final NodeId self;
   private final DataDirectory directory;
   private final NodeErasures erasures;
+  private final Supplier<OlderBackups> backups;
 
-  NodeErasureReports(Vertx vertx, NodeId self, DataDirectory directory, NodeErasures erasures) {
+  NodeErasureReports(
+      Vertx vertx,
+      NodeId self,
+      DataDirectory directory,
+      NodeErasures erasures,
+      Supplier<OlderBackups> backups) {
+    this.backups = backups;
     this.vertx = vertx;
     this.self = self;
     this.directory = directory;
@@ -76,7 +87,20 @@ final class NodeErasureReports implements NodeReportVerticle.Source {
                       question.topic()),
               entries.stream().mapToLong(this::expiresMs).max().orElseThrow()));
     }
+    olderBackups(question).ifPresent(copies::add);
     return new ErasureReport(replicas, copies);
+  }
+
+  /** Only the controller's node writes and sweeps backups. */
+  private Optional<Copy> olderBackups(Question question) {
+    OlderBackups known = backups.get();
+    Map<PartitionId, Long> markers = new HashMap<>();
+    for (Marker marker : question.markers()) {
+      markers.put(new PartitionId(question.id(), marker.partition()), marker.offset());
+    }
+    return known.image().controller().equals(Optional.of(self))
+        ? known.of(question.topic(), markers, TimeSource.SYSTEM.wallClockMs())
+        : Optional.empty();
   }
 
   private ErasureReport.Replica replica(PartitionId id, long markerOffset, boolean rewritesNow) {

@@ -14,6 +14,7 @@ import io.millrace.bus.report.StoreReport;
 import io.millrace.bus.report.TrashReport;
 import io.millrace.bus.report.UndoReport;
 import io.millrace.cli.ServerStarter;
+import io.millrace.diagnosis.BackupStatus;
 import io.millrace.diagnosis.ControllerProblems;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.KeyIndexProblems;
@@ -21,6 +22,7 @@ import io.millrace.diagnosis.KeyScanProblems;
 import io.millrace.diagnosis.ListenerProblems;
 import io.millrace.diagnosis.MessageIdProblems;
 import io.millrace.diagnosis.MissingReplicas;
+import io.millrace.diagnosis.OlderBackups;
 import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.Readers;
 import io.millrace.diagnosis.RebalanceLog;
@@ -425,7 +427,15 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     reports.put(
         ErasureReport.NAME,
         new NodeErasureReports(
-            loops.vertx(), metadataLog.self(), data.directory(), data.partitions().erasures()));
+            loops.vertx(),
+            metadataLog.self(),
+            data.directory(),
+            data.partitions().erasures(),
+            () ->
+                new OlderBackups(
+                    image(),
+                    backup.status().map(BackupStatus::erasedBelow).orElse(Map.of()),
+                    settings)));
     reports.put(
         StoreReport.NAME,
         any ->

@@ -161,6 +161,7 @@ final class EventSourcingGuideIT {
         partitions = program.partitions(IDS);
       }
       run(broker, backup.subList(0, 2));
+      assertThat(broker.talk("why", "topic", "accounts").out()).contains("has no effect");
       assertThat(broker.talk("topic", "alter", "accounts", "--partitions", "12").err())
           .contains("Stop its writers, turn the index off");
 
@@ -194,7 +195,7 @@ final class EventSourcingGuideIT {
   }
 
   @Test
-  void shouldEndTheRetryLoopAndRebuildTheReadModelAfterATombstone() throws Exception {
+  void shouldEndTheRetryLoopAndRebuildTheReadModelAfterATombstoneAndAnErasure() throws Exception {
     try (CommandBroker broker = broker("data");
         Program program = new Program(broker);
         Program projection = new Program(broker)) {
@@ -215,6 +216,12 @@ final class EventSourcingGuideIT {
         assertThat(worker).isNotNull();
         awaitRows(program, "5", "none", "200");
         run(broker, rebuild.subList(1, 2));
+        Object erased = program.call("load", "ann");
+        run(broker, commands("Erase an account"));
+        awaitRows(program, "none", "none", "200");
+        assertThat(program.call("book", erased, -1L)).isEqualTo(false);
+        assertThat(program.call("book", erased, 7L)).isEqualTo(true);
+        awaitRows(program, "7", "none", "200");
       }
     }
   }

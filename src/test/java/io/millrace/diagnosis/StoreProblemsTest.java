@@ -6,15 +6,21 @@ import io.millrace.diagnosis.StoreStatus.Upload;
 import io.millrace.model.NodeId;
 import io.millrace.model.StoreStall;
 import io.millrace.model.TimeSource;
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TierOwner;
+import io.millrace.model.image.TopicImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class StoreProblemsTest {
   private static final TopicPartition ORDERS = TopicPartition.of("orders", 2);
@@ -49,7 +55,8 @@ class StoreProblemsTest {
             problem,
             false,
             sweep,
-            unnamed);
+            unnamed,
+            Map.of());
     StoreStatus status =
         new StoreStatus(
             List.of(),
@@ -86,6 +93,34 @@ class StoreProblemsTest {
     assertThat(problem.cause()).isEqualTo("No space.");
     assertThat(problem.subjects()).contains("topic orders", "partition orders 2");
     assertThat(problems(status, ClusterImage.empty()).get(0).cause()).contains("does not own");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LEADING", "UPLOADS", "HISTORY"})
+  void shouldAdviseNoDeletionOfAnEventStore(StoreStall stall) {
+    // given
+    List<Upload> stalled = List.of(new Upload(ORDERS, 0, 0, 0, "an object is missing", stall));
+    StoreStatus status =
+        new StoreStatus(
+            stalled,
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            OptionalLong.empty());
+    TopicImage events =
+        new TopicImage(
+            new TopicId(1, 1),
+            ORDERS.topic(),
+            List.of(
+                new PartitionImage(
+                    0, Optional.empty(), 0, 0, List.of(new NodeId(1)), List.of(new NodeId(1)))),
+            TopicSettings.of(Map.of("key.index.enable", "true")),
+            false);
+
+    // when // then
+    assertThat(problems(status, OWNER).get(0).todo()).contains("delete");
+    assertThat(problems(status, OWNER.withTopic(events)).get(0).todo()).doesNotContain("delete");
   }
 
   @Test

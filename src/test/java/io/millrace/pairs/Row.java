@@ -315,6 +315,12 @@ enum Row {
     @Override
     void finish(Trial trial) throws Exception {
       new Tiers(trial).dropLocalRecords();
+      new Tiers(trial).expectNote();
+    }
+
+    @Override
+    void onMirror(Trial trial) {
+      new Tiers(trial).expectNote();
     }
   },
 

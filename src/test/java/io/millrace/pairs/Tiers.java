@@ -28,6 +28,12 @@ record Tiers(Trial trial) {
     return trial.has(Row.TIERS) && keepsWholeLog() && !trial.has(Row.COMPACTION);
   }
 
+  void expectNote() {
+    if (isBackupOnly()) {
+      trial.findings().expect("topic " + trial.topic(), Kind.LOCAL_RETENTION_UNUSED);
+    }
+  }
+
   /** The worst problem that an open transaction leads to: it also holds uploads back. */
   Kind ofOpenTransaction() {
     return trial.has(Row.TIERS) ? Kind.UPLOADS_LATE : Kind.OPEN_TRANSACTION;

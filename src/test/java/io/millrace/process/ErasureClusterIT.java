@@ -48,16 +48,20 @@ final class ErasureClusterIT {
   private final Map<String, String> kept = new ConcurrentHashMap<>();
 
   @TempDir private Path folder;
+  @TempDir private Path bucket;
+  @TempDir private Path restoredFolder;
 
   @Test
   void shouldLeaveNoBytesOfTheKeyAndKeepAllOtherOffsets() throws Exception {
     Tools.require("kcat");
     AtomicBoolean isWriting = new AtomicBoolean(true);
-    try (LocalCluster cluster = LocalCluster.start(folder, 3);
+    try (LocalCluster cluster = LocalCluster.start(folder, 3, store());
         KafkaProducer<String, String> producer = producer(cluster)) {
       // given
       Http http = Http.at(cluster.httpPort(1));
       fill(cluster, http, producer);
+      run(cluster, "cluster", "backup");
+      assertThat(FileSearch.filesWith(bucket, SECRET)).isNotEmpty();
       CompletableFuture<Void> writer =
           CompletableFuture.runAsync(
               () -> writeWhile(isWriting, producer), task -> new Thread(task).start());
@@ -94,7 +98,7 @@ final class ErasureClusterIT {
               cluster.tcpAddresses());
 
       // then
-      assertThat(waited.out()).contains("erasure complete");
+      assertThat(waited.out()).contains("erasure complete", "backup (until ");
       assertThat(FileSearch.filesWith(folder, SECRET)).isEmpty();
       isWriting.set(false);
       writer.get();
@@ -103,10 +107,29 @@ final class ErasureClusterIT {
           .as("Kafka's client reads the others")
           .isTrue();
       assertThat(readWithKcat(cluster).equals(kept)).as("kcat reads the others").isTrue();
+      run(cluster, "cluster", "backup");
       System.out.println("records that kept their offsets: " + kept.size() + "\n" + waited.out());
     } finally {
       isWriting.set(false);
     }
+    try (LocalCluster restored = LocalCluster.start(restoredFolder, 3, store())) {
+      run(restored, "cluster", "restore", "--read-only");
+      assertThat(readWithKafka(restored).equals(kept)).as("the backup has the others").isTrue();
+      assertThat(FileSearch.filesWith(restoredFolder, SECRET)).isEmpty();
+    }
+  }
+
+  private Map<String, String> store() {
+    return Map.of(
+        "remote.storage.url", bucket.toString(), "topic.defaults.remote.storage.enable", "true");
+  }
+
+  private static void run(LocalCluster cluster, String... words) {
+    CommandResult result =
+        TerminalRun.result(
+            Stream.concat(Stream.of(words), Stream.of("-b", cluster.tcpAddresses()))
+                .toArray(String[]::new));
+    assertThat(result.exitCode()).as(result.err()).isZero();
   }
 
   private static KafkaProducer<String, String> producer(LocalCluster cluster) {

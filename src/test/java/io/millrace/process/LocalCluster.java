@@ -23,13 +23,19 @@ final class LocalCluster implements AutoCloseable {
   private final TestNodes layout;
   private final Map<Integer, BrokerProcess> nodes = new TreeMap<>();
 
-  private LocalCluster(Path folder, int size) {
-    layout = new TestNodes(folder, size, node -> Map.of());
+  private LocalCluster(Path folder, int size, Map<String, String> settings) {
+    layout = new TestNodes(folder, size, node -> settings);
   }
 
   /** Starts so many nodes and waits until all are ready, know each other and can lose one. */
   static LocalCluster start(Path folder, int size) throws IOException, InterruptedException {
-    LocalCluster cluster = new LocalCluster(folder, size);
+    return start(folder, size, Map.of());
+  }
+
+  /** The same with further settings for all nodes. */
+  static LocalCluster start(Path folder, int size, Map<String, String> settings)
+      throws IOException, InterruptedException {
+    LocalCluster cluster = new LocalCluster(folder, size, settings);
     try {
       // None is ready before it has heard from the others.
       for (int node = 1; node <= size; node++) {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -119,6 +120,13 @@ public final class RemoteSettings {
   /** The time after which a record that is not uploaded is late: it has missed two rounds. */
   public static long lateAfterMs(SettingValues settings) {
     return 2 * settings.get(UPLOAD_INTERVAL_MS) + 10_000;
+  }
+
+  /** The time between two sweeps of the store: a quarter of the backups' life, or six hours. */
+  public static long sweepIntervalMs(SettingValues settings) {
+    return Math.min(
+        TimeUnit.HOURS.toMillis(6),
+        Math.max(settings.get(UPLOAD_INTERVAL_MS), settings.get(BACKUP_RETENTION_MS) / 4));
   }
 
   /** The bucket of a node's store; empty if that is a directory. */

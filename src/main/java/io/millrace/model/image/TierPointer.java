@@ -1,5 +1,8 @@
 package io.millrace.model.image;
 
+import io.millrace.model.TopicName;
+import java.util.regex.Pattern;
+
 /**
  * The part of a partition that is in the object store. Only what a committed pointer leads to
  * counts as uploaded.
@@ -28,6 +31,20 @@ public record TierPointer(
 
   private static final String MANIFEST = ".manifest";
   private static final String ERASED_BELOW = ".erased-";
+
+  /** So that the name of a folder stays within the 255 bytes of a file name. */
+  private static final int MAX_TOPIC_IN_FOLDER = 180;
+
+  /** The part of a folder's name that names its topic. */
+  public static String inFolder(TopicName topic) {
+    String name = topic.value();
+    return name.substring(0, Math.min(name.length(), MAX_TOPIC_IN_FOLDER));
+  }
+
+  /** Whether a folder was created for a topic of this name. */
+  public static boolean isFolderOf(String folder, TopicName topic) {
+    return folder.matches(FOLDERS + "\\d+-\\d+-" + Pattern.quote(inFolder(topic)) + "-\\d+-.{22}");
+  }
 
   /** The end of the name of a manifest whose pointer has this {@link #erasedBelow}. */
   public static String manifestSuffix(long erasedBelow) {

@@ -67,8 +67,10 @@ public final class Sweep {
    *
    * @param unnamed the first folders that nothing names or has released
    * @param problem why a folder was left out; empty if none was
+   * @param erasedBelow for folders with erasures, the {@link TierPointer#erasedBelow} that holds
+   *     for all objects that are left
    */
-  public record Result(List<String> unnamed, String problem) {}
+  public record Result(List<String> unnamed, String problem, Map<String, Long> erasedBelow) {}
 
   private record Lineage(int owner, PartitionId partition) {}
 
@@ -163,7 +165,20 @@ public final class Sweep {
     for (List<String> swept : Lists.inParts(List.copyOf(over), TierPointer.MAX_PER_COMMAND)) {
       cluster.change(new TierChange.ForgetFolders(swept));
     }
-    return new Result(List.copyOf(unnamed), problem);
+    return new Result(List.copyOf(unnamed), problem, problem.isEmpty() ? erasedBelow() : Map.of());
+  }
+
+  private Map<String, Long> erasedBelow() {
+    Map<String, Long> byFolder = new HashMap<>();
+    named.forEach(
+        (folder, roots) -> {
+          long least =
+              roots.pointers.values().stream().mapToLong(TierPointer::erasedBelow).min().orElse(0);
+          if (roots.areSettled && least > 0) {
+            byFolder.put(folder, least);
+          }
+        });
+    return Map.copyOf(byFolder);
   }
 
   /** Whether a folder was created after a catalog's index; empty if its name does not tell. */

@@ -19,6 +19,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -38,8 +39,6 @@ final class BackupTerm {
   private static final Logger LOG = LoggerFactory.getLogger(BackupTerm.class);
   private static final long FIRST_RETRY_MS = 200;
   private static final long MAX_RETRY_MS = 30_000;
-  private static final long MAX_SWEEP_INTERVAL_MS = TimeUnit.HOURS.toMillis(6);
-  private static final int SWEEPS_PER_RETENTION = 4;
 
   private final BackupEnvironment node;
   private final BusClusterPort cluster;
@@ -50,7 +49,7 @@ final class BackupTerm {
   private volatile OptionalLong lastMs = OptionalLong.empty();
   private volatile List<TopicPartition> late = List.of();
   private volatile Optional<IOException> backupFailure = Optional.empty();
-  private volatile Sweep.Result swept = new Sweep.Result(List.of(), "");
+  private volatile Sweep.Result swept = new Sweep.Result(List.of(), "", Map.of());
 
   /** One round of a loop, which returns the pause before the next. */
   private interface Round {
@@ -187,7 +186,9 @@ final class BackupTerm {
     if (swept.problem().isEmpty()) {
       LOG.warn("the object store is not swept: {}", failure.getMessage());
     }
-    swept = new Sweep.Result(swept.unnamed(), String.valueOf(failure.getMessage()));
+    swept =
+        new Sweep.Result(
+            swept.unnamed(), String.valueOf(failure.getMessage()), swept.erasedBelow());
   }
 
   private long retentionMs() {
@@ -195,8 +196,7 @@ final class BackupTerm {
   }
 
   private long sweepIntervalMs() {
-    return Math.min(
-        MAX_SWEEP_INTERVAL_MS, Math.max(intervalMs, retentionMs() / SWEEPS_PER_RETENTION));
+    return RemoteSettings.sweepIntervalMs(node.settings());
   }
 
   BackupReply request(BackupRequest request) {
@@ -222,7 +222,8 @@ final class BackupTerm {
         failure.filter(NotOwnerException.class::isInstance).isPresent()
             && cluster.image().tierOwner().isEmpty(),
         sweep.problem(),
-        sweep.unnamed());
+        sweep.unnamed(),
+        sweep.erasedBelow());
   }
 
   /** A sweep that is under way goes on to its end: what it has found unused stays so. */
