@@ -4,8 +4,10 @@ import static io.millrace.input.GzipTest.gzip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.bus.MemoryBudget;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
+import io.millrace.testing.Await;
 import io.millrace.testing.BrowserPage;
 import io.millrace.testing.FreePorts;
 import io.millrace.testing.Http;
@@ -206,6 +208,64 @@ class EventRoutesIT {
     assertAccepted(post(limited, topic, "", TEXT, gzip(mebibyte)));
     assertAnswer(post(limited, topic, "", TEXT, utf8("x")), 429, "QUOTA_EXCEEDED");
     assertThat(admin.partition(topic).get("endOffset").asInt()).isEqualTo(9 * 1_024);
+  }
+
+  @Test
+  void shouldStoreARetryOnceEvenIfItIsCompressed() throws IOException {
+    // given
+    String topic = topic("'message.id.window.ms':'300000'");
+    assertAccepted(post(admin, topic, "", TEXT, utf8("a\nb")).header("Idempotency-Key", "17"));
+
+    // when
+    assertAnswer(
+        post(admin, topic, "", TEXT, gzip("a\nb")).header("Idempotency-Key", "17"),
+        200,
+        json("'duplicate':true"));
+
+    // then
+    assertThat(stored(topic)).containsExactly("null=a", "null=b");
+  }
+
+  @Test
+  void shouldKeepDecompressedBodiesWithinTheRequestMemory() throws IOException {
+    try (HttpFixture node = HttpFixture.ready()) {
+      // given
+      Http client = Http.at(node.port());
+      client.post("/v1/topics/t", "{}");
+      HttpRequest.Builder large =
+          post(client, "t", "", TEXT, gzip(("x".repeat(999) + "\n").repeat(4_000)));
+      MemoryBudget memory = node.bodies.memory();
+      MemoryBudget.Reservation others = memory.reserve(memory.limitBytes() - 1_000_000, () -> {});
+
+      // when // then
+      assertAnswer(large, 429, "request.memory.bytes");
+      others.release();
+      assertAccepted(large);
+      Await.until(
+          () -> {
+            Await.require(memory.reservedBytes() == 0, "memory is still reserved");
+            return true;
+          });
+    }
+  }
+
+  @Test
+  void shouldStoreABeaconWithoutAuthenticationAndNeverItsTicket() throws IOException {
+    try (HttpFixture node = HttpFixture.ready()) {
+      // given
+      Http client = Http.at(node.port());
+      client.post("/v1/topics/t", "{}");
+
+      // when
+      for (String body : List.of("eyJ is a line", ticket(topic(""), "") + "\nsecond")) {
+        assertAccepted(
+            post(client, "t", "", TEXT, utf8(body)).header("Origin", "http://localhost"));
+      }
+
+      // then
+      assertThat(client.tree("/v1/topics/t/records").findValuesAsText("value"))
+          .containsExactly("eyJ is a line", "second");
+    }
   }
 
   @Test
