@@ -271,6 +271,10 @@ paths:
           description: The acknowledgements to wait for, from all in-sync replicas, from the leader, or none.
           schema: {type: string, enum: [all, '-1', '1', '0'], default: all}
         - {$ref: '#/components/parameters/timeoutMs'}
+        - name: Idempotency-Key
+          in: header
+          description: A message id of 1 to 255 characters. Within the topic's message.id.window.ms, a retry is not stored again. With other events, the status is 422.
+          schema: {type: string}
       requestBody:
         required: true
         content:
