@@ -28,7 +28,7 @@
 # Memory for topics, groups, offsets, transactional ids and schemas; more is rejected. 0 for 1/2 of the heap. [long, bytes, 0 or more]
 #state.memory.bytes: 0
 
-# Memory for the key indexes of all replicas, 32 to 64 bytes a key, within state.memory.bytes. 0 for 1/4 of the heap. [long, bytes, 0 or more]
+# Memory for the recent and cached keys of all key indexes, within state.memory.bytes. 0 for 1/4 of the heap. [long, bytes, 0 or more]
 #key.index.memory.bytes: 0
 
 # Memory for the message ids of the partitions that this node leads, 64 bytes each; beyond it new ids are throttled. 0 for 1/8 of the heap. [long, bytes, 0 or more]

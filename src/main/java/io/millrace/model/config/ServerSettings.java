@@ -34,7 +34,7 @@ public final class ServerSettings {
   public static final Setting<Long> KEY_INDEX_MEMORY_BYTES =
       Setting.longInteger("key.index.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(
-              "Memory for the key indexes of all replicas, 32 to 64 bytes a key, within state.memory.bytes. 0 for 1/4 of the heap.");
+              "Memory for the recent and cached keys of all key indexes, within state.memory.bytes. 0 for 1/4 of the heap.");
   public static final Setting<Long> MESSAGE_ID_MEMORY_BYTES =
       Setting.longInteger("message.id.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(

@@ -239,7 +239,7 @@ public final class TopicSettings {
           .notMirrored()
           .withoutBrokerDefault()
           .doc(
-              "Whether the latest offset of each key is kept in memory, for lookups, tables and"
+              "Whether the latest offset of each key is indexed, for lookups, tables and"
                   + " conditional appends.");
 
   public static final Setting<Boolean> KEY_HISTORY_ENABLE =

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * order in which they arrived, and a batch whose result is unknown can be resent without being
  * written twice. Records with a condition are a batch of their own; while the leader cannot decide
  * it, they step aside and others pass them. Writes with message ids have a producer of their own,
- * so that a leader which throttles them holds up no others.
+ * so that a leader which throttles them holds up no others. Conditions on different keys go through
+ * {@link ConditionalLanes}, whose producers send one part each.
  *
  * <pre>
  *   IDLE -- records --> NEEDS_ID -- allocated --> SENDING -- answered --> IDLE or SENDING
@@ -71,6 +72,11 @@ final class EndpointProducer {
   private final Pump pump = new Pump(this::step);
   private final ArrayDeque<PlainPart> queue = new ArrayDeque<>();
   private final Set<PlainPart> deferred = new HashSet<>();
+  private final ConditionalLanes lanes = new ConditionalLanes(this::newLane);
+
+  /** The producer of which this one is a lane; null if it is none. */
+  private @Nullable EndpointProducer owner;
+
   private long producerId = BatchHeader.NO_PRODUCER_ID;
   private int nextSequence;
   private long queuedBytes;
@@ -102,6 +108,23 @@ final class EndpointProducer {
     }
   }
 
+  private EndpointProducer newLane() {
+    EndpointProducer lane = new EndpointProducer(loop, producers, partition, hasMessageIds);
+    lane.owner = this;
+    return lane;
+  }
+
+  /** Sends the one part of a lane. */
+  void sendAlone(PlainPart part) {
+    queue.add(part);
+    pump.run();
+  }
+
+  /** Whether its batch has left, rather than waiting for a producer id. */
+  boolean isSending() {
+    return sending != null;
+  }
+
   boolean hasBacklog() {
     return !queue.isEmpty() && loop.nowNanos() - queue.element().queuedNanos > BACKLOG_NANOS;
   }
@@ -113,7 +136,16 @@ final class EndpointProducer {
 
   /** Ends a producer that has nothing to write and nothing in flight. */
   private void retire() {
-    producers.forget(partition, this);
+    releaseId();
+    if (owner == null) {
+      producers.forget(partition, this);
+    } else {
+      owner.lanes.onEnded(this);
+      owner.pump.run();
+    }
+  }
+
+  private void releaseId() {
     if (producerId != BatchHeader.NO_PRODUCER_ID) {
       producers.releaseId(partition, new NodeProducers.IdleId(producerId, nextSequence));
       producerId = BatchHeader.NO_PRODUCER_ID;
@@ -135,6 +167,17 @@ final class EndpointProducer {
     }
     queue.removeIf(part -> !part.hasNext());
     queuedBytes = 0;
+    if (owner == null && !queue.isEmpty() && ConditionalLanes.isFor(queue.element())) {
+      releaseId();
+      lanes.takeFrom(queue);
+      if (lanes.isEmpty()) {
+        pump.run(); // They have ended at once.
+        return;
+      }
+    }
+    if (!lanes.isEmpty()) {
+      return;
+    }
     if (queue.isEmpty()) {
       if (deferred.isEmpty()) {
         retire();
@@ -153,6 +196,9 @@ final class EndpointProducer {
       batch.stamp(producerId, nextSequence);
       sending = batch;
       send(batch);
+      if (owner != null) {
+        owner.pump.run();
+      }
     }
   }
 
@@ -225,7 +271,7 @@ final class EndpointProducer {
       settle(() -> conditional.conflicted(result));
     } else if (error == ErrorCode.KEY_INDEX_BEHIND && conditional != null && timeLeft) {
       conditional.putBack(batch.recordCount());
-      settle(() -> defer(conditional));
+      settle(() -> (owner == null ? this : owner).defer(conditional));
     } else if (RESENT.contains(error) && timeLeft) {
       resendLater(batch);
     } else if (ID_LOST.contains(error) && !batch.mayBeWritten() && timeLeft) {
@@ -285,6 +331,7 @@ final class EndpointProducer {
   /** Answers all waiting requests. */
   void close() {
     closed = true;
+    lanes.close();
     queue.addAll(deferred);
     deferred.clear();
     List<PlainPart> waiting = List.copyOf(queue);

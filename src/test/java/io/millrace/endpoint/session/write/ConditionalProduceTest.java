@@ -86,6 +86,69 @@ final class ConditionalProduceTest {
         .containsExactly(Acks.LEADER, Acks.LEADER, Acks.ALL, Acks.ALL, Acks.LEADER);
   }
 
+  private void sendIfAbsent(long requestId, String key) {
+    List<PlainRecord> records = List.of(SessionFixture.plain(key, "v"));
+    fixture.send(new ProduceIf(requestId, "keyed", records, -1L, null, 1_000));
+  }
+
+  @Test
+  void shouldSendConditionsOnDifferentKeysTogetherAndKeepTheOrder() {
+    // given
+    broker.indexedTopic("keyed", 1);
+    broker.offer(Feature.KEY_INDEX);
+
+    // when
+    sendIfAbsent(1, "a");
+    sendIfAbsent(2, "b");
+    sendIfAbsent(3, "a");
+    sendIfAbsent(4, "c");
+    fixture.send(new ProduceRecords(5L, "keyed", records("plain"), 1, 0));
+    sendIfAbsent(6, "d");
+    int together = broker.produces.size();
+    answerFor(100);
+
+    // then
+    assertThat(together).isEqualTo(2);
+    assertThat(answeredIds()).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
+    assertThat(fixture.producers.size()).isZero();
+    assertThat(fixture.producers.waitingBytes()).isZero();
+  }
+
+  @Test
+  void shouldLetOtherKeysPassOneThatIsNotDecided() {
+    // given
+    broker.indexedTopic("keyed", 1);
+    broker.offer(Feature.KEY_INDEX);
+    broker.refusals.add(ErrorCode.KEY_INDEX_BEHIND);
+
+    // when
+    sendIfAbsent(1, "a");
+    sendIfAbsent(2, "b");
+    answerFor(100);
+
+    // then
+    assertThat(answeredIds()).containsExactly(2L, 1L);
+    assertThat(fixture.producers.size()).isZero();
+  }
+
+  @Test
+  void shouldAnswerConditionsInFlightWhenTheServerStops() {
+    // given
+    broker.indexedTopic("keyed", 1);
+    broker.offer(Feature.KEY_INDEX);
+    sendIfAbsent(1, "a");
+    sendIfAbsent(2, "b");
+
+    // when
+    fixture.producers.close();
+
+    // then
+    assertThat(fixture.transport.take())
+        .hasSize(2)
+        .allSatisfy(
+            answer -> StreamSessionTest.assertError(answer, ErrorCode.UNKNOWN_OUTCOME, "may"));
+  }
+
   @Test
   void shouldWaitForTheUpgradeOfAllNodes() {
     // given
