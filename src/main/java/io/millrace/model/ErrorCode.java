@@ -161,7 +161,7 @@ public enum ErrorCode {
       103, true, "The state of the queue was reset, deleted, or taken over by another leader."),
   KEY_INDEX_BEHIND(
       104, true, "The key index is being built, or the key's latest record is not committed yet."),
-  KEY_INDEX_FULL(105, false, "The partition's key index did not fit into key.index.memory.bytes."),
+  KEY_INDEX_FULL(105, false, "The key index is out of memory and cannot write its files."),
   KEY_IN_SEVERAL_PARTITIONS(106, false, "Several partitions have the key; name one of them."),
   CODEC_UNAVAILABLE(
       107, false, "The batch's compression library failed to load; the batch is not corrupt."),

@@ -39,7 +39,7 @@ paths:
           schema: {type: string, enum: [all, '-1', '1', '0'], default: all}
         - name: ifKeyOffset
           in: query
-          description: Write only if the key's latest record has this offset, or with -1 if the key is absent or deleted. All records must have the same key. Requires key.index.enable.
+          description: Write only if the key's latest record has this offset, or with -1 if the key is absent or deleted. A deleted key also matches the offset of its tombstone. All records must have the same key. Requires key.index.enable.
           schema: {$ref: '#/components/schemas/Long'}
         - name: ifEndOffset
           in: query
@@ -191,7 +191,7 @@ paths:
           $ref: '#/components/responses/Failure'
           description: KEY_INDEX_INCOMPLETE. The key's latest record may be in a batch that the index could not read.
         '503': {$ref: '#/components/responses/Failure', description: KEY_INDEX_BEHIND. The index is still being built.}
-        '507': {$ref: '#/components/responses/Failure', description: KEY_INDEX_FULL. The index is out of memory.}
+        '507': {$ref: '#/components/responses/Failure', description: KEY_INDEX_FULL. The index is out of memory and cannot write its files.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/topics/{topic}/history/{key}:
