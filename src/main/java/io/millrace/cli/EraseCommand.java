@@ -169,7 +169,7 @@ final class EraseCommand extends Subcommand implements Callable<Integer> {
         err().println("waiting: " + status.waiting().get(0).reason());
         err().flush();
       }
-      Thread.sleep(POLL_MS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MS);
     }
   }
 

@@ -424,24 +424,26 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     reports.put(
         TrashReport.NAME,
         new NodeTrash(loops.vertx(), metadataLog.self(), data.directory(), this::image));
-    reports.put(
-        ErasureReport.NAME,
-        new NodeErasureReports(
-            loops.vertx(),
-            metadataLog.self(),
-            data.directory(),
-            data.partitions().erasures(),
-            () ->
-                new OlderBackups(
-                    image(),
-                    backup.status().map(BackupStatus::erasedBelow).orElse(Map.of()),
-                    settings)));
+    reports.put(ErasureReport.NAME, erasureReports());
     reports.put(
         StoreReport.NAME,
         any ->
             loops.vertx().executeBlocking(() -> StoreReport.of(stores.status()).toJson(), false));
     reports.put(StartReport.NAME, any -> Future.succeededFuture(startReport().toJson()));
     return reports;
+  }
+
+  private NodeErasureReports erasureReports() {
+    return new NodeErasureReports(
+        loops.vertx(),
+        metadataLog.self(),
+        data.directory(),
+        data.partitions().erasures(),
+        () ->
+            new OlderBackups(
+                image(),
+                backup.status().map(BackupStatus::erasedBelow).orElse(Map.of()),
+                settings));
   }
 
   private StartReport startReport() {

@@ -167,6 +167,6 @@ public final class ErasureAdmin {
               .formatted(name));
     }
     return new ErasureCheck(services, topic, token.positions())
-        .run(rewritesNow, new ErasureCopies(services, access, topic));
+        .run(rewritesNow, new ErasureCopies(access, topic));
   }
 }

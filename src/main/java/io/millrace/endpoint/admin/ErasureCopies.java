@@ -2,7 +2,6 @@ package io.millrace.endpoint.admin;
 
 import static io.millrace.model.ErasureStatus.UNTIL_DELETED;
 import static io.millrace.model.access.Operation.DESCRIBE;
-import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.bus.report.ErasureReport;
 import io.millrace.bus.report.Reports;
@@ -26,12 +25,11 @@ final class ErasureCopies {
               + " the marker; consumers' own copies are not erased",
           UNTIL_DELETED);
 
-  private final AdminServices services;
   private final ClientAccess access;
   private final TopicImage topic;
 
-  ErasureCopies(AdminServices services, ClientAccess access, TopicImage topic) {
-    this.services = services;
+  ErasureCopies(ClientAccess access, TopicImage topic) {
+
     this.access = access;
     this.topic = topic;
   }
@@ -48,17 +46,16 @@ final class ErasureCopies {
   /** A queue that has copied records may be deleted or changed since, so any such topic counts. */
   private List<Copy> deadLetters() {
     List<String> all =
-        services.image().topics().stream()
+        access.topics(DESCRIBE).stream()
             .filter(other -> other.settings().get(TopicSettings.DEAD_LETTERS))
             .filter(other -> !other.id().equals(topic.id()))
             .map(other -> other.name().value())
             .sorted()
             .toList();
-    List<String> named =
-        access.filter(DESCRIBE, TOPIC, all, name -> name).stream().limit(MAX_NAMED_TOPICS).toList();
+    List<String> named = all.stream().limit(MAX_NAMED_TOPICS).toList();
     List<String> parts = new ArrayList<>(named);
     if (named.size() < all.size()) {
-      parts.add(all.size() - named.size() + " not named here");
+      parts.add(all.size() - named.size() + " more");
     }
     String description =
         "if a queue has read '%s', it may have copied the records to a dead-letter topic: %s"
