@@ -3,7 +3,7 @@
 #
 #   scripts/full.d/48-chat.sh [build] [users] [crowd]
 #
-# users: three tabs of Chromium on three nodes with a million messages, through renewals, a spell offline, a rolling restart and a kill.
+# users: three tabs of Chromium on three nodes with a million messages, through renewals, a deleted message, a spell offline, a rolling restart and a kill.
 # crowd: 2,000 connections and 300 equal live views on one node with the shipped heap, and a ticket for 1,000 rooms.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."

@@ -1,4 +1,4 @@
-// The backend's use of Millrace: the topics, each user's rooms, and tickets.
+// The backend's use of Millrace: the topics, each user's rooms, tickets, and deleting messages.
 import { Millrace, MillraceError } from 'millrace';
 
 const { BROKERS = 'http://127.0.0.1:8080', BROKER_USER = 'admin', BROKER_PASSWORD, TICKET_SECONDS = '600' } = process.env;
@@ -7,14 +7,14 @@ const millrace = new Millrace(brokers, { user: BROKER_USER, password: BROKER_PAS
 const headers = { Authorization: `Basic ${Buffer.from(`${BROKER_USER}:${BROKER_PASSWORD}`).toString('base64')}`, 'Content-Type': 'application/json' };
 
 /**
- * Posts to the first node that is up.
- * @type {(path: string, body: object) => Promise<any>}
+ * Calls the first node that is up.
+ * @type {(method: string, path: string, body?: object) => Promise<any>}
  */
-async function post(path, body) {
+async function call(method, path, body) {
   let failure;
   for (const broker of brokers) {
     try {
-      const response = await fetch(broker + path, { method: 'POST', headers, body: JSON.stringify(body), signal: AbortSignal.timeout(5000) });
+      const response = await fetch(broker + path, { method, headers, body: JSON.stringify(body), signal: AbortSignal.timeout(5000) });
       const answer = await response.json();
       if (response.ok || answer.error.name === 'TOPIC_ALREADY_EXISTS') return answer;
       failure = new Error(answer.error.message);
@@ -26,8 +26,10 @@ async function post(path, body) {
 }
 
 export async function createTopics() {
-  await post('/v1/topics/messages', { partitions: 6, settings: { 'key.history.enable': true, 'retention.ms': -1, 'ticket.subject.header': 'author' } });
-  await post('/v1/topics/members', { partitions: 1, settings: { 'key.index.enable': true, 'cleanup.policy': 'compact' } });
+  await call('POST', '/v1/topics/messages', { partitions: 6, settings: { 'key.history.enable': true, 'retention.ms': -1, 'ticket.subject.header': 'author' } });
+  // This also enables erasure for a topic that exists already.
+  await call('PATCH', '/v1/topics/messages', { settings: { 'erasure.enable': true } });
+  await call('POST', '/v1/topics/members', { partitions: 1, settings: { 'key.index.enable': true, 'cleanup.policy': 'compact' } });
 }
 
 /** @type {(user: string) => Promise<{rooms: string[], offset: bigint}>} */
@@ -52,6 +54,19 @@ export async function setMember(user, room, isMember) {
   }
 }
 
+/**
+ * Erases a message, and returns false if another user wrote it. A page cannot forge the author, because the broker sets that header.
+ * @type {(user: string, partition: number, offset: string) => Promise<boolean>}
+ */
+export async function deleteMessage(user, partition, offset) {
+  /** @type {{records: {offset: string, headers?: {name: string, value: string}[]}[], nextOffset: string}} */
+  const { records: [record], nextOffset } = await call('GET', `/v1/topics/messages/records?partition=${partition}&offset=${offset}&max=1`);
+  if (record?.offset !== offset) return BigInt(nextOffset) > BigInt(offset); // A read passes an offset that is already erased.
+  if (record.headers?.find(({ name }) => name === 'author')?.value !== user) return false;
+  await millrace.erase('messages', { partition, offset: BigInt(offset) });
+  return true;
+}
+
 /** @type {(user: string) => Promise<string>} */
 export async function ticketFor(user) {
   const own = (await membership(user)).rooms.map((room) => `${room}/`);
@@ -59,5 +74,5 @@ export async function ticketFor(user) {
     members: { operations: ['read'], keyPrefixes: [`${user}/`] },
     messages: own.length ? { operations: ['read', 'write'], keyPrefixes: own, writeKeyPrefixes: own } : undefined,
   };
-  return (await post('/v1/tickets', { subject: user, seconds: Number(TICKET_SECONDS), producerByteRate: 20_000, permissions })).ticket;
+  return (await call('POST', '/v1/tickets', { subject: user, seconds: Number(TICKET_SECONDS), producerByteRate: 20_000, permissions })).ticket;
 }

@@ -1,8 +1,8 @@
-// The chat's web server: the page, a session cookie, rooms and tickets. Messages do not pass through it.
+// The chat's web server: the page, a session cookie, rooms, tickets and deletions. New messages do not pass through it.
 import { createHmac, randomUUID, timingSafeEqual } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { brokers, createTopics, setMember, ticketFor } from './broker.js';
+import { brokers, createTopics, deleteMessage, setMember, ticketFor } from './broker.js';
 
 const { PORT = '3000', EVENTS_URL, SESSION_SECRET = randomUUID() } = process.env;
 const NAME = /^[\w-]{1,36}$/;
@@ -36,6 +36,11 @@ async function answer({ url = '/', method, headers }) {
   if (pathname === '/api/login') return [200, '', { 'Set-Cookie': `chat=${name}.${signature(name)}; Path=/; HttpOnly; SameSite=Strict` }];
   if (!user) return [401, 'Log in first.'];
   if (pathname === '/api/ticket') return [200, await ticketFor(user)];
+  if (pathname === '/api/delete') {
+    const [, partition, offset] = /^(\d{1,4})-(0|[1-9]\d{0,17})$/.exec(name) ?? [];
+    if (!offset) return [400, 'Name a message by its partition and offset, such as 2-918.'];
+    return (await deleteMessage(user, Number(partition), offset)) ? [200, ''] : [403, 'You can delete only your own messages.'];
+  }
   if (pathname !== '/api/join' && pathname !== '/api/leave') return [404, 'Not found.'];
   await setMember(user, name, pathname === '/api/join');
   return [200, ''];

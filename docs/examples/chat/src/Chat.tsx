@@ -33,6 +33,6 @@ export function Chat({ millrace, user }: { millrace: Millrace; user: string }) {
       <Field label="Room" action="Join" run={(name) => post('join', name).then(() => setChosen(name))} />
       {error && <p role="alert">{error.message}</p>}
     </nav>
-    {room ? <Room key={room} millrace={millrace} room={room} /> : <main>Join a room, such as lobby.</main>}
+    {room ? <Room key={room} millrace={millrace} user={user} room={room} /> : <main>Join a room, such as lobby.</main>}
   </>;
 }

@@ -4,24 +4,30 @@ import { useState } from 'react';
 import { post } from './backend';
 import { Field } from './Field';
 
-export function Room({ millrace, room }: { millrace: Millrace; room: string }) {
+export function Room({ millrace, user, room }: { millrace: Millrace; user: string; room: string }) {
   const key = `${room}/`;
   // Other pages have written the values, so their type is not certain. The broker has written the author.
   const { records, hasOlder, loadOlder, isLoading, error } = useStream<{ text: unknown } | null>(millrace, { topic: 'messages', key });
-  const [leaveError, setLeaveError] = useState<Error | null>(null);
-  const failure = error ?? leaveError;
+  const [backendError, setBackendError] = useState<Error | null>(null);
+  const failure = error ?? backendError;
+  const ask = (path: string, name: string) => post(path, name).then(() => setBackendError(null), setBackendError);
   return (
     <main aria-busy={isLoading}>
-      <header><h2>{room}</h2><button onClick={() => post('leave', room).catch(setLeaveError)}>Leave</button></header>
+      <header><h2>{room}</h2><button onClick={() => ask('leave', room)}>Leave</button></header>
       <div className="messages" tabIndex={0}>
         <ol>
-          {records.map(({ partition, offset, timestampMs, headers, valueJson }) => (
-            <li key={`${partition}/${offset}`}>
-              <time>{new Date(Number(timestampMs)).toLocaleTimeString()}</time>{' '}
-              <b>{headers.find(({ name }) => name === 'author')?.value}</b>{' '}
-              <bdi>{typeof valueJson?.text === 'string' && valueJson.text}</bdi>
-            </li>
-          ))}
+          {records.map(({ partition, offset, timestampMs, headers, valueJson }) => {
+            const id = `${partition}-${offset}`;
+            const author = headers.find(({ name }) => name === 'author')?.value;
+            return (
+              <li key={id}>
+                <time>{new Date(Number(timestampMs)).toLocaleTimeString()}</time>{' '}
+                <b>{author}</b>{' '}
+                <bdi>{typeof valueJson?.text === 'string' && valueJson.text}</bdi>
+                {author === user && <button onClick={() => confirm('Delete this message for everyone?') && ask('delete', id)}>Delete</button>}
+              </li>
+            );
+          })}
         </ol>
         {hasOlder && <button onClick={loadOlder}>Older messages</button>}
       </div>

@@ -7,6 +7,8 @@ import { PROXY_PORT, SIGN_ON_PORT, admin, millrace, password, say, startBackend,
 
 const NODES = [1, 2, 3];
 const [ROOMS, OLD] = [8_000, 125];
+/** The deletion of a message takes an offset too. */
+const MARKERS = 1;
 const model = Object.fromEntries(['room1', 'room2'].map((room) => [room, Array.from({ length: OLD }, (_, i) => `:old ${i}`)]));
 const failures = [];
 const counts = { sent: 0, renewals: 0, retries: 0 };
@@ -67,6 +69,17 @@ await Promise.all([enter(ann, 'Room', 'room1'), enter(bob, 'Room', 'room1')]);
 const second = await openTab(ann.context());
 await send(ann, 'ann', 'room1');
 await equalsModel(bob, 'room1');
+await send(ann, 'ann', 'room1');
+await Promise.all([equalsModel(bob, 'room1'), equalsModel(second, 'room1')]);
+const { records: [{ partition, offset }] } = await admin('/v1/topics/messages/history/room1/?limit=1');
+const asBob = (name) => fetch(`/api/delete?name=${name}`, { method: 'POST', headers: { 'X-Chat': '1' } }).then(({ status }) => status);
+assert.equal(await bob.evaluate(asBob, `${partition}-${offset}`), 403);
+assert.equal(await bob.getByText('Delete').count(), 0);
+ann.once('dialog', (dialog) => dialog.accept());
+await ann.getByText('Delete').last().click();
+model.room1.pop();
+await Promise.all([ann, second, bob].map((tab) => equalsModel(tab, 'room1')));
+say('a deleted message is gone from each tab');
 await enter(bob, 'Room', 'room2');
 await equalsModel(bob, 'room2');
 await bob.context().setOffline(true);
@@ -104,7 +117,7 @@ await enter(ann, 'Room', 'room2');
 await second.getByText('room2').click();
 await equalsModel(second, 'room2');
 await second.screenshot({ path: 'chat.png' });
-await until(async () => assert.equal((await admin('/v1/topics/messages', undefined, alive)).recordCount, String(ROOMS * OLD + counts.sent)));
+await until(async () => assert.equal((await admin('/v1/topics/messages', undefined, alive)).recordCount, String(ROOMS * OLD + counts.sent + MARKERS)));
 assert.deepEqual(failures, []);
 say(`node ${killed} is killed; each tab equals the model, and each message is stored once: ${JSON.stringify(counts)}`);
 
