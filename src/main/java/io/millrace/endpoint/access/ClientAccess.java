@@ -15,6 +15,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TicketProducerIds;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.LoginDetails;
@@ -31,9 +32,11 @@ import io.millrace.quota.ClientQuotas;
 import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,6 +191,14 @@ public final class ClientAccess {
   public ProducerTokens producers(TopicImage topic) {
     return new ProducerTokens(
         identity(), topic.id(), control.image().access().keys(KeyPurpose.TICKETS));
+  }
+
+  /** The key that has signed the client's ticket, followed by all ticket keys of the cluster. */
+  public List<ClusterKey> ticketKeys() {
+    return Stream.concat(
+            Stream.of(Objects.requireNonNull(identity().ticketKey())),
+            control.image().access().keys(KeyPurpose.TICKETS).stream())
+        .toList();
   }
 
   void requirePersonalTickets() {

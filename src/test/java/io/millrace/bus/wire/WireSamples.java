@@ -168,7 +168,6 @@ final class WireSamples {
           inspect(new ShareInspection(PARTITION, 5, 90, 0, false, DeadLetterAction.CLAIM, 3, 9));
       case SHARES_INSPECTED -> sharesInspected();
       case CONDITIONAL_APPEND, FIND_KEYS, KEYS_FOUND, KEYED_READ, KEYED_READ_DONE -> ofKeys(kind);
-      case LIST_KEYS, KEYS_LISTED, READ_ROWS, ROWS_READ -> ofRows(kind);
       default -> ofCluster(kind);
     };
   }
@@ -308,6 +307,7 @@ final class WireSamples {
   /** What is for no shard. */
   private static BusMessage ofCluster(WireKind kind) {
     return switch (kind) {
+      case LIST_KEYS, KEYS_LISTED, READ_ROWS, ROWS_READ -> ofRows(kind);
       case NODE_REPORT_REQUEST -> new NodeReportRequest(13, LOOP, "disks", "");
       case BACKUP_REQUEST -> new BackupRequest(14, LOOP, "move");
       case BACKUP_REPLY -> new BackupReply(14, false, 5, "the object store");

@@ -12,8 +12,6 @@ import io.millrace.model.Feature;
 import io.millrace.model.KeyPage;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
-import io.millrace.model.access.ClusterKey;
-import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.Scope;
@@ -40,7 +38,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,17 +130,10 @@ public final class RowRead {
     this.query =
         (hidesRows ? selected.withStoredPrefix(ByteBuffer.wrap(prefix.array())) : selected)
             .within(ticket);
-    this.cursors = new RowCursors(topic.id(), hidesRows ? ticketKeys() : List.of());
+    this.cursors = new RowCursors(topic.id(), hidesRows ? access.ticketKeys() : List.of());
     this.start = options.cursor() == null ? RowPosition.START : cursors.parse(options.cursor());
     this.keys = new KeyMerge(prefixes(hidesRows ? OpaqueBytes.EMPTY : prefix, ticket), start);
     access.quotas().require(QuotaKey.CONSUMER_BYTE_RATE);
-  }
-
-  private List<ClusterKey> ticketKeys() {
-    return Stream.concat(
-            Stream.of(Objects.requireNonNull(access.identity().ticketKey())),
-            loop.image().access().keys(KeyPurpose.TICKETS).stream())
-        .toList();
   }
 
   /** The parts of a prefix that a ticket allows. */
@@ -210,7 +200,7 @@ public final class RowRead {
     new Retry(RETRY_MS, loop::nowNanos, loop.services().later())
         .until(
             deadlineNanos,
-            error -> error.retriable() && loop.image().topic(topic.id()).isPresent(),
+            error -> error.retriable() && loop.image().partition(topic.partitionId(0)).isPresent(),
             () -> loop.scans().searchReads().run(this::step).onFailure(failure -> keys.forget()))
         .onComplete(done -> proceed(spentNanos), page::fail);
   }
