@@ -241,3 +241,19 @@ for (const [create, options] of [[tableView, { topic: 't' }], [streamView, { top
     stops[0]();
   });
 }
+
+await should('drop an erased record from a page that was read before the erasure', async ({ client, broker }) => {
+  const marker = { offset: '7', timestampMs: '1', key: null, value: null, erased: { offset: '1' } };
+  broker.getHistory = () => {
+    broker.tell({ type: 'records', streamId: 1, topic: 't', partition: 0, nextOffset: '8', records: [marker], creditRecords: '1', creditBytes: '1' });
+    return [];
+  };
+  const view = streamView(client, { topic: 't', key: 'a' });
+  const stop = view.subscribe(() => {});
+  await pass(100);
+  const { requestId } = broker.sent.find(({ type }) => type === 'getHistory');
+  broker.tell({ requestId, records: ['2', '1'].map((offset) => ({ partition: 0, offset, timestampMs: '1', value: offset })), next: 'older', more: false });
+  await pass(100);
+  assert.deepEqual(view.snapshot().records.map(({ value }) => value), ['2']);
+  stop();
+});
