@@ -2,7 +2,7 @@
 # Measures lookups and conditional appends with far more keys than the heap holds. The broker has its shipped heap, 6 partitions and
 # flush.mode=ack. Each figure is the median of three rounds, with its range. Needs Linux, and 10 GB of disk.
 #
-#   scripts/bench/many-keys.sh [CASE...]      all cases take about 7 minutes
+#   scripts/bench/many-keys.sh [CASE...]      all cases take about 10 minutes
 #
 # Cases:  postgres  32 writers, half of them to new keys, and random lookups; PostgreSQL has a unique index on (key, version)
 #         kill      the time from a kill to the first conditional write, beside a tenth of the keys
