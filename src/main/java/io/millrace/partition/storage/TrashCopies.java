@@ -25,6 +25,7 @@ import io.millrace.model.restore.KeptTopic;
 import io.millrace.model.restore.OffsetSpan;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -187,9 +189,16 @@ public final class TrashCopies {
         .toList();
   }
 
-  /** See {@link StoredMarkers#search}. */
-  public StoredMarkers markers(PartitionId id, long fromOffset) throws IOException {
-    return StoredMarkers.search(disk, folders(id), fromOffset);
+  /**
+   * Searches one segment for erasure markers; see {@link StoredMarkers#search}.
+   *
+   * @param result makes the result from their batches, and the offset at which to continue
+   */
+  public <T> T markers(
+      PartitionId id, long fromOffset, BiFunction<List<ByteBuffer>, Long, T> result)
+      throws IOException {
+    StoredMarkers found = StoredMarkers.search(disk, folders(id), fromOffset);
+    return result.apply(found.batches(), found.nextOffset());
   }
 
   /** See {@link RestoredCopies#deleteSuperseded}. */

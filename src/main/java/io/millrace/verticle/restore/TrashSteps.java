@@ -101,8 +101,8 @@ public final class TrashSteps {
 
   private Future<JsonObject> markers(RestoreSteps.MarkersFrom from) {
     return vertx
-        .executeBlocking(() -> copies.markers(from.partition(), from.offset()), false)
-        .map(found -> RestoreSteps.ofMarkers(found.batches(), found.nextOffset()))
+        .executeBlocking(
+            () -> copies.markers(from.partition(), from.offset(), RestoreSteps::ofMarkers), false)
         .otherwise(
             cause ->
                 cause instanceof NoSuchFileException
