@@ -79,8 +79,8 @@ keys() {
   estimate=$(metric 1 'millrace_state_memory_bytes{kind="keys"}')
   say "keys: estimate $((estimate / 1000000)) MB, real $((real / 1000000)) MB"
   [[ $real -le $((estimate + noise)) ]]
-  key_program ManyKeys "$(bootstrap 1)" $((limit / 160 * 10)) 0 write
-  key_program ManyKeys "$(bootstrap 1)" $((limit / 160 * 10)) 0 check
+  key_program ManyKeys "$(bootstrap 1)" $((limit / 16)) 0 write
+  key_program ManyKeys "$(bootstrap 1)" $((limit / 16)) 0 check
   [[ $(heap_bytes 1) -le $((empty + limit + noise)) ]] || { say 'the index exceeds its memory' && return 1; }
   say 'keys held'
   kill_node 1
