@@ -108,6 +108,15 @@ await should('encode a write only once an earlier deletion has ended, which may 
   assert.deepEqual(await next(), ['encodeRecords']);
 });
 
+await should('ask again for an encoding that the broker has throttled', async ({ client, sent, welcome, answer }) => {
+  welcome();
+  const calls = states(client.send('t', [{ value: 'v' }], { encode: 'schema' }));
+  await turn();
+  answer(sent.shift(), { type: 'error', name: 'THROTTLED', retriable: true });
+  await pass(100);
+  assert.deepEqual([calls, sent.map(({ type }) => type)], [['waiting'], ['encodeRecords']]);
+});
+
 await should('end calls whose connection stays lost, and never send them later', async ({ client, sent, welcome, cut }) => {
   welcome();
   const calls = everyCall(client);

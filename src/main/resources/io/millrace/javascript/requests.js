@@ -28,7 +28,7 @@ const REQUESTS = {
   listRows: { feature: 'rows' },
   getLatest: { feature: 'keys' },
   getLatestDecoded: { feature: 'recordSchemas' },
-  encodeRecords: { feature: 'recordSchemas' },
+  encodeRecords: { isIdempotent: true, feature: 'recordSchemas' },
 };
 
 /**

@@ -27,6 +27,13 @@ public interface MessageDispatcher {
   void subscribeByUrl(
       StreamSession session, Subscribe subscribe, @Nullable Query query, ClientAccess access);
 
+  /**
+   * Reserves space in the node's buffer for writes, and returns the action that releases it.
+   *
+   * @throws io.millrace.model.StreamException THROTTLED if too much waits already
+   */
+  Runnable reserveForWrites(long sizeBytes);
+
   /** Handles the deadlines of what the handlers share. */
   void onTick(long nowNanos);
 

@@ -224,6 +224,11 @@ public final class SessionLoop implements AutoCloseable {
         : codec.decode(format, frame);
   }
 
+  /** See {@link MessageDispatcher#reserveForWrites}. */
+  public Runnable reserveForWrites(long sizeBytes) {
+    return messages.reserveForWrites(sizeBytes);
+  }
+
   MessageDispatcher messages() {
     return messages;
   }

@@ -20,6 +20,7 @@ import io.millrace.record.KeyHash;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.avro.specific.SpecificRecord;
@@ -124,6 +125,34 @@ final class KeyedWritesTest {
     assertThat(answers()).isEmpty();
     fixture.schemas.set(fixture.schemas.get(), 1);
     assertThat(answers()).singleElement().isInstanceOf(RecordsEncoded.class);
+  }
+
+  @Test
+  void shouldCountRecordsThatAreBeingEncodedInTheBufferForWrites() {
+    try (SessionFixture small =
+        SessionFixture.greeted(WireFormat.AVRO, "stream.batch.buffer.bytes", "1024")) {
+      // given: both requests would wait for the registry
+      small.broker.topic("t", 1);
+      small.schemas.askWith(() -> CompletableFuture.completedFuture(1L));
+      List<PlainRecord> records =
+          Collections.nCopies(
+              3, new PlainRecord(StandardCharsets.UTF_8.encode("k"), null, List.of(), null, null));
+
+      // when
+      small.send(new EncodeRecords(1L, "t", records, 0));
+      small.send(new EncodeRecords(2L, "t", records, 0));
+      small.pass(10);
+      List<SpecificRecord> early = small.transport.take();
+      small.schemas.set(small.schemas.get(), 1);
+      small.pass(10);
+      small.send(new EncodeRecords(3L, "t", records, 0));
+      small.pass(10);
+
+      // then
+      assertThat(early).hasSize(1);
+      StreamSessionTest.assertError(early.get(0), ErrorCode.THROTTLED, "stream.batch.buffer.bytes");
+      assertThat(small.transport.take()).hasSize(2).hasOnlyElementsOfType(RecordsEncoded.class);
+    }
   }
 
   @Test

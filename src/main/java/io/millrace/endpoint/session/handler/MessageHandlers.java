@@ -375,6 +375,12 @@ public final class MessageHandlers implements MessageDispatcher {
   }
 
   @Override
+  public Runnable reserveForWrites(long sizeBytes) {
+    producers.reserve(sizeBytes);
+    return () -> producers.release(sizeBytes);
+  }
+
+  @Override
   public void onTick(long nowNanos) {
     producers.tick(nowNanos);
     reads.tick(nowNanos);

@@ -135,9 +135,27 @@ public final class RecordEncoder {
    * @param schemaId of the values; 0 for the latest of the topic
    * @param timeoutMs for the key index; 0 for the default
    * @return fails with INVALID_RECORD if a schema does not allow a key or value, or a record would
-   *     miss a stored form of its key
+   *     miss a stored form of its key; with THROTTLED if the buffer for writes is full
    */
   public Future<List<PlainRecord>> encode(List<PlainRecord> records, int schemaId, int timeoutMs) {
+    // Requests are encoded in turns, so the records of many can be in memory at once.
+    long sizeBytes =
+        records.stream()
+            .mapToLong(one -> Encoded.size(one.getKey()) + Encoded.size(one.getValue()))
+            .sum();
+    Runnable release;
+    try {
+      release = loop.reserveForWrites(PlainRequest.costBytes(0, records.size()) + sizeBytes);
+    } catch (StreamException full) {
+      return Future.failedFuture(full);
+    }
+    return Future.succeededFuture(records)
+        .compose(all -> encodeReserved(all, schemaId, timeoutMs))
+        .andThen(ended -> release.run());
+  }
+
+  private Future<List<PlainRecord>> encodeReserved(
+      List<PlainRecord> records, int schemaId, int timeoutMs) {
     long deadlineNanos = Request.deadline(loop, timeoutMs);
     // This node may not have read the first schema of the keys, or that of a key to be deleted.
     boolean hasSchema = encodesKeys();
