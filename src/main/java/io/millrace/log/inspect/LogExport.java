@@ -10,15 +10,22 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchFault;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.Erasure;
+import io.millrace.record.ErasureFilter;
+import io.millrace.record.ErasureMarker;
 import io.millrace.record.RecordReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
  * The export of the committed records of a partition's directory, for {@code log export}. It needs
- * only the {@code .log} files, reads them twice, and goes on behind damage.
+ * only the {@code .log} files, reads them twice, and goes on behind damage. Records that a marker
+ * erases are left out, also if the replica has not been rewritten yet.
  *
  * <p>If the directory is still beside its {@code checkpoints}, records before the log start offset
  * are left out, and missing first or last segments are noticed. Records above the checkpointed high
@@ -55,6 +62,7 @@ public final class LogExport {
       long exported, long aborted, long undecided, long firstUndecidedOffset, long damagedRanges) {}
 
   private final TransactionOutcomes outcomes;
+  private final ErasureFilter erased;
   private final boolean withUndecided;
   private final long logStartOffset;
   private final Sink sink;
@@ -64,9 +72,29 @@ public final class LogExport {
   private long firstUndecidedOffset = -1;
   private long damagedRanges;
 
-  private LogExport(
-      TransactionOutcomes outcomes, boolean withUndecided, long logStartOffset, Sink sink) {
-    this.outcomes = outcomes;
+  /** The scan that learns what later batches say about earlier ones. */
+  private static final class FirstScan implements LogSalvage.Visitor {
+    final TransactionOutcomes outcomes = new TransactionOutcomes();
+    final List<Erasure> erasures = new ArrayList<>();
+
+    @Override
+    public void batch(ByteBuffer batch, long fromOffset) {
+      outcomes.batch(batch, fromOffset);
+      Erasure erasure = ErasureMarker.read(batch, 0);
+      if (erasure != null) {
+        erasures.add(erasure);
+      }
+    }
+
+    @Override
+    public void gap(long fromOffset, long endOffset, String cause) {
+      outcomes.gap(fromOffset, endOffset, cause);
+    }
+  }
+
+  private LogExport(FirstScan first, boolean withUndecided, long logStartOffset, Sink sink) {
+    this.outcomes = first.outcomes;
+    this.erased = ErasureFilter.of(first.erasures);
     this.withUndecided = withUndecided;
     this.logStartOffset = logStartOffset;
     this.sink = sink;
@@ -85,16 +113,16 @@ public final class LogExport {
     LogSalvage log = new LogSalvage(disk, directory);
     Optional<PartitionCheckpoint> found = checkpoint(disk, directory, partition, sink);
     PartitionCheckpoint stored = found.orElse(PartitionCheckpoint.NONE);
-    TransactionOutcomes outcomes = new TransactionOutcomes();
-    long end = log.scan(knownEnd(stored), outcomes);
-    outcomes.rewind();
+    FirstScan first = new FirstScan();
+    long end = log.scan(knownEnd(stored), first);
+    first.outcomes.rewind();
     PartitionCheckpoint known = stored.covering(log.startOffset(), end);
     if (!known.equals(stored)) {
       sink.note(
           "this log was about to start over at offset %s: the partition may have deleted its records"
               .formatted(stored.logStartOffset()));
     }
-    LogExport export = new LogExport(outcomes, withUndecided, known.logStartOffset(), sink);
+    LogExport export = new LogExport(first, withUndecided, known.logStartOffset(), sink);
     if (found.isPresent() && known.logStartOffset() < log.startOffset()) {
       export.damage(known.logStartOffset(), log.startOffset(), MISSING);
     }
@@ -169,7 +197,8 @@ public final class LogExport {
 
   private void records(ByteBuffer batch, long fromOffset, Outcome outcome) throws IOException {
     long unread = BatchHeader.baseOffset(batch, 0);
-    try (RecordReader reader = RecordReader.of(batch, 0, BatchWalk.MAX_DECOMPRESSED_BYTES)) {
+    try (RecordReader reader =
+        RecordReader.of(withoutErased(batch), 0, BatchWalk.MAX_DECOMPRESSED_BYTES)) {
       while (reader.advance()) {
         if (reader.offset() >= fromOffset) {
           record(reader, outcome);
@@ -181,6 +210,11 @@ public final class LogExport {
       // The CRC is right, so a producer has sent them like this.
       damage(unread, BatchHeader.nextOffset(batch, 0), String.valueOf(e.getMessage()));
     }
+  }
+
+  private ByteBuffer withoutErased(ByteBuffer batch) {
+    return Objects.requireNonNullElse(
+        erased.apply(batch, 0, BatchWalk.MAX_DECOMPRESSED_BYTES), batch);
   }
 
   private void record(RecordReader record, Outcome outcome) throws IOException {

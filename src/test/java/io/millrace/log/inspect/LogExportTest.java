@@ -11,6 +11,8 @@ import io.millrace.log.segment.SegmentFiles;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BrokenCodec;
 import io.millrace.record.CompressionType;
+import io.millrace.record.Erasure;
+import io.millrace.record.ErasureMarker;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordReader;
 import io.millrace.record.TransactionMarker;
@@ -47,6 +49,29 @@ final class LogExportTest {
     // then
     assertThat(seen).containsExactly("committed", "plain", "second", "last");
     assertThat(result).isEqualTo(new LogExport.Result(4, 1, 1, 2, 0));
+  }
+
+  @Test
+  void shouldLeaveOutErasedRecordsThatAreNotRewrittenYet() throws IOException {
+    // given
+    segment(0, plain("kept", "erased"), ofAnn("before"));
+    segment(
+        3,
+        ErasureMarker.ofOffset(1, null, List.of(), 1_000),
+        ErasureMarker.ofKey(UTF_8.encode("ann"), Erasure.Tag.ANY, true, List.of(), 1_000),
+        ofAnn("after"));
+
+    // when
+    export(false);
+
+    // then
+    assertThat(seen).containsExactly("kept", "marker", "marker", "after");
+  }
+
+  private static ByteBuffer ofAnn(String value) {
+    RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 128);
+    builder.append(1_000, UTF_8.encode("ann"), UTF_8.encode(value), List.of());
+    return builder.build();
   }
 
   @Test
@@ -244,7 +269,7 @@ final class LogExportTest {
         new LogExport.Sink() {
           @Override
           public void record(RecordReader record) {
-            seen.add(UTF_8.decode(record.value()).toString());
+            seen.add(record.isErasure() ? "marker" : UTF_8.decode(record.value()).toString());
           }
 
           @Override
