@@ -62,7 +62,7 @@ public record InputFormat(
       case LINES -> new LineRecords(new LineReader(text, maxBytes, false), key, notes, false);
       case JSON -> new JsonRecords(checked(text), key, maxBytes, notes);
       case CSV -> new CsvRecords(checked(text), this, notes);
-      case RECORDS -> new SavedRecords(new LineReader(text, savedMaxBytes(), false));
+      case RECORDS -> new SavedRecords(new LineReader(text, savedMaxBytes(), false), notes);
       case FILE -> throw new IllegalStateException("a whole file has no text");
     };
   }

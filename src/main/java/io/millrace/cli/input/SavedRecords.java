@@ -5,24 +5,30 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.millrace.cli.input.InputRecord.Header;
 import io.millrace.input.Json;
+import io.millrace.record.ErasureMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reader of the lines that {@code consume --format json} writes: keys, values, headers and
- * timestamps come back as they were, and where the records were stored is skipped.
+ * timestamps come back as they were, and where the records were stored is skipped. So are erasure
+ * markers, which only a broker can write, and whose records are not in the export.
  */
 final class SavedRecords implements RecordReader {
   private static final String BASE64 = "Base64";
 
   private final LineReader lines;
+  private final Consumer<String> notes;
+  private boolean hasSkippedMarker;
 
-  SavedRecords(LineReader lines) {
+  SavedRecords(LineReader lines, Consumer<String> notes) {
     this.lines = lines;
+    this.notes = notes;
   }
 
   /** The fields of a record or a header that have been read so far. */
@@ -37,6 +43,25 @@ final class SavedRecords implements RecordReader {
 
   @Override
   public @Nullable InputRecord next() throws IOException {
+    InputRecord record = nextLine();
+    while (record != null && isErasureMarker(record)) {
+      if (!hasSkippedMarker) {
+        hasSkippedMarker = true;
+        notes.accept(
+            "erasure markers are skipped, the first in line %s; if this topic already has the erased records, erase them here too"
+                .formatted(record.line()));
+      }
+      record = nextLine();
+    }
+    return record;
+  }
+
+  private static boolean isErasureMarker(InputRecord record) {
+    return record.value() == null
+        && record.headers().stream().anyMatch(one -> one.name().equals(ErasureMarker.HEADER));
+  }
+
+  private @Nullable InputRecord nextLine() throws IOException {
     byte[] line = lines.next();
     while (line != null && line.length == 0) {
       line = lines.next();
