@@ -83,7 +83,7 @@ final class LoadedQueue implements StateWriter.Listener {
             context.configOf(groupId),
             context.time(),
             context.meters());
-    this.scan = new ShareScan(partition, context.time(), this::mayGrow);
+    this.scan = new ShareScan(partition, context.time(), this::mayGrow, log::isErasedGap);
     this.writer = new StateWriter(groupId, id, stored.stateEpoch(), partition, log, context, this);
     this.dispatcher = new Dispatcher(partition, scan, writer, log, context);
     this.mover =

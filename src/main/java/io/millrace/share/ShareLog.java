@@ -48,6 +48,9 @@ public interface ShareLog {
   /** The offset at which the batches of later leader epochs begin, or the log ends. */
   long endOfEpoch(int leaderEpoch);
 
+  /** Whether an offset without a record is taken for erased, rather than for lost. */
+  boolean isErasedGap(long offset);
+
   /** An estimate of the size of the log from this offset on. */
   long sizeBytesFrom(long offset);
 }

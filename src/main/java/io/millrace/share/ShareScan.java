@@ -6,6 +6,7 @@ import io.millrace.model.share.RecordState;
 import io.millrace.model.share.Run;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ final class ShareScan {
   private final DueRecords due;
   private final TimeSource time;
   private final BooleanSupplier mayGrow;
+  private final LongPredicate isErasedGap;
 
   /**
    * A range of offsets to read.
@@ -44,14 +46,20 @@ final class ShareScan {
 
   /**
    * @param mayGrow tells whether there is memory for the state of more records
+   * @param isErasedGap see {@link ShareLog#isErasedGap}
    */
-  ShareScan(SharePartition partition, TimeSource time, BooleanSupplier mayGrow) {
+  ShareScan(
+      SharePartition partition,
+      TimeSource time,
+      BooleanSupplier mayGrow,
+      LongPredicate isErasedGap) {
     this.partition = partition;
     this.backlog = partition.backlog();
     this.runs = backlog.runs();
     this.due = new DueRecords(backlog, time);
     this.time = time;
     this.mayGrow = mayGrow;
+    this.isErasedGap = isErasedGap;
   }
 
   /**
@@ -216,14 +224,16 @@ final class ShareScan {
     }
   }
 
-  /** Finishes and counts offsets whose records compaction has removed. */
+  /** Finishes offsets whose records are gone, and counts those that compaction has removed. */
   private void skipRemoved(long first, long last, boolean scans) {
     if (first <= last) {
       long unread = scans ? Math.max(0, last + 1 - Math.max(first, backlog.end())) : 0;
       long unfinished = runs.count();
       partition.restoreLetters(first, last, SharePartition.IN_HAND);
       skip(first, last, scans);
-      partition.onRemoved(unread + unfinished - runs.count());
+      if (!isErasedGap.test(last)) {
+        partition.onRemoved(unread + unfinished - runs.count());
+      }
     }
   }
 

@@ -284,6 +284,11 @@ final class QueueNode {
     }
 
     @Override
+    public boolean isErasedGap(long offset) {
+      return false; // These logs have no erasures.
+    }
+
+    @Override
     public long sizeBytesFrom(long offset) {
       return 0; // These logs have no limit of size.
     }

@@ -6,6 +6,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TierPointer;
 import io.millrace.partition.FetchWatch;
 import io.millrace.partition.OffsetLookup;
@@ -156,6 +157,15 @@ final class HostedLog implements ShareLog {
   @Override
   public long endOfEpoch(int leaderEpoch) {
     return partition.log().endOfEpoch(leaderEpoch).endOffset();
+  }
+
+  @Override
+  public boolean isErasedGap(long offset) {
+    return offset < partition.log().erasures().lastMarkerOffset()
+        && !partition
+            .settings()
+            .get(TopicSettings.CLEANUP_POLICY)
+            .contains(TopicSettings.CleanupPolicy.COMPACT);
   }
 
   @Override
