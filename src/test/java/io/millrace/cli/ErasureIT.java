@@ -357,6 +357,51 @@ final class ErasureIT {
     }
   }
 
+  /** Of four partitions, murmur2 puts the key 26 into 0, and CRC-32 puts it into 3. */
+  @ParameterizedTest
+  @CsvSource({"murmur2, 0, 0", "crc, 3, 3", "own, 1, 0123"})
+  void shouldWriteATombstoneOnlyWhereTheProducersHashTheKey(
+      String topic, int partition, String expected) throws IOException {
+    // given
+    create(topic, 4, "cleanup.policy=compact");
+    http.post(
+        "/v1/topics/" + topic + "/records",
+        JsonObject.of("key", "26", "value", "1", "partition", partition));
+
+    // when
+    erase(topic, JsonObject.of("key", "26"));
+
+    // then
+    StringBuilder withTombstone = new StringBuilder();
+    for (int each = 0; each < 4; each++) {
+      List<JsonObject> left =
+          Http.objects(http.get(records(topic, "&partition=" + each)), "records");
+      assertThat(left).singleElement().matches(one -> textOf(one).endsWith("{key:26}"));
+      withTombstone.append(left.get(0).getString("key") == null ? "" : each);
+    }
+    assertThat(withTombstone).hasToString(expected);
+  }
+
+  @Test
+  void shouldLoadAnExportThatHasMarkers() throws IOException {
+    // given
+    create("exported", 2, "key.index.enable=true", "cleanup.policy=compact");
+    create("loaded", 1, "cleanup.policy=compact");
+    write("exported", "ann=1", "bob=2");
+    erase("exported", JsonObject.of("key", "ann"));
+    write("exported", "ann=3");
+    String saved = broker.talk("consume", "exported", "--format", "json").out();
+
+    // when
+    CommandResult result =
+        broker.talk(CommandBroker.utf8(saved), "produce", "loaded", "--input", "records");
+
+    // then
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    assertThat(result.err()).containsOnlyOnce("erasure markers are skipped");
+    assertThat(broker.values("loaded").lines()).containsExactlyInAnyOrder("2", "3");
+  }
+
   @Test
   void shouldStayIncompleteWhileATransactionIsOpen() throws Exception {
     // given
@@ -480,6 +525,9 @@ final class ErasureIT {
                       "topics", List.of("jobs"), "fromEarliest", true, "waitMs", 1_000))));
     }
     assertThat(taken).containsExactly("1:2", "4:4");
+    assertThat(broker.talk("queue", "describe", "workers").out())
+        .contains("jobs")
+        .doesNotContain("has removed");
   }
 
   @Test

@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  * The writes of the markers of one erasure. A repeated marker does no harm, so every write is
  * retried until the deadline. Permissions are not checked.
  *
- * <p>A key gets a marker in every partition, since writers may name any. In a topic with a key
- * index, the marker is a tombstone only where the key is or was. A reader of all partitions could
- * get any other tombstone after the key's next record.
+ * <p>A key gets a marker in every partition, since writers may name any. A reader of all partitions
+ * could get another partition's tombstone after the key's next record. So the marker is a tombstone
+ * only where a key index knows the key, or else where {@link KeyPlacement} expects it.
  *
  * <p>Threading: the event loop of its clients.
  */
@@ -87,17 +87,29 @@ public final class MarkerWrites {
 
   /** Erases a key from all partitions; a failure in one does not stop the others. */
   public Future<?> eraseKey(List<KeyForm> forms) {
+    return topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)
+        ? inTurn(forms, this::eraseIndexed)
+        : KeyPlacement.of(clients, topic, time)
+            .compose(placement -> inTurn(forms, form -> eraseHashed(form, placement)));
+  }
+
+  private static Future<?> inTurn(List<KeyForm> forms, Function<KeyForm, Future<?>> call) {
     Future<?> done = Future.succeededFuture();
     for (KeyForm form : forms) {
-      done = done.compose(before -> eraseForm(form));
+      done = done.compose(before -> call.apply(form));
     }
     return done;
   }
 
-  private Future<?> eraseForm(KeyForm form) {
-    if (!topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)) {
-      return appendAll(inAllPartitions(marker(form, form.isUsual(), List.of())));
-    }
+  private Future<?> eraseHashed(KeyForm form, KeyPlacement placement) {
+    OptionalInt own = placement.partitionOf(form.bytes());
+    Map<Integer, ByteBuffer> markers =
+        inAllPartitions(marker(form, form.isUsual() && own.isEmpty(), List.of()));
+    own.ifPresent(partition -> markers.put(partition, marker(form, form.isUsual(), List.of())));
+    return appendAll(markers);
+  }
+
+  private Future<?> eraseIndexed(KeyForm form) {
     return tombstones(form, Map.of())
         .compose(
             known -> {
