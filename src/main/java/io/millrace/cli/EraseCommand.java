@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -87,6 +88,11 @@ final class EraseCommand extends Subcommand implements Callable<Integer> {
       description = "Erase without asking for confirmation.")
   private boolean yes;
 
+  @Option(
+      names = "--dry-run",
+      description = "Count the key's records, or check the offset, without erasing.")
+  private boolean dryRun;
+
   @Override
   public Integer call() throws InterruptedException {
     checkOptions();
@@ -94,6 +100,9 @@ final class EraseCommand extends Subcommand implements Callable<Integer> {
     try (AdminSession session = AdminSession.waitingUpTo(REQUEST_TIMEOUT, client)) {
       ErasuresAdmin erasures = session.admin().erasures();
       JsonObject json = new JsonObject().put("topic", topic);
+      if (dryRun) {
+        return finish(preview(session, name, json), ExitCode.OK);
+      }
       String id = earlierId;
       if (id == null) {
         confirm();
@@ -125,9 +134,32 @@ final class EraseCommand extends Subcommand implements Callable<Integer> {
       throw usageError("--key is empty; to erase the empty key, add --base64");
     } else if (isBase64 && key == null) {
       throw usageError("--base64 needs --key");
+    } else if (dryRun && earlierId != null) {
+      throw usageError("--dry-run needs --key, or --partition and --offset");
     } else if (seconds < 1) {
       throw usageError("--timeout is " + seconds + ", expected 1 or more");
     }
+  }
+
+  private JsonObject preview(AdminSession session, TopicName name, JsonObject json)
+      throws InterruptedException {
+    json.put("dryRun", true);
+    if (key == null) {
+      boolean isInLog =
+          ErasurePreview.isInLog(
+              session.admin(),
+              new TopicPartition(name, Objects.requireNonNull(partition)),
+              Objects.requireNonNull(offset));
+      tell("offset %s is %s partition %s".formatted(offset, isInLog ? "in" : "outside", partition));
+      json.put("inLog", isInLog);
+    } else {
+      byte[] bytes = LatestCommand.keyBytes(spec, key, isBase64);
+      long count = ErasurePreview.countRecords(client.settings(Map.of()), topic, bytes);
+      tell("records with exactly these key bytes: " + count);
+      json.put("records", count);
+    }
+    tell("dry run: nothing was erased");
+    return json;
   }
 
   private void confirm() {
