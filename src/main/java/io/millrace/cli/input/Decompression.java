@@ -5,7 +5,6 @@ import io.millrace.input.BinaryFile;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PushbackInputStream;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -40,15 +39,16 @@ final class Decompression {
    * The kind of binary file that the input is, if any. It waits for only a few bytes, since the
    * input may be a pipe whose first line is short.
    */
-  static Optional<BinaryFile> kindOf(PushbackInputStream input) throws IOException {
+  static Optional<BinaryFile> kindOf(BufferedInputStream input) throws IOException {
     byte[] first = new byte[BinaryFile.SIGNATURE_BYTES];
+    input.mark(first.length);
     int length = 0;
     for (int added = 0;
         added >= 0 && length < SHORTEST_SIGNATURE_BYTES;
         length += Math.max(0, added)) {
       added = input.read(first, length, first.length - length);
     }
-    input.unread(first, 0, length);
+    input.reset();
     return BinaryFile.of(first, 0, length);
   }
 

@@ -6,7 +6,6 @@ import io.millrace.model.StreamException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PushbackInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -52,7 +51,7 @@ public record InputFormat(
     if (form == InputType.FILE) {
       return new WholeInput(plain, maxBytes);
     }
-    PushbackInputStream content = new PushbackInputStream(plain, BinaryFile.SIGNATURE_BYTES);
+    BufferedInputStream content = new BufferedInputStream(plain);
     Optional<BinaryFile> binary = Decompression.kindOf(content);
     if (binary.isPresent()) {
       return openBinary(binary.get(), content, name, notes);

@@ -521,6 +521,27 @@ class InputFormatTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"LINES,started", "LINES,ORC", "JSON,{\"a\":1}"})
+  void shouldReadTheFirstLineOfAPipeWithoutWaitingForMore(InputType form, String line)
+      throws IOException {
+    // given
+    ByteArrayInputStream pipe =
+        new ByteArrayInputStream(utf8(line + "\n")) {
+          @Override
+          public synchronized int read(byte[] into, int from, int length) {
+            assertThat(available()).as("bytes in the pipe, or the read would block").isPositive();
+            return super.read(into, from, length);
+          }
+        };
+
+    // when
+    try (RecordReader reader = format(form, new RecordKey.None()).open(pipe, "pipe", notes::add)) {
+      // then
+      assertThat(reader.next()).extracting(first -> text(first.value())).isEqualTo(line);
+    }
+  }
+
   @Test
   void shouldWarnOnceOfFurtherArraysOfPlainValues() throws IOException {
     // given
