@@ -170,6 +170,20 @@ final class CrashPointSimulationTest {
   }
 
   @Test
+  void shouldMissTheSyncsOfKeyIndexesAndErasures() throws IOException {
+    // given
+    KeyAndErasureCrashes files = new KeyAndErasureCrashes(operation -> false);
+    files.run();
+
+    // then
+    assertThat(files.syncSites).hasSize(8);
+    for (String site : files.syncSites) {
+      KeyAndErasureCrashes without = new KeyAndErasureCrashes(one -> one.site().equals(site));
+      assertThatThrownBy(without::run, site).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
   void shouldComeToEverySyncOfTheCode() throws IOException {
     // given
     Set<String> inCode =
@@ -203,6 +217,9 @@ final class CrashPointSimulationTest {
     assembly.run();
     journal.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     assembly.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
+    KeyAndErasureCrashes files = new KeyAndErasureCrashes(operation -> false);
+    files.run();
+    files.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     // then
     assertThat(seen).isEqualTo(inCode);
   }
