@@ -39,7 +39,8 @@ class HttpAccessIT {
           "/v1/transactions/open",
           "{\"transactions\":[],\"count\":0}",
           "/v1/problems",
-          "{\"sentence\":\"Ready, there is no topic to show yet.\",\"problems\":[],\"missing\":[]}");
+          "{\"sentence\":\"Ready, there is no topic to show yet.\","
+              + "\"headline\":\"Ready, there is no topic to show yet.\",\"problems\":[],\"missing\":[]}");
 
   /** What some requests need to name a topic. */
   private static final Map<String, String> QUERIES =
