@@ -154,7 +154,7 @@ public final class KeyIndex {
 
   /**
    * The offset below which the log may be compacted: a tombstone must not be removed before the
-   * index has it for good.
+   * index has it permanently.
    */
   public long compactionLimit() {
     return isBuilt ? store.compactionLimit() : 0;

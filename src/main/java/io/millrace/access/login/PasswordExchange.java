@@ -6,7 +6,7 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.errors.AuthenticationException;
 
-/** A log-in with a user name and password, by PLAIN. */
+/** The authentication with a user name and password, by PLAIN. */
 public final class PasswordExchange implements LoginExchange {
   /** For wrong passwords and unknown users. */
   public static final LoginReply WRONG =

@@ -58,7 +58,7 @@ public record ErasureReport(List<Replica> replicas, List<ErasureStatus.Copy> cop
     }
   }
 
-  /** Asks all nodes anew. */
+  /** Asks all nodes again. */
   public static Future<Reports<ErasureReport>> ask(NodeReportClient nodes, Question question) {
     return Reports.ask(
         (name, about) -> nodes.askAnew(name, about, WAIT_MS),
