@@ -2,6 +2,7 @@ package io.millrace.verticle.shard;
 
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.ShardRequest.Turn;
+import io.millrace.log.LogErasures;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
@@ -35,7 +36,13 @@ final class HostedLog implements ShareLog {
   private final Executor afterwards;
   private final QueueReadCache cache;
   private @Nullable FetchWatch watch;
-  private ErasureFilter cachedWith = ErasureFilter.NONE;
+  private @Nullable Erasures cachedWith;
+
+  /**
+   * The erasures that a read has seen. The filter alone is the same before an erasure and after its
+   * rewrite.
+   */
+  private record Erasures(ErasureFilter filter, long lastCommittedMarker) {}
 
   /**
    * @param afterwards runs tasks after the present event
@@ -95,8 +102,11 @@ final class HostedLog implements ShareLog {
     }
   }
 
-  private ErasureFilter erasures() {
-    return partition.log().erasures().filter(partition.highWatermark());
+  private Erasures erasures() {
+    LogErasures ofLog = partition.log().erasures();
+    long highWatermark = partition.highWatermark();
+    return new Erasures(
+        ofLog.filter(highWatermark), Math.min(ofLog.lastMarkerOffset(), highWatermark - 1));
   }
 
   private ReadResult keep(FetchRequest.Entry entry, long lastOffset, ReadResult result) {
@@ -109,7 +119,7 @@ final class HostedLog implements ShareLog {
 
   private void read(
       FetchRequest.Entry entry, long lastOffset, int waits, Consumer<ReadResult> whenRead) {
-    ErasureFilter readWith = erasures();
+    Erasures readWith = erasures();
     Consumer<ReadPass> whenDone =
         pass -> {
           ReadResult result = pass.results().get(0);
