@@ -142,6 +142,12 @@ class HttpAccessIT {
     if (path.endsWith("/records")) {
       return record;
     }
+    if (path.endsWith("/erasures")) {
+      return "{\"key\":\"k\"}";
+    }
+    if (path.endsWith("/erasures/status")) {
+      return "{\"id\":\"any\"}";
+    }
     if (path.endsWith("/abort")) {
       return "{\"transactionalId\":\"" + topic + "\",\"startMs\":0}";
     }
