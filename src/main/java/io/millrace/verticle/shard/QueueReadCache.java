@@ -26,9 +26,6 @@ final class QueueReadCache {
   /** The number of upkeep ticks after which an idle queue leaves the memory to others. */
   private static final int MAX_TICKS = 30;
 
-  /** The same once the last kept record was wanted: that fetch may have had no room for it. */
-  private static final int LAST_TICKS = 2;
-
   private final Admission memory;
 
   /** The copies that use memory: the kept one, and those that deliveries still hold. */
@@ -69,11 +66,12 @@ final class QueueReadCache {
                 last.slice.sizeBytes() - batch.position(),
                 batch.nextOffset() - batch.offsetCount(),
                 last.slice.nextOffset());
-        ticks = lastOffset >= rest.nextOffset() - 1 ? MAX_TICKS - LAST_TICKS : 0;
+        if (lastOffset >= rest.nextOffset() - 1) {
+          drop();
+        }
         return last.result.withRecords(rest);
       }
     }
-    drop();
     return null;
   }
 

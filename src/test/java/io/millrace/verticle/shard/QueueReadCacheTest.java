@@ -22,7 +22,7 @@ class QueueReadCacheTest {
   private final QueueReadCache cache = new QueueReadCache(memory);
 
   @Test
-  void shouldServeABatchUntilALaterOneIsWanted() throws IOException {
+  void shouldServeABatchUntilItsLastRecordIsWanted() throws IOException {
     // given
     cache.keep(from(0), 9, hundredRecords()).releaseRecords();
 
@@ -31,26 +31,10 @@ class QueueReadCacheTest {
 
     // then
     assertThat(last.slice().orElseThrow().nextOffset()).isEqualTo(100);
-    cache.find(from(90), 99, EPOCH).releaseRecords(); // The first fetch had no room for them.
-    assertThat(cache.find(from(100), 109, EPOCH)).isNull();
     assertThat(cache.find(from(90), 99, EPOCH)).isNull();
     assertThat(memory.bytes()).as("while a delivery holds it").isPositive();
     last.releaseRecords();
     cache.onUpkeepTick();
-    assertThat(memory.bytes()).isZero();
-  }
-
-  @Test
-  void shouldFreeTheLastBatchOfAQueueSoon() throws IOException {
-    // given
-    cache.keep(from(0), 9, hundredRecords()).releaseRecords();
-    cache.find(from(90), 99, EPOCH).releaseRecords();
-
-    // when
-    cache.onUpkeepTick();
-    cache.onUpkeepTick();
-
-    // then
     assertThat(memory.bytes()).isZero();
   }
 
