@@ -52,6 +52,8 @@ final class ReadAmplificationIT {
           "0",
           "log.scrub.bytes.per.second",
           "0",
+          "metrics.max.group.lags",
+          "0",
           "topic.defaults.flush.ms",
           "600000");
 
@@ -120,7 +122,24 @@ final class ReadAmplificationIT {
         measure("stream", backlog, () -> stream(tcp, backlog, 1_000_000));
       }
       measure("small credit", SMALL_BATCHES, () -> stream(tcp, SMALL_BATCHES, 100));
-      measure("queue", LARGE_BATCHES, () -> work(tcp, LARGE_BATCHES));
+    }
+
+    // then
+    softly.assertAll();
+  }
+
+  /** The node is new, since the diagnosis reads a queue's records once a minute. */
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "8"})
+  void shouldReadOnlyWhatWorkersGet(String loops) throws Throwable {
+    // given
+    try (TestNodes nodes =
+        TestNodes.start(folder, 1, SettingPairs.over(OLD, "event.loops", loops))) {
+      create(nodes, LARGE_BATCHES);
+      fill(nodes.address(1, Listener.KAFKA), LARGE_BATCHES);
+
+      // when
+      measure("queue", LARGE_BATCHES, () -> work(nodes.address(1, Listener.TCP), LARGE_BATCHES));
     }
 
     // then
