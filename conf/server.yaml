@@ -513,7 +513,7 @@
 # How far logs plus trash may exceed the logs' peak size of the last day; at least a tenth of that peak is allowed. [long, bytes, 0 to 1152921504606846976]
 #log.trash.extra.bytes: 268435456
 
-# Records are evicted from the trash while less than this share of the volume is free. [int, 0 to 100]
+# Share of the volume that the trash leaves free; if unset, capped at 10 GiB or the logs' size, whichever is larger. [int, 0 to 100]
 #log.trash.min.free.percent: 20
 
 # Maximum number of trash entries; each deletion from a partition creates one. [int, 1 to 1000000]

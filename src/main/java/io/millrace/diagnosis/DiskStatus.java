@@ -33,6 +33,9 @@ public record DiskStatus(
     Map<TopicPartition, String> offline) {
   private static final int NEARLY_FULL_PERCENT = 90;
 
+  /** Free space that suffices on a disk of any size, unless the records are larger. */
+  private static final long AMPLE_FREE_BYTES = 5L << 30;
+
   /** The replicas of which the evidence tells. */
   private static final int MAX_SHOWN = 5;
 
@@ -47,10 +50,15 @@ public record DiskStatus(
       problems.add(offline(node));
     }
     long usedPercent = totalBytes <= 0 ? 0 : 100 - 100 * usableBytes / totalBytes;
-    if (usedPercent >= NEARLY_FULL_PERCENT) {
+    if (usedPercent >= NEARLY_FULL_PERCENT
+        && usableBytes < Math.max(AMPLE_FREE_BYTES, recordBytes())) {
       problems.add(full(node, usedPercent));
     }
     return problems;
+  }
+
+  private long recordBytes() {
+    return topicBytes.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private Problem offline(NodeId node) {
@@ -86,7 +94,7 @@ public record DiskStatus(
   }
 
   private Problem full(NodeId node, long usedPercent) {
-    long recordBytes = topicBytes.values().stream().mapToLong(Long::longValue).sum();
+    long recordBytes = recordBytes();
     List<Map.Entry<TopicName, Long>> largest =
         topicBytes.entrySet().stream()
             .filter(each -> !each.getKey().isInternal() && each.getValue() > 0)

@@ -210,7 +210,7 @@ public final class Trash implements SpareSpace {
     if (known == null || known.limits().keepMs() <= 0) {
       return "log.trash.ms is 0";
     }
-    return known.limits().lackingBytes(disk.space(root)) > 0
+    return known.limits().lackingBytes(disk.space(root), known.sizes().totalBytes()) > 0
         ? "less than %s %% of the disk is free (%s)"
             .formatted(known.limits().minFreePercent(), LogSettings.LOG_TRASH_MIN_FREE_PERCENT)
         : "";
@@ -402,7 +402,7 @@ public final class Trash implements SpareSpace {
     long maxBytes =
         limits.maxBytes(sizes.totalBytes(), sizes.peak(known.time().wallClockMs()).bytes());
     // Measured first, since a file system may free the space of deleted files later.
-    long lackingBytes = limits.lackingBytes(disk.space(root));
+    long lackingBytes = limits.lackingBytes(disk.space(root), sizes.totalBytes());
     long freed = evict(sizeBytes() - pinned.sizeBytes(folders.values()) - maxBytes, Eviction.SIZE);
     if (lackingBytes > freed) {
       evict(lackingBytes - freed, Eviction.LOW_SPACE);

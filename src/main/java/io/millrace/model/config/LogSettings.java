@@ -84,8 +84,7 @@ public final class LogSettings {
   public static final Setting<Integer> LOG_TRASH_MIN_FREE_PERCENT =
       Setting.integer("log.trash.min.free.percent", 20, 0, 100)
           .doc(
-              "Records are evicted from the trash while less than this share of the volume is"
-                  + " free.");
+              "Share of the volume that the trash leaves free; if unset, capped at 10 GiB or the logs' size, whichever is larger.");
   public static final Setting<Integer> LOG_TRASH_ENTRIES_MAX =
       Setting.integer("log.trash.entries.max", 10_000, 1, 1_000_000)
           .doc("Maximum number of trash entries; each deletion from a partition creates one.");
