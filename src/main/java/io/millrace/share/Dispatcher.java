@@ -286,6 +286,7 @@ final class Dispatcher {
         return budget.isEmpty();
       }
       delivery.add(slice, batches, locked, partition.config().lockMs());
+      log.onTaken(locked.get(locked.size() - 1).lastOffset());
       return (!isNew || partition.config().parses()) && delivery.readCount() < MAX_READS;
     }
 

@@ -33,6 +33,9 @@ public interface ShareLog {
       Isolation isolation,
       Consumer<ReadResult> whenRead);
 
+  /** Notes that a worker has taken the records of the last read up to this offset. */
+  default void onTaken(long lastOffset) {}
+
   /** Finds the first record that is at least this new; its offset is -1 if there is none. */
   void find(long timestampMs, Consumer<OffsetResult> whenFound);
 

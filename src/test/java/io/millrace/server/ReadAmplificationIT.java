@@ -12,6 +12,7 @@ import io.millrace.endpoint.TestTls;
 import io.millrace.testing.Await;
 import io.millrace.testing.FileReads;
 import io.millrace.testing.FreePorts;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.SettingPairs;
 import io.millrace.testing.TestNodes;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -82,6 +84,17 @@ final class ReadAmplificationIT {
   @ParameterizedTest
   @ValueSource(strings = {"1", "8"})
   void shouldReadOnlyWhatClientsGet(String loops) throws Throwable {
+    measureClients(loops, List.of(LARGE_BATCHES, SMALL_BATCHES));
+  }
+
+  @LongRun
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "8"})
+  void shouldReadOnlyWhatClientsGetOfManyPartitions(String loops) throws Throwable {
+    measureClients(loops, List.of(SMALL_BATCHES, MANY_PARTITIONS));
+  }
+
+  private void measureClients(String loops, List<Backlog> backlogs) throws Throwable {
     // given
     String plain = "127.0.0.1:" + FreePorts.next();
     String tls = "127.0.0.1:" + FreePorts.next();
@@ -108,7 +121,7 @@ final class ReadAmplificationIT {
             TestTls.pem("ca", "cert"));
     try (TestNodes nodes = TestNodes.start(folder, 1, settings)) {
       String tcp = nodes.address(1, Listener.TCP);
-      for (Backlog backlog : List.of(LARGE_BATCHES, SMALL_BATCHES, MANY_PARTITIONS)) {
+      for (Backlog backlog : backlogs) {
         create(nodes, backlog);
         fill(plain, backlog);
 
@@ -128,10 +141,13 @@ final class ReadAmplificationIT {
     softly.assertAll();
   }
 
-  /** The node is new, since the diagnosis reads a queue's records once a minute. */
+  /**
+   * The node is new, since the diagnosis reads a queue's records once a minute. A number of locks
+   * that does not divide a batch lets fetches ask partitions for records that they cannot take.
+   */
   @ParameterizedTest
-  @ValueSource(strings = {"1", "8"})
-  void shouldReadOnlyWhatWorkersGet(String loops) throws Throwable {
+  @CsvSource({"1, 500", "8, 70"})
+  void shouldReadOnlyWhatWorkersGet(String loops, String locks) throws Throwable {
     // given
     try (TestNodes nodes =
         TestNodes.start(folder, 1, SettingPairs.over(OLD, "event.loops", loops))) {
@@ -139,7 +155,8 @@ final class ReadAmplificationIT {
       fill(nodes.address(1, Listener.KAFKA), LARGE_BATCHES);
 
       // when
-      measure("queue", LARGE_BATCHES, () -> work(nodes.address(1, Listener.TCP), LARGE_BATCHES));
+      measure(
+          "queue", LARGE_BATCHES, () -> work(nodes.address(1, Listener.TCP), LARGE_BATCHES, locks));
     }
 
     // then
@@ -262,7 +279,7 @@ final class ReadAmplificationIT {
     }
   }
 
-  private static void work(String address, Backlog backlog) throws Exception {
+  private static void work(String address, Backlog backlog, String locks) throws Exception {
     try (BlockingQueueWorker worker =
         BlockingQueueWorker.open(
             Map.of(
@@ -273,7 +290,7 @@ final class ReadAmplificationIT {
                 "auto.offset.reset",
                 "earliest",
                 "max.locked.records",
-                "100"))) {
+                locks))) {
       worker.subscribe(List.of(backlog.topic()));
       poll(
           backlog.records(),

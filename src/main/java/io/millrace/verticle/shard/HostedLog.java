@@ -79,7 +79,7 @@ final class HostedLog implements ShareLog {
       Consumer<ReadResult> whenRead) {
     FetchRequest.Entry entry =
         new FetchRequest.Entry(partition.id(), offset, -1, maxBytes, isolation);
-    ReadResult cached = cached(entry, lastOffset);
+    ReadResult cached = cached(entry);
     if (cached == null) {
       read(entry, lastOffset, DOWNLOAD_WAITS, whenRead);
     } else {
@@ -87,15 +87,21 @@ final class HostedLog implements ShareLog {
     }
   }
 
-  private @Nullable ReadResult cached(FetchRequest.Entry entry, long lastOffset) {
-    if (!erasures().equals(cachedWith)) {
-      cachedWith = erasures();
+  @Override
+  public void onTaken(long lastOffset) {
+    cache.onTaken(lastOffset);
+  }
+
+  private @Nullable ReadResult cached(FetchRequest.Entry entry) {
+    Erasures now = erasures();
+    if (!now.equals(cachedWith)) {
+      cachedWith = now;
       cache.drop();
     }
     OffsetResult start = partition.reader().earliest();
     try {
       return start.error() == ErrorCode.NONE && entry.offset() >= start.offset()
-          ? cache.find(entry, lastOffset, start.leaderEpoch())
+          ? cache.find(entry, start.leaderEpoch())
           : null;
     } catch (IOException e) {
       return ReadResult.unreadable(e);

@@ -44,11 +44,10 @@ final class QueueReadCache {
   /**
    * The kept batches from the one with the entry's offset on; null if that is not kept.
    *
-   * @param lastOffset the last one that is wanted
    * @param leaderEpoch the present one, since a log can be truncated between two
    */
-  @Nullable ReadResult find(FetchRequest.Entry entry, long lastOffset, int leaderEpoch)
-      throws IOException {
+  @Nullable ReadResult find(FetchRequest.Entry entry, int leaderEpoch) throws IOException {
+    freeUnused();
     Kept last = kept;
     if (last == null
         || last.isolation != entry.isolation()
@@ -66,9 +65,6 @@ final class QueueReadCache {
                 last.slice.sizeBytes() - batch.position(),
                 batch.nextOffset() - batch.offsetCount(),
                 last.slice.nextOffset());
-        if (lastOffset >= rest.nextOffset() - 1) {
-          drop();
-        }
         return last.result.withRecords(rest);
       }
     }
@@ -76,7 +72,8 @@ final class QueueReadCache {
   }
 
   /**
-   * Keeps a read that has many more records than are wanted, and returns the result to use for it.
+   * Keeps a read, and returns the result to use for it. Even a read that is wanted whole may be
+   * left, since other partitions can fill the fetch first. Such a read does not replace a kept one.
    *
    * @throws IOException if the slice cannot be read; it is released then
    */
@@ -87,7 +84,8 @@ final class QueueReadCache {
         || slice == null
         || slice.sizeBytes() > MAX_BYTES
         || (result.hasMarkers() && !result.aborted().isEmpty())
-        || slice.nextOffset() - 1 - lastOffset <= (lastOffset - entry.offset()) / 4) {
+        || (kept != null
+            && slice.nextOffset() - 1 - lastOffset <= (lastOffset - entry.offset()) / 4)) {
       return result;
     }
     drop();
@@ -107,6 +105,13 @@ final class QueueReadCache {
       throw e;
     } finally {
       slice.release();
+    }
+  }
+
+  /** Drops the kept read once a worker has taken its last record. */
+  void onTaken(long lastOffset) {
+    if (kept != null && lastOffset >= kept.slice.nextOffset() - 1) {
+      drop();
     }
   }
 

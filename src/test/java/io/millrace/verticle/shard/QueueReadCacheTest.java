@@ -22,16 +22,19 @@ class QueueReadCacheTest {
   private final QueueReadCache cache = new QueueReadCache(memory);
 
   @Test
-  void shouldServeABatchUntilItsLastRecordIsWanted() throws IOException {
+  void shouldServeABatchUntilItsLastRecordIsTaken() throws IOException {
     // given
-    cache.keep(from(0), 9, hundredRecords()).releaseRecords();
+    cache.keep(from(0), 99, hundredRecords()).releaseRecords();
+    cache.onTaken(89);
+    cache.find(from(90), EPOCH).releaseRecords(); // This fetch has no room for them.
 
     // when
-    ReadResult last = cache.find(from(90), 99, EPOCH);
+    ReadResult last = cache.find(from(90), EPOCH);
+    cache.onTaken(99);
 
     // then
     assertThat(last.slice().orElseThrow().nextOffset()).isEqualTo(100);
-    assertThat(cache.find(from(90), 99, EPOCH)).isNull();
+    assertThat(cache.find(from(90), EPOCH)).isNull();
     assertThat(memory.bytes()).as("while a delivery holds it").isPositive();
     last.releaseRecords();
     cache.onUpkeepTick();
@@ -44,14 +47,12 @@ class QueueReadCacheTest {
     cache.keep(from(0), 9, hundredRecords());
 
     // then
-    assertThat(cache.find(from(10), 19, EPOCH + 1)).isNull();
+    assertThat(cache.find(from(10), EPOCH + 1)).isNull();
     assertThat(
             cache.find(
-                new FetchRequest.Entry(from(0).partition(), 10, -1, 1, Isolation.COMMITTED),
-                19,
-                EPOCH))
+                new FetchRequest.Entry(from(0).partition(), 10, -1, 1, Isolation.COMMITTED), EPOCH))
         .isNull();
-    assertThat(cache.find(from(10), 19, EPOCH)).isNotNull();
+    assertThat(cache.find(from(10), EPOCH)).isNotNull();
   }
 
   @Test
