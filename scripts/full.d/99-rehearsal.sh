@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# The production rehearsal, in about five minutes. Three nodes with TLS and authentication are a round trip of 10 ms apart. They serve:
+# The production rehearsal, in about ten minutes. Three nodes with TLS and authentication are a round trip of 10 ms apart. They serve:
 #
 #   tabs (Chromium) <-> nginx <-> the example chat's backend, and its topics
 #   shop (Python) -> orders -> shipping (Java, a group) -> mails -> mailer (JavaScript, a queue)
+#   bank (Java, event sourcing) <-> accounts
 #
-# The cluster goes through a rolling restart, a kill, a replaced disk, a fourth node, and a quiet period that outlasts its expirations.
+# The cluster begins with 300 partitions of old records. It goes through a rolling restart, two minutes without a killed node, a replaced
+# disk, a fourth node, and a quiet period that outlasts its expirations. Then come an erasure, a backup, the loss of all disks and a restore.
 # No application may exit or see a call fail, each record is stored once and reaches its consumer, and "why" ends with no problem.
 #
 # Each application prints a journal, with lines of "EVENT ID [DETAIL]". Producers write only while the file "busy" exists.
@@ -40,13 +42,13 @@ trap end_run EXIT
 trap 'exit 130' INT TERM HUP
 cd "$NODES_DIR"
 
-readonly QUIET_SECONDS=70
-readonly EXPIRATIONS=(producer.id.expiration.ms=45s connections.max.idle.ms=30s offsets.retention.minutes=1 offsets.retention.check.interval.ms=1s)
+readonly QUIET_SECONDS=70 DOWN_SECONDS=120 SECRET=address-of-carol
+expirations=(producer.id.expiration.ms=45s connections.max.idle.ms=30s offsets.retention.minutes=1 offsets.retention.check.interval.ms=1s)
 PASSWORD=$(openssl rand -hex 16)
 export PASSWORD TICKET_SECONDS=30 NODE_EXTRA_CA_CERTS=$PWD/ca.pem
 # The machine's few cores are better spent on four nodes and a browser than on the second compiler.
 export MILLRACE_JAVA_OPTS="-XX:TieredStopAtLevel=1 ${MILLRACE_JAVA_OPTS:-}"
-declare -A pids
+declare -A pids=()
 
 node_host() { lab_host "$1"; }
 node_command() { lab_enter "$1"; }
@@ -54,7 +56,8 @@ client_command() { lab_enter "$LAB_CLIENT"; }
 node_settings() {
   printf '%s\n' security.mode=enforce security.admin.password.file=password {tcp,http,kafka}.tls.enable=true \
     "tls.certificate.file=node$1.pem" "tls.key.file=node$1.key" "cluster.tls.certificate=$1.pem" "cluster.tls.key=$1.key" cluster.tls.ca=nodes-ca.pem \
-    cluster.private.network=true "http.trusted.proxies=$(lab_host "$LAB_CLIENT")" http.allowed.hosts=chat.example.org "${EXPIRATIONS[@]}"
+    cluster.private.network=true "http.trusted.proxies=$(lab_host "$LAB_CLIENT")" http.allowed.hosts=chat.example.org "${expirations[@]}" \
+    "remote.storage.url=$NODES_DIR/store" topic.defaults.remote.storage.enable=true
 }
 
 url() { echo "https://$(addresses http "$1")"; }
@@ -65,6 +68,18 @@ login() { echo "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLog
 millrace() {
   client_run "$root/scripts/millrace" "$@" -b "$(bootstrap 1 2 3)" --login admin.properties --property tls.enabled=true --property tls.trust.pem=ca.pem
 }
+
+# operate ARGUMENT...: runs a command of millrace that must succeed.
+operate() { millrace "$@" || give_up "'millrace $*' has exited with $?"; }
+
+# give_up WHAT: fails with the cluster's own diagnosis.
+give_up() {
+  millrace why >&2 || :
+  fail "$1"
+}
+
+# find_fault WHAT: fails the run at its end, so that the later steps still show their results.
+find_fault() { say "FAULT: $1" | tee -a faults; }
 
 # Each node is a round trip of 5 ms from the switch, at which the applications are.
 make_network() {
@@ -89,6 +104,11 @@ certify() {
     2>openssl.log || fail "$(<openssl.log)"
 }
 
+start_empty_nodes() {
+  start_nodes 3 1 2 3
+  expect 60 'three nodes vote' cluster_says 1 '(.voters | length) == 3 and all(.brokers[]; .fenced | not)'
+}
+
 start_cluster() {
   local i round_trip_ms
   certify ca
@@ -99,18 +119,57 @@ start_cluster() {
   done
   echo "$PASSWORD" >password
   printf '%s\n' sasl.mechanism=SCRAM-SHA-256 "$(login admin)" >admin.properties
-  start_nodes 3 1 2 3
-  await_that 60 'three nodes vote' cluster_says 1 '.voters | length == 3'
+  mkdir store
+  start_empty_nodes
   round_trip_ms=$(lab_on 1 curl -fsS --noproxy '*' --cacert ca.pem -o /dev/null -w '%{time_connect}' "$(url 2)/health/live" | jq '. * 1000 | floor')
   say "node 1 connects to node 2 in $round_trip_ms ms"
   ((round_trip_ms >= 10)) || fail 'the network has no delay'
-  millrace apply "$programs/cluster.yaml" >apply.log
+  operate apply "$programs/cluster.yaml" >apply.log
 }
 
-# start_application NAME COMMAND...
+# archive COUNT AGE-IN-DAYS: writes records of 500 bytes, whose keys spread them over all partitions.
+archive() {
+  jq -nc --argjson count "$1" --argjson days "$2" \
+    'range($count) | {key: "\($days)-\(.)", value: ("\(.)." * 250)[:500], timestampMs: ((now - $days * 86400) * 1000 | floor)}' >archive.jsonl
+  operate produce archive --input records archive.jsonl
+  jq -r '"\(.timestampMs) \(.key) \(.value)"' archive.jsonl >>archive.sent
+}
+
+write_the_past() {
+  expect 90 'all partitions are in sync' is_whole 1
+  archive 30000 365
+  seq -f "$SECRET-%g" 20 >carol.txt
+  operate produce accounts --key carol carol.txt
+  # The erasure will have to replace objects too.
+  operate cluster backup --timeout 180
+}
+
+# start_application NAME COMMAND...: without client_run, so that the pid is the application's own.
 start_application() {
-  client_run "${@:2}" >"$1.journal" 2>"$1.log" &
+  local words
+  mapfile -t words < <(client_command)
+  "${words[@]}" "${@:2}" >>"$1.journal" 2>>"$1.log" &
   pids[$1]=$!
+}
+
+# start_service NAME CLASS
+start_service() {
+  start_application "$1" "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+    -cp "$root/target/millrace.jar:$root/target/test-classes" "io.millrace.process.$2" \
+    "bootstrap.servers=$(bootstrap 1 2 3)" tls.enabled=true tls.trust.pem=ca.pem "$(login "$1")"
+}
+
+has_exited() { ! kill -0 "$1" 2>/dev/null; }
+
+# The tabs stop first, or they would report the loss of their servers.
+stop_applications() {
+  local name pid
+  for name in tabs backend nginx shop shipping mailer bank; do
+    pid=${pids[$name]}
+    while_healthy kill "$pid"
+    unset "pids[$name]"
+    expect 60 "$name has stopped" has_exited "$pid" >/dev/null
+  done
 }
 
 # The manual's configuration, with TLS to the nodes.
@@ -123,7 +182,10 @@ nginx_configuration() {
 }
 
 start_applications() {
-  local urls
+  local urls joined
+  : >backend.journal
+  touch tabs.journal
+  joined=$(count tabs joined)
   urls=$(url 1),$(url 2),$(url 3)
   cp "$programs"/*.mjs "$chat" # Beside the packages that they import.
   nginx_configuration >nginx.conf
@@ -131,13 +193,12 @@ start_applications() {
   start_application backend env BROKERS="$urls" BROKER_USER=chat BROKER_PASSWORD="$PASSWORD" EVENTS_URL=/events/ \
     node --experimental-websocket "$chat/start.js"
   start_application shop "$python/bin/python" "$programs/shop.py" "$(addresses kafka 1 2 3)"
-  start_application shipping "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
-    -cp "$root/target/millrace.jar:$root/target/test-classes" io.millrace.process.ShippingService \
-    "bootstrap.servers=$(bootstrap 1 2 3)" tls.enabled=true tls.trust.pem=ca.pem "$(login shipping)"
+  start_service shipping ShippingService
+  start_service bank BankService
   start_application mailer node --experimental-websocket "$chat/mailer.mjs" "$urls"
   expect 60 'the chat is served' grep -q 'The chat is at' backend.journal
   start_application tabs node "$chat/tabs.mjs" "$(command -v chromium)"
-  expect 60 'two users have joined a room' has_noted 2 tabs joined
+  expect 60 'two users have joined a room' has_noted $((joined + 2)) tabs joined
 }
 
 # noted APPLICATION EVENT: the ids of these lines of its journal, sorted.
@@ -152,13 +213,13 @@ while_healthy() {
   for name in "${!pids[@]}"; do
     kill -0 "${pids[$name]}" 2>/dev/null || fail "$name has exited: $(tail -n 20 "$name.log")"
   done
-  if grep -m 3 '^failed ' ./*.journal >&2; then fail 'an application has seen a failure'; fi
+  if grep -s -m 3 '^failed ' ./*.journal >&2; then fail 'an application has seen a failure'; fi
   "$@"
 }
 
 # expect SECONDS WHAT COMMAND...: waits until the command succeeds, or fails with the cluster's own diagnosis.
 expect() {
-  await_that "$1" "$2" while_healthy "${@:3}" || { millrace why >&2; fail "not seen: $2"; }
+  await_that "$1" "$2" while_healthy "${@:3}" || give_up "not seen in $1 s: $2"
 }
 
 # follow PRODUCER APPLICATION:EVENT...: waits until all that the producer has sent so far is noted in these ways.
@@ -177,10 +238,11 @@ follow_all() {
 
 # expect_service WHEN: new records, and all earlier ones, reach their consumers.
 expect_service() {
-  local orders messages
-  orders=$(count shop sent) messages=$(count tabs sent)
+  local orders messages events
+  orders=$(count shop sent) messages=$(count tabs sent) events=$(count bank sent)
   expect 60 'new orders' has_noted $((orders + 40)) shop sent >/dev/null
   expect 60 'new messages' has_noted $((messages + 4)) tabs sent >/dev/null
+  expect 60 'a new event of each account' has_noted $((events + 10)) bank sent >/dev/null
   follow_all
   say "all applications work $1; the slowest order so far took $(slowest mailer) ms, and the slowest message $(slowest tabs) ms"
 }
@@ -189,7 +251,7 @@ slowest() { awk '$3 > most { most = $3 } END { print most }' "$1.journal"; }
 
 bring_back() {
   start_nodes 3 "$1"
-  expect 90 "node $1 is back and in sync" is_whole "$1"
+  expect 180 "node $1 is back and in sync" is_whole "$1"
 }
 
 has_its_share() {
@@ -197,16 +259,68 @@ has_its_share() {
     cluster_says 4 'all(.brokers[]; .leads > 0)'
 }
 
-# expect_stored_once TOPIC PRODUCER
+# read_all FILE: a line of "TOPIC PARTITION OFFSET TIME KEY VALUE" for each record, in the order of the logs.
+read_all() {
+  millrace consume archive accounts members messages orders mails --template '%t %p %o %T %k %s\n' | LC_ALL=C sort -s -k1,1 -k2,2n >"$1"
+}
+
+# expect_same WHAT EXPECTED ACTUAL DIFF-FILE
+expect_same() {
+  if diff "$2" "$3" >"$4"; then
+    say "$1"
+  else
+    find_fault "not seen: $1; $(grep -c '^<' "$4") records are missing, and $(grep -c '^>' "$4") are unexpected; see $4"
+  fi
+}
+
+# expect_stored_once STAGE TOPIC PRODUCER
 expect_stored_once() {
-  millrace consume "$1" --format raw | sed 's/^{"text":"\(.*\)"}$/\1/' >"$1.stored"
-  diff <(noted "$2" sent) <(sort "$1.stored") >"$1.diff" ||
-    fail "$1 lacks $(grep -c '^<' "$1.diff") records, and has $(grep -c '^>' "$1.diff") too many; see $1.diff"
-  say "each of $(count "$2" sent) $1 is stored once"
+  # Erasure markers have no value.
+  awk -v topic="$2" '$1 == topic && (topic != "accounts" || NF > 5) { print $6 }' "$1.records" | sed 's/^{"text":"\(.*\)"}$/\1/' >"$2.stored"
+  expect_same "each of $(count "$3" sent) records of $2 is stored once" <(noted "$3" sent) <(sort "$2.stored") "$1-$2.diff"
+}
+
+# expect_all_stored STAGE: stops the writes, reads all records into STAGE.records, and compares them with the journals and the tabs.
+expect_all_stored() {
+  local user
+  rm -f ./*.shown
+  mv busy scroll
+  expect 30 'both users have stopped typing' test -f ann.shown -a -f bob.shown
+  follow_all
+  read_all "$1.records" || give_up 'the topics cannot be read'
+  expect_stored_once "$1" orders shop
+  expect_stored_once "$1" mails shipping
+  expect_stored_once "$1" messages tabs
+  expect_stored_once "$1" accounts bank
+  expect_same "each of $(wc -l <archive.sent) records of archive is stored once" <(sort archive.sent) \
+    <(awk '$1 == "archive" { print $4, $5, $6 }' "$1.records" | sort) "$1-archive.diff"
+  for user in ann bob; do expect 90 "$user's tab shows the stored messages, in order" cmp -s messages.stored "$user.shown"; done
+  rm scroll # Otherwise the tabs would write into the directory while it is deleted.
+  # Groups and queues deliver at least once.
+  say "handled more than once: $(noted shipping handled | uniq -d | wc -l) orders, $(noted mailer handled | uniq -d | wc -l) mails"
+}
+
+expect_no_problem() {
+  operate why --output json >why.json
+  [[ $(jq '.problems + .missing | length' why.json) == 0 ]] || find_fault "why reports: $(jq . why.json)"
+  while_healthy say "why: $(jq -r .sentence why.json)"
+}
+
+# with_secret GREP-ARGUMENT...: the files that have one of carol's events.
+with_secret() { LC_ALL=C grep -rlsaF "$SECRET" "$@" || :; }
+
+# expect_erased GREP-OPTION...
+expect_erased() {
+  local files
+  files=$(with_secret "$@" data-*)
+  [[ -z $files ]] || find_fault "these files have erased events: $files"
+  answers 1 /v1/topics/accounts/history/carol '.records == []' ||
+    find_fault "the erased account's history is not empty: $(ask 1 /v1/topics/accounts/history/carol)"
 }
 
 make_network
 start_cluster
+write_the_past
 start_applications
 touch busy
 expect_service 'at the start'
@@ -221,7 +335,11 @@ expect_service 'after the rolling restart'
 
 node=$(ask 1 /v1/cluster | jq .controller)
 kill_node "$node"
+returns_at=$((SECONDS + DOWN_SECONDS))
 expect_service "after a kill of the controller, node $node"
+archive 15000 0
+while ((SECONDS < returns_at)); do while_healthy sleep 1; done
+expect_service "after $DOWN_SECONDS s without node $node"
 bring_back "$node"
 
 node=$(ask 1 /v1/cluster | jq "[.brokers[] | select(.nodeId != $node)] | max_by(.leads).nodeId")
@@ -231,7 +349,7 @@ bring_back "$node"
 expect_service "after node $node has got an empty disk"
 
 start_nodes 3 4
-expect 120 'node 4 has its share of the replicas' has_its_share
+expect 240 'node 4 has its share of the replicas' has_its_share
 expect_service 'on four nodes'
 
 rm busy
@@ -241,17 +359,35 @@ sleep "$QUIET_SECONDS"
 touch busy
 expect_service 'after the quiet period'
 
-mv busy scroll
-expect 30 'both users have stopped typing' test -f ann.shown -a -f bob.shown
-follow_all
-expect_stored_once orders shop
-expect_stored_once mails shipping
-expect_stored_once messages tabs
-for user in ann bob; do expect 60 "$user's tab shows the stored messages, in order" cmp -s messages.stored "$user.shown"; done
-rm scroll # Otherwise the tabs would write into the directory while it is deleted.
-# Groups and queues deliver at least once.
-say "handled more than once: $(noted shipping handled | uniq -d | wc -l) orders, $(noted mailer handled | uniq -d | wc -l) mails"
-millrace why --output json >why.json
-[[ $(jq '.problems + .missing | length' why.json) == 0 ]] || fail "why reports: $(jq . why.json)"
-while_healthy say "why: $(jq -r .sentence why.json)"
+[[ -n $(with_secret data-*) && -n $(with_secret store) ]] || find_fault "the nodes or the store lack carol's events before the erasure"
+operate erase accounts --key carol --yes --wait --timeout 120
+# An erasure names the copies of former replicas, and leaves them.
+expect_erased --exclude-dir={trash,stray,repair}
+expect_service 'after the erasure'
+expect_all_stored original
+operate cluster backup --timeout 180
+expect_no_problem
+
+stop_applications
+for node in 1 2 3 4; do signal_node "$node" KILL; done
+for node in 1 2 3 4; do
+  await_end "$node" 30 || fail "node $node does not stop"
+  rm -r "$(node_data "$node")"
+done
+say "all disks are lost; the store has $(du -sm store | cut -f1) MB"
+expirations=() # The restored offsets must outlast the comparison.
+start_empty_nodes
+operate cluster restore
+expect 180 'the restored partitions are in sync' is_whole 1
+expect 120 'the restored topics can be read' read_all restored.records
+expect_same "all $(wc -l <original.records) records are back at their offsets" original.records restored.records restored.diff
+
+start_applications
+touch busy
+expect_service 'after the restore'
+expect_erased
+expect_all_stored continued
+operate cluster backup --timeout 180
+expect_no_problem
+[[ ! -f faults ]] || fail "$(<faults)"
 run_held=yes

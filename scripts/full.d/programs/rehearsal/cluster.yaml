@@ -2,13 +2,20 @@
 topics:
   orders: {partitions: 6}
   mails: {partitions: 6}
+  # A new replica and a restore copy all its records, since the object store is only its backup.
+  archive: {partitions: 300, settings: {retention.ms: -1, remote.backup.only: true}}
+  accounts:
+    partitions: 3
+    settings: {flush.mode: ack, retention.ms: -1, key.history.enable: true, key.index.enable: true, erasure.enable: true, message.id.window.ms: 300000}
 users:
+  bank: {password-variable: PASSWORD}
   chat: {password-variable: PASSWORD}
   shop: {password-variable: PASSWORD}
   shipping: {password-variable: PASSWORD}
   mailer: {password-variable: PASSWORD}
 acls:
-  - {principal: "User:chat", topic: messages, operations: [create, read, write]}
+  - {principal: "User:bank", topic: accounts, operations: [read, write]}
+  - {principal: "User:chat", topic: messages, operations: [create, alter-configs, read, write]}
   - {principal: "User:chat", topic: members, operations: [create, read, write]}
   - {principal: "User:shop", topic: orders, operations: [write]}
   - {principal: "User:shipping", topic: orders, operations: [read]}

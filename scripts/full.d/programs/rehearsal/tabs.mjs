@@ -26,11 +26,12 @@ async function chat(user) {
   await enter(tab, 'Room', 'lobby');
   await tab.locator('main[aria-busy=false]').waitFor();
   console.log(`joined ${user}`);
+  const joinedMs = Date.now();
   for (const seen = new Set(); ; await pause(1000)) {
-    const shown = await tab.locator('li').evaluateAll((all) => all.map((li) => li.children[2].textContent));
+    const shown = await tab.locator('.messages li').evaluateAll((all) => all.map((li) => li.children[2].textContent));
     for (const text of shown.filter((each) => !seen.has(each))) {
       seen.add(text);
-      console.log(`${user}-saw ${text} ${Date.now() - parseInt(text)}`);
+      console.log(`${user}-saw ${text} ${Date.now() - Math.max(joinedMs, parseInt(text))}`);
     }
     for (const alert of await tab.locator('[role=alert]').allTextContents()) console.log(`failed ${user} ${alert}`);
     if (existsSync('busy')) {

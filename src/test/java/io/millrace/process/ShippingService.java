@@ -22,11 +22,7 @@ public final class ShippingService {
 
   /** The arguments are the settings of the connection, each as {@code NAME=VALUE}. */
   public static void main(String[] arguments) throws InterruptedException {
-    Map<String, String> settings = new HashMap<>();
-    for (String argument : arguments) {
-      String[] setting = argument.split("=", 2);
-      settings.put(setting[0], setting[1]);
-    }
+    Map<String, String> settings = settings(arguments);
     try (BlockingProducer producer = BlockingProducer.open(Map.copyOf(settings))) {
       settings.put("group.id", "shipping");
       settings.put("auto.offset.reset", "earliest");
@@ -34,6 +30,15 @@ public final class ShippingService {
           .startBatches(orders -> ship(orders, producer))
           .await();
     }
+  }
+
+  static Map<String, String> settings(String[] arguments) {
+    Map<String, String> settings = new HashMap<>();
+    for (String argument : arguments) {
+      String[] setting = argument.split("=", 2);
+      settings.put(setting[0], setting[1]);
+    }
+    return settings;
   }
 
   private static void ship(List<ConsumerRecord> orders, BlockingProducer producer)
