@@ -9,6 +9,7 @@ import static io.millrace.cli.CommandBroker.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Await;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,6 +149,7 @@ class HistoryAfterLossIT {
   }
 
   @Test
+  @LongRun
   void shouldRestoreTopicsAndPartitionsThatARecoveryDoesNotKnow() throws Exception {
     // given
     recoverOlderCopy(
@@ -210,6 +212,7 @@ class HistoryAfterLossIT {
   }
 
   @Test
+  @LongRun
   void shouldRefuseWritesToAnOlderCopyOfWhichOnlyUploadsTell() throws Exception {
     // given
     copyAndGoOn("cleanup.policy=delete", broker -> {});

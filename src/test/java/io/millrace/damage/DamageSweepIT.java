@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Damages every {@link FileKind} in every way, on a single node and in a cluster of three voters
- * and one other node; {@link Trial} has the rule. By default a sample of the cases runs.
+ * and one other node; {@link Trial} has the rule. By default a sample of the cases runs, and the
+ * cluster is left to the release check.
  *
  * <p>System properties below {@code millrace.sweep}: {@code cases}, a pattern of the names of the
  * cases to run instead; {@code files}, a pattern of the paths to damage; {@code seed}, the first
@@ -50,7 +51,8 @@ class DamageSweepIT {
   void shouldServeEverythingOrRefuseAndNameTheFile() throws Exception {
     // given
     Queue<Planned> single = plan(false, Integer.getInteger("millrace.sweep.single.seeds", 1));
-    Queue<Planned> cluster = plan(true, Integer.getInteger("millrace.sweep.cluster.seeds", 1));
+    Queue<Planned> cluster =
+        plan(true, Integer.getInteger("millrace.sweep.cluster.seeds", Seeds.sample(0, 1)));
     List<Callable<Integer>> lanes = new ArrayList<>();
     for (int lane = 0; lane < LANES; lane++) {
       Path own = folder.resolve("lane-" + lane);

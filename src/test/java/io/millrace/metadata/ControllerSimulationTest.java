@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
  * -Dmillrace.simulation.first} which is the first.
  */
 class ControllerSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.simulation.seeds", Seeds.count(60));
+  private static final int SEEDS =
+      Integer.getInteger("millrace.simulation.seeds", Seeds.count(Seeds.sample(15, 60)));
   private static final long FIRST = Long.getLong("millrace.simulation.first", 1);
 
   @Test

@@ -1,6 +1,7 @@
 package io.millrace.pairs;
 
 import io.millrace.testing.Await;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * runs that one alone; the cases are a pattern. By default four run, which use every way between
  * them. The first has all features.
  */
+@LongRun
 class FeaturePairsIT {
   private static final long SEED = Long.getLong("millrace.pairs.seed", 1);
   private static final String CASES = System.getProperty("millrace.pairs.cases", "[0128]");

@@ -8,6 +8,7 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * again, as the node is that leads the topic it writes. {@code -Dmillrace.exactly.once.rounds} says
  * how often the application is killed.
  */
+@LongRun
 final class ExactlyOnceIT {
   private static final int NODES = 3;
   private static final int ORDERS_A_ROUND = 1_000;

@@ -14,6 +14,7 @@ import io.millrace.endpoint.Listener;
 import io.millrace.log.KeyHistoryFolder;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.TestNodes;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A reader that scrolls back and follows a key through another node, while its leader is killed.
  */
+@LongRun
 final class KeyHistoryFailoverIT {
   @TempDir private Path folder;
   private int written;

@@ -8,6 +8,7 @@ import io.millrace.client.RecordMetadata;
 import io.millrace.process.PlainWebSocketReader.Read;
 import io.millrace.testing.FreePorts;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dmillrace.kills=50} sets how often, {@code -Dmillrace.seed=N} replays the moments of a
  * run.
  */
+@LongRun
 final class KillRestartIT {
   private static final String TOPIC = "flights";
   private static final int PARTITIONS = 6;

@@ -15,6 +15,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.TestNodes;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two writers that race for keys which only index files have, while the leader is killed. */
+@LongRun
 final class ManyKeysFailoverIT {
   private static final String TOPIC = "seats";
   private static final int KEYS = 6_000;

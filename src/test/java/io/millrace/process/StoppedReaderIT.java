@@ -10,6 +10,7 @@ import io.millrace.client.ProducerRecord;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
 import io.millrace.endpoint.StrictWebSocket;
+import io.millrace.testing.LongRun;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the other is not slowed down, and afterwards it gets everything.
  */
 @EnabledOnOs(OS.LINUX)
+@LongRun
 final class StoppedReaderIT {
   private static final String TOPIC = "filled";
   private static final int VALUE_BYTES = 1_024;

@@ -8,6 +8,7 @@ import io.millrace.checker.HistoryEvent;
 import io.millrace.checker.HistoryReader;
 import io.millrace.cli.CommandResult;
 import io.millrace.testing.FreePorts;
+import io.millrace.testing.LongRun;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -90,6 +91,7 @@ final class VerifyIT {
 
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  @LongRun
   void shouldFindTransactionsWholeOnABrokerThatIsKilled() throws Exception {
     // given
     int port = FreePorts.next();
@@ -195,6 +197,7 @@ final class VerifyIT {
 
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  @LongRun
   void shouldFindABrokerCleanThatKafkaClientsUseWhileItIsKilled() throws Exception {
     // given
     int port = FreePorts.next();

@@ -3,6 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.link.MirrorState;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,15 +17,20 @@ import org.junit.jupiter.api.Test;
  * {@code -Dmillrace.operator.trace=true} prints its course.
  */
 class OperatorSimulationTest {
+  private static final int ACTIONS = OperatorAction.values().length;
   private static final int SEEDS =
-      Integer.getInteger("millrace.operator.seeds", OperatorAction.values().length);
+      Integer.getInteger("millrace.operator.seeds", Seeds.sample(ACTIONS / 5, ACTIONS));
   private static final long FIRST = Long.getLong("millrace.operator.first", 0);
   private static final long MINUTES = Long.getLong("millrace.operator.minutes", Long.MAX_VALUE);
 
   private static final int MAX_FAILURES = 30;
 
-  /** The distance between seeds. With the number of actions, all of them favour the same one. */
-  private static final int STEP = Integer.getInteger("millrace.operator.step", 1);
+  /**
+   * The distance between seeds, which by default spreads a few over all actions. With the number of
+   * actions, all of them favour the same one.
+   */
+  private static final int STEP =
+      Integer.getInteger("millrace.operator.step", Math.max(1, ACTIONS / SEEDS));
 
   /** Courses with a link leave out the first seeds, which favour no accident. */
   private static final int FIRST_LINKED = OperatorAction.REPLACE_DISK.ordinal();
@@ -58,7 +64,7 @@ class OperatorSimulationTest {
     // then
     assertThat(failures).isEmpty();
     assertThat(acknowledged).as("acknowledged records").isGreaterThan(20L * seeds);
-    if (seeds >= OperatorAction.values().length) {
+    if (seeds >= ACTIONS) {
       assertThat(journaled).as("records that relied on a journal").isGreaterThan(seeds / 4);
     }
   }
@@ -72,7 +78,10 @@ class OperatorSimulationTest {
     int seeds = 0;
 
     // when
-    for (; seeds < Math.max(1, SEEDS / 3) && hasTime(beganNanos); seeds++) {
+    // A few seeds may have no promotion, so the run then continues until it finds one.
+    for (;
+        seeds < Math.max(wasPromoted ? 1 : ACTIONS / 3, SEEDS / 3) && hasTime(beganNanos);
+        seeds++) {
       OperatedLink link = run(FIRST + FIRST_LINKED + seeds, true).link().orElseThrow();
       copied += link.copied();
       wasPromoted |= link.state().equals(Optional.of(MirrorState.PROMOTED));

@@ -7,9 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * A test for {@code scripts/check.sh --release}, or for {@code --full} if it is a simulation. An
- * integration test needs a script in {@code scripts/full.d}. Maven alone runs it only if its class
- * is named.
+ * A test for {@code scripts/check.sh --release}, or for {@code --full} if it is a simulation. Maven
+ * alone runs it only if its class is named.
  */
 @Tag("long")
 @Retention(RetentionPolicy.RUNTIME)

@@ -15,6 +15,14 @@ public final class Seeds {
   }
 
   /**
+   * A number of seeds that is {@code few} in CI, and {@code all} with any {@code
+   * -Dmillrace.seeds.factor}. The release check sets that for each test class that calls this.
+   */
+  public static int sample(int few, int all) {
+    return System.getProperty("millrace.seeds.factor") == null ? few : all;
+  }
+
+  /**
    * Different courses for neighbouring seeds. The first numbers of a {@link Random} are nearly the
    * same for all small seeds: of its first boolean each of 0 to 4,095 says yes.
    */

@@ -10,6 +10,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Released;
 import java.io.IOException;
 import java.io.Reader;
@@ -65,6 +66,12 @@ class ReleasedDataIT {
     }
   }
 
+  @Test
+  void shouldShowTheDataOfThreeNodesOfTheLastRelease() {
+    shouldShowTheDataOfThreeNodes(Released.COMMITS.get(Released.COMMITS.size() - 1));
+  }
+
+  @LongRun
   @ParameterizedTest
   @ValueSource(strings = {"95cca10", "fc5fe88", "6782901", "c0a246d"})
   void shouldShowTheDataOfThreeNodes(String commit) {
@@ -85,6 +92,7 @@ class ReleasedDataIT {
    * ports, which the log knows from then on.
    */
   @Test
+  @LongRun
   void shouldShowTheDataOfThreeNodesThatOnlyTheMetadataLogBringsTogether() throws Exception {
     // given
     Released.unpack("190c16c", "three-nodes/", folder);
