@@ -17,6 +17,7 @@ acls:
   - {principal: "User:bank", topic: accounts, operations: [read, write]}
   - {principal: "User:chat", topic: messages, operations: [create, alter-configs, read, write]}
   - {principal: "User:chat", topic: members, operations: [create, read, write]}
+  - {principal: "User:chat", topic: presence, operations: [create, read, write]}
   - {principal: "User:shop", topic: orders, operations: [write]}
   - {principal: "User:shipping", topic: orders, operations: [read]}
   - {principal: "User:shipping", group: shipping, operations: [read]}

@@ -33,7 +33,7 @@ async function chat(user) {
       seen.add(text);
       console.log(`${user}-saw ${text} ${Date.now() - Math.max(joinedMs, parseInt(text))}`);
     }
-    for (const alert of await tab.locator('[role=alert]').allTextContents()) console.log(`failed ${user} ${alert}`);
+    for (const alert of await tab.locator('[role=alert], .online:has-text("Cannot show")').allTextContents()) console.log(`failed ${user} ${alert}`);
     if (existsSync('busy')) {
       const text = `${Date.now()}-${user}`;
       console.log(`sent ${text}`);
