@@ -78,10 +78,11 @@ class OperatorSimulationTest {
     int seeds = 0;
 
     // when
-    // A few seeds may have no promotion, so the run then continues until it finds one.
-    for (;
-        seeds < Math.max(wasPromoted ? 1 : ACTIONS / 3, SEEDS / 3) && hasTime(beganNanos);
-        seeds++) {
+    for (; seeds < Math.max(ACTIONS, SEEDS) / 3 && hasTime(beganNanos); seeds++) {
+      // A few seeds may copy little or promote nothing, so a short run continues until it has both.
+      if (seeds >= SEEDS / 3 && wasPromoted && copied > 5L * seeds) {
+        break;
+      }
       OperatedLink link = run(FIRST + FIRST_LINKED + seeds, true).link().orElseThrow();
       copied += link.copied();
       wasPromoted |= link.state().equals(Optional.of(MirrorState.PROMOTED));
