@@ -672,6 +672,21 @@
 # A client that announced heartbeats and has been silent for this long is disconnected. [int, ms, 200 to 3600000]
 #stream.ping.timeout.ms: 5000
 
+# A connection with presence rows is closed if it answers no ping for this long. [int, ms, 1000 to 3600000]
+#presence.timeout.ms: 20000
+
+# How long presence rows outlast a lost connection or node, so that clients can reconnect. [int, ms, 0 to 3600000]
+#presence.grace.ms: 15000
+
+# Maximum size of the value of a presence row. [int, bytes, 1 to 65536]
+#presence.value.max.bytes: 4096
+
+# Maximum number of presence rows of one connection. [int, 1 to 1000000]
+#presence.max.rows.per.connection: 100
+
+# Heap for tracking the presence rows of this node's connections. [long, bytes, 1024 or more]
+#presence.memory.bytes: 33554432
+
 # How long clients are told to wait before they reconnect when the server shuts down. [int, ms, 0 to 3600000]
 #stream.goaway.delay.ms: 0
 

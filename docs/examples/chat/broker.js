@@ -30,6 +30,9 @@ export async function createTopics() {
   // This also enables erasure for a topic that exists already.
   await call('PATCH', '/v1/topics/messages', { settings: { 'erasure.enable': true } });
   await call('POST', '/v1/topics/members', { partitions: 1, settings: { 'key.index.enable': true, 'cleanup.policy': 'compact' } });
+  // Messages work without it, as for a user who lacks the permission.
+  await call('POST', '/v1/topics/presence', { partitions: 1, settings: { 'presence.enable': true } })
+    .catch((error) => console.warn(`Pages cannot show who is online: ${error.message}`));
 }
 
 /** @type {(user: string) => Promise<{rooms: string[], offset: bigint}>} */
@@ -70,9 +73,11 @@ export async function deleteMessage(user, partition, offset) {
 /** @type {(user: string) => Promise<string>} */
 export async function ticketFor(user) {
   const own = (await membership(user)).rooms.map((room) => `${room}/`);
+  const inRooms = own.length ? { operations: ['read', 'write'], keyPrefixes: own, writeKeyPrefixes: own } : undefined;
   const permissions = {
     members: { operations: ['read'], keyPrefixes: [`${user}/`] },
-    messages: own.length ? { operations: ['read', 'write'], keyPrefixes: own, writeKeyPrefixes: own } : undefined,
+    messages: inRooms,
+    presence: inRooms,
   };
   return (await call('POST', '/v1/tickets', { subject: user, seconds: Number(TICKET_SECONDS), producerByteRate: 20_000, permissions })).ticket;
 }

@@ -3,12 +3,14 @@ import { useStream } from 'millrace/react';
 import { useState } from 'react';
 import { post } from './backend';
 import { Field } from './Field';
+import { People, useTyping } from './People';
 
 export function Room({ millrace, user, room }: { millrace: Millrace; user: string; room: string }) {
   const key = `${room}/`;
   // Other pages have written the values, so their type is not certain. The broker has written the author.
   const { records, hasOlder, loadOlder, isLoading, error } = useStream<{ text: unknown } | null>(millrace, { topic: 'messages', key });
   const [backendError, setBackendError] = useState<Error | null>(null);
+  const { typing, onText } = useTyping();
   const failure = error ?? backendError;
   const ask = (path: string, name: string) => post(path, name).then(() => setBackendError(null), setBackendError);
   return (
@@ -32,7 +34,8 @@ export function Room({ millrace, user, room }: { millrace: Millrace; user: strin
         {hasOlder && <button onClick={loadOlder}>Older messages</button>}
       </div>
       {failure && <p role="alert">{failure.message}</p>}
-      <Field label="Message" action="Send" run={(text) => millrace.send('messages', [{ key, valueJson: { text } }])} />
+      <People millrace={millrace} user={user} room={room} typing={typing} />
+      <Field label="Message" action="Send" onText={onText} run={(text) => millrace.send('messages', [{ key, valueJson: { text } }])} />
     </main>
   );
 }

@@ -23,7 +23,9 @@ export const say = (text) => console.log(`${Math.round(process.uptime())} s: ${t
 const loginFile = () => [1, 2, 3].map((node) => `run/data${node}/admin.properties`).find(existsSync);
 export const password = () => /password="(.*?)"/.exec(readFileSync(loginFile(), 'utf8'))[1];
 
-function run(name, command, words, env = {}) {
+export const pidOf = (node) => children.get(`node${node}`).pid;
+
+export function run(name, command, words, env = {}) {
   const log = openSync(`run/${name}.log`, 'a');
   return children.set(name, spawn(command, words, { stdio: ['ignore', log, log], env: { ...process.env, ...env } })).get(name);
 }
@@ -47,8 +49,8 @@ export async function admin(path, body, node = 1) {
   return path === '/metrics' ? response.text() : response.json();
 }
 
-export function startNode(node, cluster = []) {
-  const settings = [`tcp.port=${port(node, 0)}`, `http.port=${port(node, 1)}`, `kafka.port=${port(node, 2)}`, 'security.mode=enforce', 'http.trusted.proxies=127.0.0.2', 'http.allowed.hosts=chat.example.org'];
+export function startNode(node, cluster = [], security = 'enforce') {
+  const settings = [`tcp.port=${port(node, 0)}`, `http.port=${port(node, 1)}`, `kafka.port=${port(node, 2)}`, `security.mode=${security}`, 'http.trusted.proxies=127.0.0.2', 'http.allowed.hosts=chat.example.org'];
   if (cluster.length) settings.push(`node.id=${node}`, `cluster.port=${port(node, 3)}`, `cluster.bus.port=${port(node, 4)}`, `cluster.seeds=${cluster.map((each) => `127.0.0.1:${port(each, 3)}`)}`);
   run(`node${node}`, 'java', [...JAVA, 'serve', '--data', `run/data${node}`, ...settings.flatMap((each) => ['--set', each])]);
   return until(async () => (await fetch(`${urlOf(node)}/health/ready`)).ok);

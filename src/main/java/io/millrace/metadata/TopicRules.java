@@ -16,6 +16,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.Windows;
 import io.millrace.model.config.ControllerSettings;
+import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
@@ -140,6 +141,7 @@ final class TopicRules {
     TopicImage topic = found.get();
     Map<String, String> changes;
     try {
+      PresenceTopics.requireUnchanged(topic.settings(), topic.settings().with(requested));
       changes = settingRules.changes(state, name, topic.settings(), requested);
       settings.checkRetention(topic, settings.ofTopic(name, topic.settings().with(changes)));
     } catch (StreamException e) {

@@ -6,6 +6,7 @@ import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
@@ -35,7 +36,7 @@ final class TopicSettingRules {
    */
   Map<String, String> changes(
       MetadataState state, TopicName name, SettingValues now, Map<String, String> requested) {
-    Map<String, String> changes = now.effective(requested);
+    Map<String, String> changes = now.effective(PresenceTopics.completed(now, requested));
     if (StateTopics.holdsState(name, now) || StateTopics.holdsState(name, now.with(changes))) {
       keepState(name, now, changes);
     }

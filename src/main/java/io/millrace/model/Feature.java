@@ -97,6 +97,8 @@ public enum Feature {
 
   /** Key indexes list their keys by prefix, and nodes ask each other for the rows. */
   ROW_LISTS(10),
+  /** Topics may hold rows that end with their connections. An older leader would keep them. */
+  PRESENCE(10),
 
   /**
    * Tiered topics keep their whole log on the nodes without being compacted. An older node would

@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import io.millrace.bus.presence.NodePresence;
+import io.millrace.bus.presence.PresenceSweeper;
 import io.millrace.bus.report.ConnectionReport;
 import io.millrace.bus.report.ReadinessReport;
 import io.millrace.diagnosis.Readers;
@@ -29,6 +31,7 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.endpoint.session.group.MemberClaims;
 import io.millrace.endpoint.session.handler.MessageHandlers;
+import io.millrace.endpoint.session.presence.LoopPresence;
 import io.millrace.endpoint.session.read.SharedReads;
 import io.millrace.endpoint.session.read.TableMemory;
 import io.millrace.endpoint.session.write.EndpointProducers;
@@ -60,8 +63,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The makers of the endpoints, and what all connections of this node share: limits, memory, known
@@ -92,6 +97,7 @@ final class Endpoints {
   private final NodeSessions nodeSessions = new NodeSessions();
   private final TableMemory tableMemory;
   private final NodeProducers producers;
+  private final NodePresence presence;
   private final DecodeMemory decodeMemory = new DecodeMemory(Runtime.getRuntime().maxMemory());
   private final SchemaParser schemaParser;
   private final SchemaLookups schemaLookups = new SchemaLookups();
@@ -129,6 +135,7 @@ final class Endpoints {
             NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker);
     this.memory = ConnectionMemory.of(settings);
     this.tableMemory = new TableMemory(settings);
+    this.presence = new NodePresence(settings, UUID.randomUUID().toString());
     this.producers = new NodeProducers(settings);
     this.fetchSessions = new FetchSessionSlots(settings);
     this.shareSessions =
@@ -221,9 +228,15 @@ final class Endpoints {
                 new MessageHandlers(
                     new SharedReads(loop, tableMemory),
                     new EndpointProducers(loop, producers),
+                    new LoopPresence(loop, presence),
                     claims));
     nodeSessions.add(sessions);
     return sessions;
+  }
+
+  /** A sweeper for the present event loop. */
+  PresenceSweeper presenceSweeper() {
+    return new PresenceSweeper(clients.current(), presence, identity.self(), TimeSource.SYSTEM);
   }
 
   /** The reports on readiness and connections, by their names. */
@@ -232,12 +245,20 @@ final class Endpoints {
         ReadinessReport.NAME,
         any -> Future.succeededFuture(readiness().report().toJson()),
         ConnectionReport.NAME,
-        search -> onThisLoop(nodeSessions.list(search)),
+        search -> onThisLoop(nodeSessions.list(null, search)),
         ConnectionReport.DISCONNECTED,
-        subject -> {
-          access.logins().expireTicketsOf(subject);
-          return onThisLoop(nodeSessions.disconnect(subject));
-        });
+        subject -> disconnect(null, subject),
+        ConnectionReport.OF_ISSUER,
+        about ->
+            ConnectionReport.forIssuer(
+                about, (issuer, search) -> onThisLoop(nodeSessions.list(issuer, search))),
+        ConnectionReport.DISCONNECTED_BY_ISSUER,
+        about -> ConnectionReport.forIssuer(about, this::disconnect));
+  }
+
+  private Future<JsonObject> disconnect(@Nullable String issuer, String subject) {
+    access.logins().expireTicketsOf(issuer, subject);
+    return onThisLoop(nodeSessions.disconnect(issuer, subject));
   }
 
   private ReadinessProbe readiness() {

@@ -227,7 +227,11 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             backup,
             tcp,
             http);
-    List<StartStep> last = List.of(schemaRegistry, new LeadershipTransferStep(settings, metadata));
+    List<StartStep> last =
+        List.of(
+            schemaRegistry,
+            new PresenceStep(loops, endpoints::presenceSweeper),
+            new LeadershipTransferStep(settings, metadata));
     return Stream.of(first, kafka, last).<StartStep>flatMap(List::stream).toList();
   }
 

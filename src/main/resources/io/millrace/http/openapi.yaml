@@ -1196,6 +1196,7 @@ paths:
                 required: [count, connections, missing]
                 properties:
                   count: {type: integer, description: The total number of matching connections.}
+                  issuer: {type: string, description: 'The user, if it lacks the permission on the cluster. Only the tickets that it has issued are covered then.'}
                   connections:
                     type: array
                     items:
@@ -1232,6 +1233,7 @@ paths:
                 required: [disconnected, missing]
                 properties:
                   disconnected: {type: integer}
+                  issuer: {type: string, description: 'The user, if it lacks the permission on the cluster. Only the tickets that it has issued are covered then.'}
                   missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
         default: {$ref: '#/components/responses/Failure'}
 
@@ -2346,7 +2348,7 @@ components:
       properties: {name: {type: string}}
     NewRecord:
       type: object
-      description: A record to write, with at most one form of its key and of its value. Without a value, or with null, it deletes its key.
+      description: A record to write, with at most one form of its key and of its value that is not null. Without a value, or with null, it deletes its key.
       properties:
         key: {type: [string, 'null'], description: The key as text.}
         keyBase64: {type: string, description: The key as bytes.}

@@ -21,6 +21,7 @@ const FEATURES = {
   historyBounds: 'time bounds for the history of keys',
   rows: 'lists of rows',
   erasure: 'erasure',
+  presence: 'presence',
   recordSchemas: 'encode and decode for this client',
 };
 

@@ -120,7 +120,23 @@ export interface ErasureStatus {
   copies: { kind: string; description: string; untilMs: bigint | null }[];
 }
 
+export interface EnterOptions {
+  /** The name of a client that does not authenticate. Any other client appears as its ticket's subject, or as its user. */
+  subject?: string | undefined;
+  /** Called if the row ends before leave, as when a new ticket lacks the room. By default the error is logged. */
+  onError?: (error: Error) => void;
+}
+
+/** A client's row in a room. The client writes it again after each lost connection. */
+export interface Presence<Data = unknown> {
+  /** Replaces the data. Of the updates that wait for an earlier one, only the last is written. If the broker refuses it, the earlier data stays. */
+  update(data: Data): Promise<void>;
+  leave(): Promise<void>;
+}
+
 export interface Options {
+  /** Defers the connection until the first call or mounted hook, as a module needs that a server also loads to render a page. */
+  lazyConnect?: boolean;
   /** For pages: a ticket of POST /v1/tickets, or a function that gets a new one within 10 s. It is called for each connection, and before a ticket expires. */
   ticket?: string | (() => string | Promise<string>);
   /** In place of a ticket: a token of an OAuth server that the broker trusts, or a function that gets one. */
@@ -417,6 +433,12 @@ export class Millrace extends EventTarget {
    * onGap with the cause permissions. It waits for a connection, and fails if the ticket function does.
    */
   renewTicket(): Promise<void>;
+
+  /** Enters a room of a topic with presence.enable, and resolves when the row is committed. The data is JSON, by default {}. */
+  enter<Data = unknown>(topic: string, room: string, data?: Data, options?: EnterOptions): Promise<Presence<Data>>;
+
+  /** Begins to connect a client with lazyConnect. Other calls do that too. */
+  connect(): void;
 
   close(): void;
 }

@@ -8,6 +8,7 @@ import { clientOptions, jobOptions, lookupOptions, queueOptions, refuseSurplus, 
 import { describeErasure, erase, toErasure } from './erasure.js';
 import { MillraceError, unsupported } from './errors.js';
 import { readHistory, toCursor } from './history.js';
+import { PresenceRows } from './presence.js';
 import { QueueStream } from './queue.js';
 import { parseExactly, toLookup, toRecord } from './records.js';
 import { Requests, backoffDelayMs, sizeOf, tooLarge } from './requests.js';
@@ -31,13 +32,21 @@ const CREDIT_STEP = 1 / 16;
 const FINAL_CODES = [4000, 4001, 4002, 4003, 4013];
 const EXPIRED = 4014;
 
+/** The close code by which the broker knows that the client will not reconnect. */
+const LEAVING = 1000;
+
+const pageUrl = () => globalThis.document?.baseURI ?? globalThis.location?.href;
+
+/** @param {string | URL} address */
+const isRelative = (address) => /^[./]/.test(String(address));
+
 /**
  * The URL of the stream below a broker's address, whose path is the prefix of a proxy.
  * @param {string | URL} address in a page, it may begin with a slash or a dot. It may end with the stream's own path, a page or a script
  * @returns {URL}
  */
 function streamUrl(address) {
-  const url = /^[./]/.test(String(address)) ? new URL(address, globalThis.document?.baseURI ?? globalThis.location?.href) : new URL(address);
+  const url = isRelative(address) ? new URL(address, pageUrl()) : new URL(address);
   url.pathname = url.pathname.replace(/(\/v1\/stream|\/[^/]*\.(html|js))?\/*$/, '/');
   url.protocol = url.protocol.replace('http', 'ws');
   return new URL('v1/stream', url);
@@ -45,6 +54,9 @@ function streamUrl(address) {
 
 export class Millrace extends EventTarget {
   #state = 'connecting';
+  #isStarted = false;
+
+  /** Null where a server renders a page, whose relative address has no meaning there. */
   #urls;
   #options;
   #socket = null;
@@ -58,6 +70,7 @@ export class Millrace extends EventTarget {
   #readers = new Map();
   #requests;
   #writes;
+  #presence = new PresenceRows((message) => this.#requests.add(message));
 
   /** Ends the connection, or the attempt to make one, with a reason. */
   #drop = null;
@@ -79,7 +92,7 @@ export class Millrace extends EventTarget {
 
   #leave = () => {
     this.#readers.forEach((reader) => reader.leave());
-    this.#socket?.close();
+    this.#socket?.close(LEAVING);
   };
 
   /** Attempts continue while the browser is offline, since it can be wrong about that. */
@@ -104,13 +117,21 @@ export class Millrace extends EventTarget {
 
   constructor(urls, options = {}) {
     super();
-    this.#urls = [urls].flat().map(streamUrl);
+    const addresses = [urls].flat();
+    this.#urls = addresses.some(isRelative) && !pageUrl() ? null : addresses.map(streamUrl);
     this.#options = clientOptions(options ?? {});
-    this.#requests = new Requests(this.#options, (text) => this.#write(text));
+    this.#requests = new Requests(this.#options, (text) => this.#write(text), () => this.connect());
     this.#writes = new Writes(this.#requests);
     const ticket = this.#options.ticket ?? this.#options.token;
     if (typeof ticket === 'function') this.#tickets = new Tickets(ticket, () => this.#renew());
     else this.#ticket = ticket || null;
+    if (this.#urls && !this.#options.lazyConnect) this.connect();
+  }
+
+  connect() {
+    if (this.#isStarted || this.#closed) return;
+    this.#isStarted = true;
+    if (!this.#urls) return void this.#end(new TypeError('a relative address works only in a page; on a server, give the client an absolute one'));
     for (const [type, listener] of this.#pageEvents) globalThis.addEventListener?.(type, listener);
     this.#connect();
   }
@@ -135,6 +156,7 @@ export class Millrace extends EventTarget {
     refuseSurplus(surplus);
     if (typeof handler !== 'function') return new QueueWorker(this.#addReader(QueueStream, queueOptions(options)), Number(options.creditRecords ?? 1));
     const { subscription, settings } = jobOptions(options);
+    this.connect();
     if (this.#closed) throw this.#closed;
     const client = new Millrace(this.#urls, this.#options);
     client.#features.push('keepLocks');
@@ -147,6 +169,7 @@ export class Millrace extends EventTarget {
   }
 
   #addReader(Kind, { decode, ...options }) {
+    this.connect();
     if (this.#closed) throw this.#closed;
     const streamId = ++this.#lastId;
     const isDecoded = decode === 'schema';
@@ -211,7 +234,13 @@ export class Millrace extends EventTarget {
     return describeErasure((message) => this.#requests.add(message), topic, id, options);
   }
 
+  async enter(topic, room, data = {}, options = {}, surplus = undefined) {
+    refuseSurplus(surplus);
+    return this.#presence.enter(topic, room, data, options);
+  }
+
   async renewTicket() {
+    this.connect();
     if (this.#closed) throw this.#closed;
     if (!this.#tickets) throw new TypeError('renewTicket needs a function as the option ticket or token');
     await this.#tickets.request();
@@ -228,9 +257,10 @@ export class Millrace extends EventTarget {
     for (const [type, listener] of this.#pageEvents) globalThis.removeEventListener?.(type, listener);
     for (const reader of this.#readers.values()) reader.end(reason.name === 'CLOSED' ? null : reason);
     for (const client of this.#ofHandlers) client.#end(reason);
+    this.#presence.endAll(reason);
     this.#requests.close(reason);
     this.#tickets?.close(reason);
-    this.#socket?.close(1000);
+    this.#socket?.close(LEAVING);
     this.#setState('closed');
   }
 
@@ -289,7 +319,11 @@ export class Millrace extends EventTarget {
     const isOtherPerson = last.issuer !== next.issuer || last.subject !== next.subject;
     const isChanged = isOtherPerson || last.permissions !== next.permissions;
     // One person's unsent message must not be written in the name of the next.
-    if (last.subject && last.subject !== next.subject) this.#writes.cancel(new MillraceError('AUTHENTICATION_FAILED', 'the new ticket is for another subject'));
+    if (last.subject && last.subject !== next.subject) {
+      const reason = new MillraceError('AUTHENTICATION_FAILED', 'the new ticket is for another subject');
+      this.#presence.endAll(reason);
+      this.#writes.cancel(reason);
+    }
     if (isChanged) for (const reader of this.#readers.values()) reader.permissionsChanged?.();
     this.#hasNewPermissions ||= isChanged;
     return { isOtherPerson, isChanged };
@@ -338,6 +372,7 @@ export class Millrace extends EventTarget {
     this.#failures = 0;
     for (const reader of this.#readers.values()) reader.open();
     this.#requests.onWelcome(welcome);
+    this.#presence.rewriteAll();
     this.#tickets?.onAccepted(this.#expiresInMs);
     this.#setState('connected');
     if (this.#hasNewPermissions) this.dispatchEvent(new Event('permissionschange'));
@@ -374,6 +409,8 @@ export class Millrace extends EventTarget {
       else this.#logIn(message.mechanisms);
     } else if (type === 'welcome') {
       this.#onWelcome(message);
+    } else if (type === 'presenceLost') {
+      this.#presence.onLost(message);
     } else if (type === 'goaway') {
       this.#requests.onGoingAway();
       for (const reader of this.#readers.values()) reader.goingAway?.();

@@ -13,6 +13,8 @@ export interface StreamOptions extends ViewOptions {
   key: string;
   /** The number of records at the start and for each loadOlder, up to 1,000: by default 50. */
   pageSize?: number;
+  /** With earliest, the stream has all records of the key from the start. By default it begins with the last page. */
+  start?: 'earliest' | 'last';
 }
 
 export interface TableOptions extends ViewOptions {
@@ -23,7 +25,7 @@ export interface TableOptions extends ViewOptions {
 export interface ViewStatus {
   /** True at the start, and while the view is loaded again. The last complete content stays meanwhile. */
   isLoading: boolean;
-  /** The error that has ended the subscription, or that of the last loadOlder. A lost connection ends no subscription. */
+  /** The error that has ended the subscription, or that of the last loadOlder. A lost connection ends no subscription, and the view retries. */
   error: Error | null;
 }
 
@@ -47,3 +49,34 @@ export function useStream<Value = unknown>(client: Millrace, options: StreamOpti
 export function useTable<Value = unknown>(client: Millrace, options: TableOptions): Table<Value>;
 
 export function useConnection(client: Millrace): ConnectionState;
+
+export interface PresenceOptions<Data> {
+  /** A topic with presence.enable. */
+  topic: string;
+  room: string;
+  /** This page's row, as JSON. Each change is written. Without it, the page only watches. */
+  data?: Data | undefined;
+  /** As in EnterOptions. */
+  subject?: string | undefined;
+}
+
+/** A subject with all its tabs. The broker vouches for subject and issuer, but pages choose their data. */
+export interface Person<Data> {
+  /** Differs for each person, as a list's key must. */
+  id: string;
+  subject: string;
+  /** The user who issued the ticket; empty for a client without one. */
+  issuer: string;
+  /** The data of the tab that has written last. */
+  data: Data;
+  /** The data of each tab. */
+  tabs: readonly Data[];
+}
+
+export interface Room<Data> extends ViewStatus {
+  /** Sorted by subject. It includes this page's own subject. */
+  people: readonly Person<Data>[];
+}
+
+/** The people in a room. With data, this page is in the room while the component is mounted. */
+export function usePresence<Data = unknown>(client: Millrace, options: PresenceOptions<Data>): Room<Data>;

@@ -1,5 +1,6 @@
 /** The hooks of millrace/react. Their types and how to use them: react.d.ts. */
-import { useCallback, useMemo, useSyncExternalStore } from 'react';
+import { useCallback, useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
+import { roomView, stayIn, toPeople } from './rooms.js';
 import { streamView, tableView } from './views.js';
 
 /** @typedef {import('./millrace.js').Millrace} Millrace */
@@ -26,7 +27,23 @@ export const useTable = (client, options) => useView(tableView, client, options)
 export function useConnection(client) {
   const subscribe = useCallback((/** @type {() => void} */ onChange) => {
     client.addEventListener('connectionstatechange', onChange);
+    client.connect();
     return () => client.removeEventListener('connectionstatechange', onChange);
   }, [client]);
   return useSyncExternalStore(subscribe, () => client.connectionState, () => 'connecting');
+}
+
+/** @type {(client: Millrace, options: import('./react.js').PresenceOptions<unknown>) => object} */
+export function usePresence(client, { topic, room, subject, data }) {
+  const { rows, isLoading, error } = useView(roomView, client, { topic, room });
+  const [ownError, setOwnError] = useState(/** @type {Error | null} */ (null));
+  const stay = useRef(/** @type {ReturnType<typeof stayIn> | null} */ (null));
+  const isEntered = data !== undefined;
+  useEffect(() => {
+    setOwnError(null);
+    stay.current = isEntered ? stayIn(client, { topic, room, subject, data }, setOwnError) : null;
+    return stay.current?.stop;
+  }, [client, topic, room, subject, isEntered]);
+  useEffect(() => stay.current?.update(data), [data]);
+  return { people: useMemo(() => toPeople(rows), [rows]), isLoading, error: error ?? ownError };
 }

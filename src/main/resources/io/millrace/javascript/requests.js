@@ -25,6 +25,7 @@ const REQUESTS = {
   getHistoryBetween: { feature: 'historyBounds' },
   erase: { changes: 'the erasure', feature: 'erasure' },
   describeErasure: { feature: 'erasure' },
+  setPresence: { isIdempotent: true, feature: 'presence' },
   listRows: { feature: 'rows' },
   getLatest: { feature: 'keys' },
   getLatestDecoded: { feature: 'recordSchemas' },
@@ -86,6 +87,7 @@ export const backoffDelayMs = (firstMs, longestMs, failures) => Math.ceil(Math.m
 export class Requests {
   #limits;
   #write;
+  #onUse;
   #lastId = 0;
   #bytes = 0;
   /** @type {Map<string, Pending>} */
@@ -103,8 +105,10 @@ export class Requests {
   /**
    * @param {{bufferBytes: number, maxBlockMs: number, timeoutMs: number}} limits
    * @param {(text: string) => void} write
+   * @param {() => void} onUse called before each request
    */
-  constructor(limits, write) {
+  constructor(limits, write, onUse) {
+    this.#onUse = onUse;
     this.#limits = limits;
     this.#write = write;
   }
@@ -138,6 +142,7 @@ export class Requests {
 
   /** @param {number} bytes */
   #reserve(bytes) {
+    this.#onUse();
     if (this.#closed) throw this.#closed;
     const { bufferBytes } = this.#limits;
     if (this.#bytes + bytes > bufferBytes) {

@@ -1,6 +1,20 @@
 /** Streams and tables as immutable snapshots, for a user interface. A view reads from the broker only while it is subscribed. */
+import { MillraceError } from './errors.js';
+import { recoveryOf } from './recovery.js';
 
 const RENDER_MS = 16;
+const MAX_PAGE_RECORDS = 1_000;
+
+/** @type {(text: string) => string} */
+export const quoted = (text) => `'${text.replaceAll("'", "''")}'`;
+
+/**
+ * Throws for a subscription that has ended although its client is open, which happens when its topic is deleted.
+ * @type {(client: Millrace, topic: string) => void}
+ */
+function onStreamEnd(client, topic) {
+  if (client.connectionState !== 'closed') throw new MillraceError('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic '${topic}'`, true);
+}
 
 /**
  * @typedef {import('./millrace.js').Millrace} Millrace
@@ -67,22 +81,20 @@ export const tableView = (client, { topic, decode = 'json', ...query }) => toVie
       else rows.set(id, record);
       if (!isLoading) show();
     }
+    onStreamEnd(client, topic);
   };
-  let hasFailed = false;
-  const start = () => read().catch((error) => {
-    hasFailed = true;
-    publish(() => ({ rows: [], isLoading: false, error }));
-  });
-  const retry = () => {
-    if (!hasFailed) return;
-    hasFailed = false;
-    onReset();
-    start();
+  const start = () => {
+    rows.clear();
+    isLoading = true;
+    read().catch((error) => {
+      publish(() => ({ rows: [], isLoading: false, error }));
+      recovery.onFailure(error);
+    });
   };
+  const recovery = recoveryOf(client, start);
   start();
-  client.addEventListener('permissionschange', retry);
   return () => {
-    client.removeEventListener('permissionschange', retry);
+    recovery.stop();
     reader?.close();
   };
 });
@@ -90,9 +102,9 @@ export const tableView = (client, { topic, decode = 'json', ...query }) => toVie
 /**
  * Follows the last records of a key, and returns the function that stops it. The last argument collects the erasures that arrive while a page is
  * loaded, since that page and the content that is still shown may have their records.
- * @type {(client: Millrace, options: import('./react.js').StreamOptions, publish: Publish, restart: () => void, erased: Erasure[]) => () => void}
+ * @type {(client: Millrace, options: import('./react.js').StreamOptions, publish: Publish, restart: () => void, onFailure: (error: unknown) => void, erased: Erasure[]) => () => void}
  */
-function followKey(client, { topic, key, pageSize = 50, decode = 'json', select }, publish, restart, erased) {
+function followKey(client, { topic, key, start = 'last', pageSize = 50, decode = 'json', select }, publish, restart, onFailure, erased) {
   /** @type {ReceivedRecord[]} */
   let records = [];
   /** @type {import('./millrace.js').Reader | undefined} */
@@ -109,12 +121,26 @@ function followKey(client, { topic, key, pageSize = 50, decode = 'json', select 
   /** @type {(some: ReceivedRecord[], erasures: Erasure[]) => ReceivedRecord[]} */
   const without = (some, erasures) => some.filter((record) => !erasures.some((erasure) => erasure.covers(record)));
   const show = () => void (isStopped || publish((shown) => (isLoading ? { isLoading, records: erased.length ? without(shown.records, erased) : shown.records } : { records: [...records], hasOlder, isLoading, error, loadOlder })));
+  const isWhole = start === 'earliest';
+  /** @param {unknown} failure */
+  const fail = (failure) => {
+    if (isStopped) return;
+    [records, hasOlder, isLoading, error] = [[], false, false, failure];
+    show();
+    isStopped = true;
+    reader?.close();
+    onFailure(failure);
+  };
   const readPage = async () => {
     const known = erased.length;
     try {
-      const page = await client.history(topic, key, { before: cursor ?? reader?.startCursor, limit: pageSize, decode, select });
-      [records, cursor, hasOlder, error] = [without(page.records.reverse(), erased.slice(known)).concat(records), page.next, page.more, null];
+      do {
+        const page = await client.history(topic, key, { before: cursor ?? reader?.startCursor, limit: isWhole ? MAX_PAGE_RECORDS : pageSize, decode, select });
+        if (isStopped) return;
+        [records, cursor, hasOlder, error] = [without(page.records.reverse(), erased.slice(known)).concat(records), page.next, page.more, null];
+      } while (isWhole && hasOlder);
     } catch (failure) {
+      if (isWhole) return void fail(failure); // Its end alone would pass for the whole.
       error = failure;
     }
     [loading, isLoading] = [null, false];
@@ -124,7 +150,7 @@ function followKey(client, { topic, key, pageSize = 50, decode = 'json', select 
   const loadOlder = async () => void (hasOlder && !isStopped && (await (loading ??= readPage())));
   const loadFirst = () => void (cursor ?? loadOlder());
   /** @param {import('./millrace.js').Gap} gap */
-  const onGap = ({ cause }) => void (['permissions', 'truncation', 'reset'].includes(cause) && !isStopped && restart());
+  const onGap = ({ cause }) => void (['permissions', 'truncation', 'reset', 'deleted'].includes(cause) && !isStopped && restart());
   /** @param {Erasure} erasure */
   const onErased = (erasure) => {
     marker = erasure;
@@ -134,23 +160,19 @@ function followKey(client, { topic, key, pageSize = 50, decode = 'json', select 
     else show();
   };
   const read = async () => {
-    reader = client.subscribe({ topics: [topic], where: `key = '${key.replaceAll("'", "''")}'`, decode, select, onGap, onErased, onCaughtUp: loadFirst });
+    if (!isWhole && start !== 'last') throw new TypeError(`start is ${start}, expected "earliest" or "last"`);
+    reader = client.subscribe({ topics: [topic], where: `key = ${quoted(key)}`, decode, select, onGap, onErased, onCaughtUp: loadFirst });
     for await (const record of reader) {
       // The history has no markers either.
       if (record.partition !== marker?.partition || record.offset !== marker.markerOffset) records.push(record);
       loadFirst();
       show();
     }
+    onStreamEnd(client, topic);
   };
   show();
-  read().catch((failure) => {
-    [records, hasOlder, isLoading, error] = [[], false, false, failure];
-    show();
-    if (!isStopped) client.addEventListener('permissionschange', restart);
-    isStopped = true;
-  });
+  read().catch(fail);
   return () => {
-    client.removeEventListener('permissionschange', restart);
     isStopped = true;
     reader?.close();
   };
@@ -163,8 +185,12 @@ export const streamView = (client, options) => toView({ records: [], hasOlder: f
   const erased = [];
   const restart = () => {
     stop();
-    stop = followKey(client, options, publish, restart, erased);
+    stop = followKey(client, options, publish, restart, recovery.onFailure, erased);
   };
+  const recovery = recoveryOf(client, restart);
   restart();
-  return () => stop();
+  return () => {
+    recovery.stop();
+    stop();
+  };
 });

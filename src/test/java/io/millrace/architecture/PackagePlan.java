@@ -196,6 +196,9 @@ final class PackagePlan {
           row("bus.report", "the reports of nodes on themselves, and their JSON")
               .importing("bus.client", "diagnosis", "model.*")
               .using(VERTX_CORE),
+          row("bus.presence", "writes to presence topics, and the sweep of the rows of lost nodes")
+              .importing("bus.client", "bus.request", "record", "model.*")
+              .using(VERTX_CORE),
           row("verticle", "what all verticles share, and the gateway for other nodes")
               .importing("bus.*", "record", "model.*")
               .using(VERTX_CORE),
@@ -369,6 +372,7 @@ final class PackagePlan {
               "endpoint.transaction",
               "schema",
               "schema.format"),
+          sessionPart("endpoint.session.presence", "rows that end with their connections"),
           row("endpoint.session.handler", "the handlers of the stream protocol's messages")
               .importing(
                   "filter",

@@ -9,6 +9,7 @@ import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.NoGroups;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
 import io.millrace.bus.client.TestClients;
+import io.millrace.bus.presence.NodePresence;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientLogins;
@@ -19,6 +20,7 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.endpoint.session.group.MemberClaims;
 import io.millrace.endpoint.session.handler.MessageHandlers;
+import io.millrace.endpoint.session.presence.LoopPresence;
 import io.millrace.endpoint.session.read.SharedReads;
 import io.millrace.endpoint.session.read.TableMemory;
 import io.millrace.endpoint.session.write.EndpointProducers;
@@ -98,6 +100,7 @@ public abstract class EndpointFixture implements AutoCloseable {
             new MessageHandlers(
                 new SharedReads(loop, new TableMemory(settings)),
                 new EndpointProducers(loop, new NodeProducers(settings)),
+                new LoopPresence(loop, new NodePresence(settings, "run")),
                 new MemberClaims()));
   }
 

@@ -63,8 +63,12 @@ class RowsTest {
           List.of(TopicSettings.TICKET_SUBJECT_HEADER),
           "it only concerns a producer that a partition has forgotten",
           List.of(Feature.ANY_FIRST_SEQUENCE),
-          "it only concerns writes with an id, which MessageIdsIT combines with other features",
-          List.of(TopicSettings.MESSAGE_ID_WINDOW_MS, Feature.MESSAGE_IDS),
+          "it only concerns special writes, which MessageIdsIT and PresenceIT combine with other features",
+          List.of(
+              TopicSettings.MESSAGE_ID_WINDOW_MS,
+              Feature.MESSAGE_IDS,
+              TopicSettings.PRESENCE_ENABLE,
+              Feature.PRESENCE),
           "it only refuses or undoes an operator's orders",
           List.of(
               TopicSettings.DELETION_PROTECTION, Feature.SAFE_REMOVAL, Feature.REQUESTED_BACKUPS),

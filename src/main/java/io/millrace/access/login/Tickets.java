@@ -15,6 +15,8 @@ import io.millrace.model.group.OpaqueBytes;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,7 @@ import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.HmacKey;
 import org.jose4j.lang.JoseException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tickets of this cluster: tokens by which somebody without a log-in of its own, such as a web
@@ -73,7 +76,9 @@ public final class Tickets {
   private final Supplier<AccessImage> access;
   private final boolean readsGroups;
   private final TimeSource time;
-  private final Map<String, Long> expiredMsBySubject = new LinkedHashMap<>();
+
+  /** The times of disconnects, by issuer and subject. Those of administrators have no issuer. */
+  private final Map<Optional<String>, Map<String, Long>> expiredMs = new LinkedHashMap<>();
 
   /**
    * @param access the newest image
@@ -180,20 +185,38 @@ public final class Tickets {
         .toList();
   }
 
-  /** Lets the tickets that a subject has got so far expire on this node, until it restarts. */
-  public synchronized void expire(String subject) {
-    expiredMsBySubject.remove(subject);
-    expiredMsBySubject.put(subject, time.wallClockMs());
-    if (expiredMsBySubject.size() > MAX_EXPIRED_SUBJECTS) {
-      expiredMsBySubject.remove(expiredMsBySubject.keySet().iterator().next());
+  /**
+   * Lets the tickets that a subject has got so far expire on this node, until it restarts.
+   *
+   * @param issuer null for those of every issuer
+   */
+  public synchronized void expire(@Nullable String issuer, String subject) {
+    Map<String, Long> own =
+        expiredMs.computeIfAbsent(Optional.ofNullable(issuer), first -> new LinkedHashMap<>());
+    own.remove(subject);
+    own.put(subject, time.wallClockMs());
+    if (expiredMs.values().stream().mapToInt(Map::size).sum() > MAX_EXPIRED_SUBJECTS) {
+      // The longest list gives way, so that no issuer can push out the entries of the others.
+      Map<String, Long> longest =
+          Collections.max(expiredMs.values(), Comparator.comparingInt(Map::size));
+      longest.remove(longest.keySet().iterator().next());
+      expiredMs.values().removeIf(Map::isEmpty);
     }
   }
 
   private synchronized boolean isExpiredEarly(JwtClaims claims) throws MalformedClaimException {
-    return claims.getClaimValue(ISSUED) instanceof Number issuedMs
-        && issuedMs.longValue()
-            <= expiredMsBySubject.getOrDefault(
-                PersonalClaims.holder(claims).subject(), Long.MIN_VALUE);
+    if (!(claims.getClaimValue(ISSUED) instanceof Number issuedMs)) {
+      return false;
+    }
+    String subject = PersonalClaims.holder(claims).subject();
+    return issuedMs.longValue()
+        <= Math.max(expiredMs(null, subject), expiredMs(claims.getSubject(), subject));
+  }
+
+  private long expiredMs(@Nullable String issuer, String subject) {
+    return expiredMs
+        .getOrDefault(Optional.ofNullable(issuer), Map.of())
+        .getOrDefault(subject, Long.MIN_VALUE);
   }
 
   /** Who the ticket is from, and what it allows. */

@@ -6,6 +6,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /**
  * A node's connections of the stream protocol.
@@ -18,6 +19,15 @@ public record ConnectionReport(int count, List<Connection> connections) {
 
   /** The report for which a node disconnects a subject. It only counts the connections. */
   public static final String DISCONNECTED = "disconnected";
+
+  /**
+   * The list of one issuer's connections. An older node does not know the name, so it shows
+   * nothing.
+   */
+  public static final String OF_ISSUER = "issuerConnections";
+
+  /** As {@link #DISCONNECTED}, for the tickets of one issuer. */
+  public static final String DISCONNECTED_BY_ISSUER = "issuerDisconnected";
 
   public static final int MAX_LISTED = 200;
   private static final long WAIT_MS = 3_000;
@@ -82,7 +92,18 @@ public record ConnectionReport(int count, List<Connection> connections) {
     }
   }
 
-  /** Asks all nodes anew for one of the two reports. */
+  /** The question of a report that is limited to an issuer. */
+  public static String about(String issuer, String text) {
+    return JsonObject.of("issuer", issuer, "text", text).encode();
+  }
+
+  /** Passes the issuer and text of such a question to the maker of its report. */
+  public static <T> T forIssuer(String about, BiFunction<String, String, T> report) {
+    JsonObject json = new JsonObject(about);
+    return report.apply(json.getString("issuer"), json.getString("text"));
+  }
+
+  /** Asks all nodes anew for one of the reports. */
   public static Future<Reports<ConnectionReport>> ask(
       NodeReportClient nodes, String report, String text) {
     return Reports.ask(

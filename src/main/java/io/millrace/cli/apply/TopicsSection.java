@@ -5,6 +5,8 @@ import io.millrace.client.TopicDetails;
 import io.millrace.model.ClusterOutline;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.PresenceTopics;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import java.util.List;
@@ -39,12 +41,14 @@ final class TopicsSection implements Section {
     if (name.isInternal()) {
       throw entry.invalid(name + " belongs to the server; leave it out");
     }
+    SettingValues none = TopicSettings.of(Map.of());
+    Map<String, String> given = SettingChanges.read(entry.entries("settings"), none);
     return new Topic(
         entry,
         name,
         entry.find(PARTITIONS).map(YamlValue::count).orElse(NOT_GIVEN),
         entry.find(REPLICAS).map(YamlValue::count).orElse(NOT_GIVEN),
-        SettingChanges.read(entry.entries("settings"), TopicSettings.of(Map.of())));
+        new TreeMap<>(entry.check(() -> PresenceTopics.completed(none, given))));
   }
 
   static Map<String, Object> export(

@@ -198,8 +198,8 @@ public final class ClientLogins {
   }
 
   /** See {@link Tickets#expire}. */
-  public void expireTicketsOf(String subject) {
-    authenticator.tickets().expire(subject);
+  public void expireTicketsOf(@Nullable String issuer, String subject) {
+    authenticator.tickets().expire(issuer, subject);
   }
 
   /** A ticket as the audit log shows it. */

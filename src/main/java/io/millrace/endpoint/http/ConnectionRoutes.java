@@ -33,8 +33,7 @@ final class ConnectionRoutes implements HttpRoutes {
         context,
         new ConnectionAdmin(admin, access)
             .list(context.request().getParam("search", ""))
-            .map(
-                found -> found.report().toJson().put("missing", JsonReply.nodes(found.missing()))));
+            .map(found -> withReach(found.report().toJson(), found)));
   }
 
   private void disconnect(RoutingContext context, ClientAccess access) {
@@ -42,12 +41,11 @@ final class ConnectionRoutes implements HttpRoutes {
         context,
         new ConnectionAdmin(admin, access)
             .disconnect(context.request().getParam("subject", ""))
-            .map(
-                done ->
-                    JsonObject.of(
-                        "disconnected",
-                        done.report().count(),
-                        "missing",
-                        JsonReply.nodes(done.missing()))));
+            .map(done -> withReach(JsonObject.of("disconnected", done.report().count()), done)));
+  }
+
+  private static JsonObject withReach(JsonObject json, ConnectionAdmin.Result result) {
+    json.put("missing", JsonReply.nodes(result.missing()));
+    return result.issuer() == null ? json : json.put("issuer", result.issuer());
   }
 }

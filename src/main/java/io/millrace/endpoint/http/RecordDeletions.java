@@ -2,6 +2,7 @@ package io.millrace.endpoint.http;
 
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
@@ -64,9 +65,14 @@ final class RecordDeletions {
   private static StreamException notAll(List<Future<Long>> starts, StreamException cause) {
     return new StreamException(
         cause.code(),
-        "%s of %s partitions still have their records; send the request again: %s"
+        "%s of %s partitions still have their records%s: %s"
             .formatted(
-                starts.stream().filter(Future::failed).count(), starts.size(), cause.getMessage()));
+                starts.stream().filter(Future::failed).count(),
+                starts.size(),
+                cause.code().retriable() || cause.code() == ErrorCode.UNKNOWN_OUTCOME
+                    ? "; send the request again"
+                    : "",
+                cause.getMessage()));
   }
 
   private static JsonObject deleted(TopicImage topic, List<Future<Long>> starts) {

@@ -22,6 +22,8 @@ public final class Liveness {
   /** How often within the long timeout a client is pinged that gets records all the time. */
   private static final int PINGS_PER_IDLE_TIMEOUT = 20;
 
+  private static final int PINGS_PER_PRESENCE_TIMEOUT = 4;
+
   private final SessionLimits limits;
   private final long startedNanos;
   private long heardNanos;
@@ -30,6 +32,7 @@ public final class Liveness {
   private boolean heartbeat;
   private boolean hasGotRecords;
   private long intervals;
+  private long presenceTimeoutNanos;
 
   /**
    * @param phase differs among sessions that begin together, so that their rare pings do not meet
@@ -52,6 +55,11 @@ public final class Liveness {
 
   public void onDelivered(long bytes) {
     hasGotRecords |= bytes > 0;
+  }
+
+  /** Sets the timeout of a client that others see as online; 0 while it has no presence rows. */
+  public void setPresenceTimeout(long timeoutMs) {
+    presenceTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
   }
 
   void onHello(boolean promisesHeartbeat) {
@@ -78,11 +86,21 @@ public final class Liveness {
     if (silenceNanos > limits.idleTimeoutNanos()) {
       return Action.IDLE;
     }
+    boolean isPresent = presenceTimeoutNanos > 0;
+    if (isPresent && silenceNanos > presenceTimeoutNanos) {
+      return Action.DEAD;
+    }
     if (unread) {
       return Action.FINE;
     }
     if (heartbeat && silenceNanos > limits.pingTimeoutNanos()) {
       return Action.DEAD;
+    }
+    if (isPresent
+        && Math.min(silenceNanos, nowNanos - pingedNanos)
+            > presenceTimeoutNanos / PINGS_PER_PRESENCE_TIMEOUT) {
+      pingedNanos = nowNanos;
+      return Action.PING;
     }
     boolean due =
         silenceNanos > limits.pingIntervalNanos()
@@ -95,7 +113,7 @@ public final class Liveness {
     long every =
         Math.max(
             1, limits.idleTimeoutNanos() / PINGS_PER_IDLE_TIMEOUT / limits.pingIntervalNanos());
-    boolean isSpared = hasGotRecords && !heartbeat && ++intervals % every != 0;
+    boolean isSpared = hasGotRecords && !heartbeat && !isPresent && ++intervals % every != 0;
     hasGotRecords = false;
     return isSpared ? Action.FINE : Action.PING;
   }

@@ -40,6 +40,13 @@ public interface MessageDispatcher {
   /** Follows a new image, before the sessions do. */
   void onImage(ClusterImage image);
 
+  /**
+   * Releases what the handlers keep for a session.
+   *
+   * @param hasLeft whether its client closed it, and does not mean to reconnect
+   */
+  void onClosed(StreamSession session, boolean hasLeft);
+
   /** Releases what the handlers share, after the sessions are closed. */
   void close();
 }

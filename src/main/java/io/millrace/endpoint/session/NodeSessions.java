@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions of all event loops of this node, for its {@link ConnectionReport}.
@@ -37,16 +38,16 @@ public final class NodeSessions {
   }
 
   /** The connections whose user, subject, client id or address contains a text. */
-  public CompletionStage<ConnectionReport> list(String search) {
-    return onEachLoop(loop -> list(loop, search));
+  public CompletionStage<ConnectionReport> list(@Nullable String issuer, String search) {
+    return onEachLoop(loop -> list(loop, issuer, search));
   }
 
   /** Closes the connections with a subject's tickets, as if those had expired. */
-  public CompletionStage<ConnectionReport> disconnect(String subject) {
+  public CompletionStage<ConnectionReport> disconnect(@Nullable String issuer, String subject) {
     return onEachLoop(
         loop -> {
           List<StreamSession> own =
-              loop.connections()
+              connections(loop, issuer)
                   .filter(each -> each.identity().holder().subject().equals(subject))
                   .toList();
           own.forEach(
@@ -54,7 +55,8 @@ public final class NodeSessions {
                   each.login()
                       .refuse(
                           ErrorCode.CREDENTIAL_EXPIRED,
-                          "an administrator has disconnected this subject"));
+                          (issuer == null ? "an administrator" : "its issuer")
+                              + " has disconnected this subject"));
           return Future.succeededFuture(new ConnectionReport(own.size(), List.of()));
         });
   }
@@ -70,9 +72,20 @@ public final class NodeSessions {
     return Future.all(parts).map(all -> ConnectionReport.merge(all.list())).toCompletionStage();
   }
 
-  private static Future<ConnectionReport> list(SessionLoop loop, String search) {
+  /** The connections with an issuer's tickets, or all for null. */
+  private static Stream<StreamSession> connections(SessionLoop loop, @Nullable String issuer) {
+    return loop.connections()
+        .filter(
+            each ->
+                issuer == null
+                    || (each.identity().scope() != null
+                        && each.identity().principal().name().equals(issuer)));
+  }
+
+  private static Future<ConnectionReport> list(
+      SessionLoop loop, @Nullable String issuer, String search) {
     List<StreamSession> found =
-        loop.connections()
+        connections(loop, issuer)
             .filter(
                 each ->
                     Stream.of(

@@ -11,6 +11,7 @@ import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProduceWithId;
+import io.millrace.protocol.stream.message.SetPresence;
 import io.millrace.protocol.stream.message.Throttle;
 import io.millrace.quota.ClientQuotas;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +46,7 @@ public final class SessionThrottle {
             || message instanceof ProduceIf
             || message instanceof ProduceOnce
             || message instanceof ProduceWithId
+            || message instanceof SetPresence
             || message instanceof ProduceTransaction;
     if (isWrite) {
       quotas.use(PRODUCER_BYTE_RATE, sizeBytes);

@@ -75,6 +75,7 @@ public final class StreamSession implements FrameHandler {
   private boolean isOverQuota;
   private boolean takesLateWrites;
   private boolean wantsEmptyRecords;
+  private boolean hasLeft;
 
   StreamSession(
       SessionLoop loop,
@@ -333,6 +334,11 @@ public final class StreamSession implements FrameHandler {
     liveness.heard(loop.nowNanos());
   }
 
+  /** Notes that the client is closing the connection, and does not mean to reconnect. */
+  public void onLeaving() {
+    hasLeft = true;
+  }
+
   /** The transport itself answered a message of its own protocol, such as a ping. */
   public void onTransportAnswered() {
     backpressure.onWritten();
@@ -405,6 +411,7 @@ public final class StreamSession implements FrameHandler {
     if (phase != Phase.CLOSED) {
       phase = Phase.CLOSED;
       loop.remove(this);
+      loop.messages().onClosed(this, hasLeft);
       streams.close();
     }
   }

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
@@ -19,6 +20,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.util.ReferenceCountUtil;
 import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
   /** Most fragments of one message; each costs an object, so more would be an attack on memory. */
   private static final int MAX_FRAGMENTS = 1_024;
+
+  /** The close codes "normal closure" and "going away" of RFC 6455. */
+  private static final Set<Integer> LEAVING = Set.of(1000, 1001);
 
   private final ContextInternal vertxContext;
   private final WebSocketTransport transport;
@@ -70,6 +75,9 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
+    if (message instanceof CloseWebSocketFrame close && LEAVING.contains(close.statusCode())) {
+      session.onLeaving();
+    }
     waiting.add(message);
     readWaiting(context);
   }

@@ -40,6 +40,23 @@ public final class StreamSettings {
           .doc(
               "A client that announced heartbeats and has been silent for this long is"
                   + " disconnected.");
+  public static final Setting<Integer> PRESENCE_TIMEOUT_MS =
+      Setting.integer("presence.timeout.ms", 20_000, 1_000, 3_600_000)
+          .doc("A connection with presence rows is closed if it answers no ping for this long.");
+  public static final Setting<Integer> PRESENCE_GRACE_MS =
+      Setting.integer("presence.grace.ms", 15_000, 0, 3_600_000)
+          .doc(
+              "How long presence rows outlast a lost connection or node, so that clients can"
+                  + " reconnect.");
+  public static final Setting<Integer> PRESENCE_VALUE_MAX_BYTES =
+      Setting.integer("presence.value.max.bytes", 4_096, 1, 65_536)
+          .doc("Maximum size of the value of a presence row.");
+  public static final Setting<Integer> PRESENCE_MAX_ROWS_PER_CONNECTION =
+      Setting.integer("presence.max.rows.per.connection", 100, 1, 1_000_000)
+          .doc("Maximum number of presence rows of one connection.");
+  public static final Setting<Long> PRESENCE_MEMORY_BYTES =
+      Setting.longInteger("presence.memory.bytes", 33_554_432, 1_024, Long.MAX_VALUE)
+          .doc("Heap for tracking the presence rows of this node's connections.");
   public static final Setting<Integer> STREAM_GOAWAY_DELAY_MS =
       Setting.integer("stream.goaway.delay.ms", 0, 0, 3_600_000)
           .doc(

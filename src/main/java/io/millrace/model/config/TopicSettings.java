@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The settings of a topic, under Kafka's names and with Kafka's defaults. All of them can be
- * changed while the topic is in use.
+ * The settings of a topic, under Kafka's names and with Kafka's defaults. All but {@link
+ * #PRESENCE_ENABLE} can be changed while the topic is in use.
  */
 public final class TopicSettings {
   /** The value of a local limit that stands for the limit of retention. */
@@ -269,6 +269,16 @@ public final class TopicSettings {
           .doc(
               "How long a retry with the same message id or Idempotency-Key is not stored again; 0 for no check.");
 
+  public static final Setting<Boolean> PRESENCE_ENABLE =
+      Setting.bool("presence.enable", false)
+          .in(RECORDS)
+          .since(Feature.PRESENCE)
+          .notInKafka()
+          .notMirrored()
+          .withoutBrokerDefault()
+          .doc(
+              "Whether the topic is a table of who is online, whose rows end with their"
+                  + " connections. It can only be set when the topic is created.");
   public static final Setting<String> TICKET_SUBJECT_HEADER =
       Setting.text("ticket.subject.header", "")
           .in(RECORDS)

@@ -115,6 +115,9 @@ public final class Features {
   /** The server knows erase and describeErasure. */
   public static final String ERASURE = "erasure";
 
+  /** The server knows setPresence. */
+  public static final String PRESENCE = "presence";
+
   /** The server estimates what a change would delete. */
   public static final String PREVIEWS = "previews";
 

@@ -23,6 +23,7 @@ import org.apache.avro.specific.SpecificRecord;
  * <p>Threading: one thread.
  */
 final class JsonInput {
+
   private final JsonFields fields = new JsonFields();
   private final int maxItems;
 
@@ -52,6 +53,8 @@ final class JsonInput {
     Schema schema = record.getSchema();
     require(parser, JsonToken.START_OBJECT, path, "an object");
     BitSet seen = new BitSet(schema.getFields().size());
+    List<String> names = new ArrayList<>();
+    BitSet nonNull = new BitSet(schema.getFields().size());
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
       String name = parser.currentName();
       JsonToken token = parser.nextToken();
@@ -65,11 +68,20 @@ final class JsonInput {
                 .formatted(path, MessageFormatError.shown(name), fields.names(schema)));
       }
       int at = member.field().pos();
-      if (seen.get(at)) {
+
+      boolean isNull = token == JsonToken.VALUE_NULL;
+      if (seen.get(at) && (names.contains(name) || (nonNull.get(at) && !isNull))) {
         throw MessageFormatError.request(path + "." + member.field().name() + " is given twice");
       }
+      names.add(name);
+      // Generated clients send null for the forms of a field that they do not use.
+      if (nonNull.get(at)) {
+        continue;
+      }
+      boolean isOnlyForm = !seen.get(at);
       seen.set(at);
-      if (token == JsonToken.VALUE_NULL && member.form() != JsonFields.Form.JSON) {
+      nonNull.set(at, !isNull);
+      if (isNull && !(isOnlyForm && member.form() == JsonFields.Form.JSON)) {
         record.put(at, defaultOf(member.field(), path));
       } else {
         record.put(at, readMember(parser, member, path + "." + name));

@@ -114,6 +114,8 @@ import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.PlaceRecords;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PositionReply;
+import io.millrace.protocol.stream.message.PresenceLost;
+import io.millrace.protocol.stream.message.PresenceSet;
 import io.millrace.protocol.stream.message.PreviewDeletion;
 import io.millrace.protocol.stream.message.PreviewSettings;
 import io.millrace.protocol.stream.message.Previewed;
@@ -155,6 +157,7 @@ import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Revoked;
 import io.millrace.protocol.stream.message.RowsListed;
 import io.millrace.protocol.stream.message.Seek;
+import io.millrace.protocol.stream.message.SetPresence;
 import io.millrace.protocol.stream.message.SettingsAltered;
 import io.millrace.protocol.stream.message.SettingsDescribed;
 import io.millrace.protocol.stream.message.Sought;
@@ -341,6 +344,9 @@ public enum MessageType {
   ERASED(Erased.class, 0xc55078c1e8c10cc2L),
   DESCRIBE_ERASURE(DescribeErasure.class, 0x7e9b996534540e74L),
   ERASURE_DESCRIBED(ErasureDescribed.class, 0x737586dcf7f1b35cL),
+  SET_PRESENCE(SetPresence.class, 0xa4d127d6069781dcL),
+  PRESENCE_SET(PresenceSet.class, 0x2e32d00e4a8fe0e4L),
+  PRESENCE_LOST(PresenceLost.class, 0x079b43035d530a03L),
   DESCRIBE_QUEUE(DescribeQueue.class, 0xf7bf37dc41351f62L),
   QUEUE_DESCRIBED(QueueDescribed.class, 0xaae16917e35611bbL),
   PEEK_QUEUE(PeekQueue.class, 0x7a3d3ddf57a7f0f4L),

@@ -34,6 +34,10 @@ class HttpAccessIT {
           "{\"groups\":[]}",
           "/v1/queues",
           "{\"queues\":[]}",
+          "GET /v1/connections",
+          "{\"count\":0,\"connections\":[],\"missing\":[],\"issuer\":\"ann\"}",
+          "DELETE /v1/connections",
+          "{\"disconnected\":0,\"missing\":[],\"issuer\":\"ann\"}",
           "/v1/events",
           "{\"events\":[]}",
           "/v1/transactions/open",
@@ -44,7 +48,13 @@ class HttpAccessIT {
 
   /** What some requests need to name a topic. */
   private static final Map<String, String> QUERIES =
-      Map.of("/v1/why", "?about=topic+", "/v1/history", "?of=topic:");
+      Map.of(
+          "/v1/why",
+          "?about=topic+",
+          "/v1/history",
+          "?of=topic:",
+          "DELETE /v1/connections",
+          "?subject=");
 
   @Test
   void shouldTellAUserWithoutRightsNothing() {
@@ -69,7 +79,7 @@ class HttpAccessIT {
         assertThat(existing.body().replace("existing", "?"))
             .as(which)
             .isEqualTo(unknown.body().replace("unknown", "?"));
-        String empty = EMPTY.get(request.path());
+        String empty = EMPTY.getOrDefault(which, EMPTY.get(request.path()));
         if (empty == null) {
           assertThat(existing.statusCode()).as(which).isEqualTo(403);
         } else {
@@ -123,7 +133,7 @@ class HttpAccessIT {
   private static HttpResponse<String> send(
       HttpFixture server, Resources.Request request, String topic) {
     String path = request.path().replace(":topic", topic).replace(":node", "0");
-    String query = QUERIES.get(path);
+    String query = QUERIES.getOrDefault(request.method() + " " + path, QUERIES.get(path));
     boolean hasBody =
         (request.method().equals(HttpMethod.POST) && !path.startsWith("/v1/cluster"))
             || request.method().equals(HttpMethod.PATCH);

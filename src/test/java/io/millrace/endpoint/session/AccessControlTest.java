@@ -90,6 +90,7 @@ class AccessControlTest {
           "'type':'describeKeyHistory','topic':'?'",
           "'type':'getHistoryBetween','topic':'?','key':'k','fromMs':'-1'",
           "'type':'listRows','topic':'?','limit':0",
+          "'type':'setPresence','topic':'?','room':'r','instance':'i'",
           "'type':'getHistory','topic':'?','key':'k','select':'..'",
           "'type':'getLatestDecoded','topic':'?','key':'k','select':'..'",
           "'type':'encodeRecords','topic':'?','records':[{'value':'1'}]",

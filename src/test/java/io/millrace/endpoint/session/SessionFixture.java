@@ -6,6 +6,7 @@ import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
 import io.millrace.bus.client.TestClients;
+import io.millrace.bus.presence.NodePresence;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.access.AccessJournal;
@@ -14,6 +15,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.group.MemberClaims;
 import io.millrace.endpoint.session.handler.MessageHandlers;
+import io.millrace.endpoint.session.presence.LoopPresence;
 import io.millrace.endpoint.session.read.SharedReads;
 import io.millrace.endpoint.session.read.TableMemory;
 import io.millrace.endpoint.session.write.EndpointProducers;
@@ -156,7 +158,11 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
   private MessageHandlers handlers(SessionLoop own, NodeProducers node) {
     reads = new SharedReads(own, tableMemory);
     producers = new EndpointProducers(own, node);
-    return new MessageHandlers(reads, producers, new MemberClaims());
+    return new MessageHandlers(
+        reads,
+        producers,
+        new LoopPresence(own, new NodePresence(own.services().settings(), "run")),
+        new MemberClaims());
   }
 
   private Future<Long> later(long delayMs) {

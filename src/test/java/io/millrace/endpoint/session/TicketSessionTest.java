@@ -219,8 +219,8 @@ final class TicketSessionTest {
     fixture.broker.appendKeyed(rooms, 0, "a=1", "b=1");
 
     // when
-    var listed = node.list("ann").toCompletableFuture();
-    var closed = node.disconnect("ann").toCompletableFuture();
+    var listed = node.list(null, "ann").toCompletableFuture();
+    var closed = node.disconnect(null, "ann").toCompletableFuture();
     fixture.tasks.runAll();
 
     // then

@@ -18,6 +18,7 @@ import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.ServerSettings;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionVersion;
@@ -210,6 +211,9 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     }
     if (range == null || range.sizeBytes() < BatchHeader.SIZE_BYTES) {
       return Errors.INVALID_RECORD;
+    }
+    if (topic.settings().get(TopicSettings.PRESENCE_ENABLE)) {
+      return Errors.TOPIC_AUTHORIZATION_FAILED;
     }
     if (call.access().identity().scope() != null
         && !call.access()

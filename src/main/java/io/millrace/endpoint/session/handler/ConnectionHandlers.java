@@ -92,6 +92,7 @@ final class ConnectionHandlers {
                 Features.LINK_COMPARISONS,
                 Features.TRASH,
                 Features.ERASURE,
+                Features.PRESENCE,
                 Features.QUEUE_ADMIN,
                 Features.DEAD_LETTERS,
                 Features.FILTERS,

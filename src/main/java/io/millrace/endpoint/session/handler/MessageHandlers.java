@@ -29,6 +29,7 @@ import io.millrace.endpoint.session.MessageDispatcher;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.group.MemberClaims;
+import io.millrace.endpoint.session.presence.LoopPresence;
 import io.millrace.endpoint.session.read.SharedReads;
 import io.millrace.endpoint.session.write.EndpointProducers;
 import io.millrace.endpoint.session.write.MessageIdWrites;
@@ -130,6 +131,7 @@ import io.millrace.protocol.stream.message.RestoreRecords;
 import io.millrace.protocol.stream.message.RestoreTopic;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Seek;
+import io.millrace.protocol.stream.message.SetPresence;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
@@ -152,6 +154,7 @@ public final class MessageHandlers implements MessageDispatcher {
   private final SubscriptionHandlers subscriptions;
   private final ProducerHandlers writes;
   private final KeyHandlers keys;
+  private final LoopPresence presence;
 
   /** A handler, and the rights that its messages need. */
   private record Registered(MessageHandler<?> handler, Needs needs) {}
@@ -159,7 +162,9 @@ public final class MessageHandlers implements MessageDispatcher {
   /**
    * @param claims shared by all loops of the node; the others are of one loop, and closed with it
    */
-  public MessageHandlers(SharedReads reads, EndpointProducers producers, MemberClaims claims) {
+  public MessageHandlers(
+      SharedReads reads, EndpointProducers producers, LoopPresence presence, MemberClaims claims) {
+    this.presence = presence;
     this.reads = reads;
     this.producers = producers;
     this.subscriptions = new SubscriptionHandlers(reads, claims);
@@ -257,6 +262,10 @@ public final class MessageHandlers implements MessageDispatcher {
     TicketWrites ofTickets = new TicketWrites(producers);
     add(PlaceRecords.class, Needs.to(WRITE, TOPIC), ofTickets::place);
     add(ProduceOnce.class, Needs.to(WRITE, TOPIC), ofTickets::produce);
+    add(
+        SetPresence.class,
+        Needs.to(WRITE, TOPIC),
+        (session, message, frame, access) -> presence.set(session, message, frame, access));
     add(LocateKeys.class, Needs.to(WRITE, TOPIC), keys::locateKeys);
     add(ProduceIf.class, Needs.to(WRITE, TOPIC).and(READ, TOPIC), keys::produceIf);
     add(
@@ -384,11 +393,17 @@ public final class MessageHandlers implements MessageDispatcher {
   public void onTick(long nowNanos) {
     producers.tick(nowNanos);
     reads.tick(nowNanos);
+    presence.tick(nowNanos);
   }
 
   @Override
   public void onImage(ClusterImage image) {
     producers.onImage(image);
+  }
+
+  @Override
+  public void onClosed(StreamSession session, boolean hasLeft) {
+    presence.onClosed(session, hasLeft);
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
+import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
@@ -45,6 +46,7 @@ final class ProduceHandler implements MessageHandler<Produce> {
         header.remaining() < BatchHeader.SIZE_BYTES
             ? BatchHeader.NO_PRODUCER_ID
             : BatchHeader.producerId(header, header.position());
+    PresenceTopics.refuseProducer(topic.name(), topic.settings());
     if (!access.maySendBatch(topic, producerId)) {
       throw new StreamException(
           ErrorCode.TOPIC_AUTHORIZATION_FAILED,

@@ -122,7 +122,7 @@ final class StreamReader {
               cursor.partition,
               cursor.position,
               loop.leaderEpoch(cursor.partition),
-              maxBytes,
+              cursor.table == null ? maxBytes : cursor.table.readBytes(cursor.position, maxBytes),
               isolation,
               filter == null ? Optional.empty() : filter.hint(cursor)));
     }

@@ -4,6 +4,7 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.filter.Filtered;
 import io.millrace.model.KeyOffsets;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.TopicImage;
 import io.millrace.record.BatchHeaderIterator;
 import io.millrace.record.ReadResult;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its session's.
  */
 final class TableCursor {
+  /** The size of a read at a room's listed row, behind which the records of other rooms follow. */
+  private static final int ROOM_READ_BYTES = 8 << 10;
+
   private final SessionLoop loop;
   private final Supplier<TopicImage> topic;
   private final int partition;
@@ -42,6 +46,8 @@ final class TableCursor {
 
   /** When the client last had all stable records; empty if nobody knows. */
   private OptionalLong atEndNanos = OptionalLong.empty();
+
+  private boolean isRoom;
 
   /**
    * @param listed the offsets of the rows, if they are known
@@ -85,6 +91,31 @@ final class TableCursor {
               table.onAtEnd(beganNanos);
               return table;
             });
+  }
+
+  /** A table of a presence topic's keys with a prefix, which begins now. */
+  static Future<TableCursor> beginRoom(
+      SessionLoop loop, Supplier<TopicImage> topic, int partition, OpaqueBytes prefix) {
+    long beganNanos = loop.nowNanos();
+    return new RoomListing(loop, topic.get().partitionId(partition), prefix)
+        .read()
+        .compose(
+            rows -> {
+              if (rows.isEmpty()) {
+                return begin(loop, topic, partition, Optional.empty());
+              }
+              TableCursor table =
+                  new TableCursor(
+                      loop, topic, partition, rows.get().endOffset(), rows.get().offsets());
+              table.isRoom = true;
+              table.onAtEnd(beganNanos);
+              return Future.succeededFuture(table);
+            });
+  }
+
+  /** The most bytes to read at an offset. */
+  int readBytes(long offset, int usual) {
+    return isRoom && offset < endOffset ? Math.min(usual, ROOM_READ_BYTES) : usual;
   }
 
   private static Future<KeyOffsets> find(

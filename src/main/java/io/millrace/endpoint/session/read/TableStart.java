@@ -114,7 +114,7 @@ public final class TableStart {
             cursors,
             PARTITIONS_AT_ONCE,
             cursor ->
-                TableCursor.begin(loop, topicOf(cursor), cursor.partition.partition(), keys)
+                tableOf(cursor, keys)
                     .onSuccess(
                         table -> {
                           cursor.table = table;
@@ -125,6 +125,14 @@ public final class TableStart {
                               (id, first) -> StartPosition.at(table.nextWanted(first.offset())));
                         }))
         .map(positions);
+  }
+
+  private Future<TableCursor> tableOf(StreamCursor cursor, Optional<List<ByteBuffer>> keys) {
+    Supplier<TopicImage> topic = topicOf(cursor);
+    int partition = cursor.partition.partition();
+    return RoomListing.prefixOf(topic.get(), query)
+        .map(prefix -> TableCursor.beginRoom(loop, topic, partition, prefix))
+        .orElseGet(() -> TableCursor.begin(loop, topic, partition, keys));
   }
 
   private Supplier<TopicImage> topicOf(StreamCursor cursor) {

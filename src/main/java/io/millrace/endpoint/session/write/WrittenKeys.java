@@ -5,6 +5,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Scope;
+import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.PlainRecord;
 import java.nio.ByteBuffer;
@@ -30,10 +31,12 @@ public final class WrittenKeys {
   public static TopicImage requireTopic(
       ClientAccess access, String name, List<PlainRecord> records) {
     Scope ticket = access.identity().scopeFor(name);
+    TopicImage topic =
+        (ticket == null ? access : access.filteringKeys()).requireTopic(Operation.WRITE, name);
+    PresenceTopics.refuseProducer(topic.name(), topic.settings());
     if (ticket == null) {
-      return access.requireTopic(Operation.WRITE, name);
+      return topic;
     }
-    TopicImage topic = access.filteringKeys().requireTopic(Operation.WRITE, name);
     if (ticket.limits(Operation.WRITE)) {
       requireKeys(ticket.writeKeyPrefixes(), name, records);
     }

@@ -1,0 +1,83 @@
+package io.millrace.endpoint.session.presence;
+
+import io.millrace.bus.presence.NodePresence;
+import io.millrace.bus.presence.RowWrites;
+import io.millrace.endpoint.session.SessionLoop;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import java.util.ArrayDeque;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The rows of one loop that have no connection any more, until their deletion is committed. */
+final class Departures {
+  private static final Logger LOG = LoggerFactory.getLogger(Departures.class);
+  private static final int AT_ONCE = 64;
+  private static final long RETRY_MS = 1_000;
+
+  /** The time after which a row is looked up once more, in case a failed write has arrived late. */
+  private static final long LATE_WRITE_MS = 30_000;
+
+  private final SessionLoop loop;
+  private final NodePresence node;
+  private final RowWrites writes;
+  private final ArrayDeque<Departure> due = new ArrayDeque<>();
+  private int running;
+  private boolean isStarting;
+
+  private record Departure(HeldRow row, boolean isSecondLook) {}
+
+  Departures(SessionLoop loop, NodePresence node, RowWrites writes) {
+    this.loop = loop;
+    this.node = node;
+    this.writes = writes;
+  }
+
+  /** Deletes a row after a delay, and then releases its memory. */
+  void add(HeldRow row, long delayMs) {
+    schedule(new Departure(row, false), delayMs);
+  }
+
+  private void schedule(Departure departure, long delayMs) {
+    loop.after(
+        delayMs,
+        () -> {
+          due.add(departure);
+          startMore();
+        });
+  }
+
+  private void startMore() {
+    if (isStarting) {
+      return;
+    }
+    isStarting = true;
+    while (running < AT_ONCE && !due.isEmpty()) {
+      Departure next = due.remove();
+      running++;
+      loop.image()
+          .partition(next.row.partition)
+          .map(exists -> next.row.delete(writes))
+          .orElse(Future.succeededFuture(false))
+          .onComplete(result -> onDone(next, result));
+    }
+    isStarting = false;
+  }
+
+  private void onDone(Departure departure, AsyncResult<Boolean> result) {
+    running--;
+    HeldRow row = departure.row;
+    if (result.failed()) {
+      LOG.debug(
+          "cannot delete a presence row, retrying: topic={} cause={}",
+          row.name.topic(),
+          result.cause().getMessage());
+      schedule(departure, RETRY_MS);
+    } else if (row.isInDoubt() && !departure.isSecondLook) {
+      schedule(new Departure(row, true), LATE_WRITE_MS);
+    } else {
+      node.release(row.sizeBytes());
+    }
+    startMore();
+  }
+}
