@@ -1,11 +1,6 @@
 package io.millrace.cli;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.LoggerFactory;
 
@@ -31,33 +26,6 @@ final class ClientPreloading {
       CompletableFuture.supplyAsync(LoggerFactory::getILoggerFactory, ClientPreloading::start);
   private final CompletableFuture<?> messages =
       logging.thenRunAsync(() -> initialize(MESSAGES), ClientPreloading::start);
-
-  ClientPreloading() {
-    start(() -> listedClasses().forEach(ClientPreloading::load));
-  }
-
-  /**
-   * The classes that a command needs, in order. An outdated list only costs time. This prints it:
-   *
-   * <pre>{@code
-   * java -Xlog:class+load -jar target/millrace.jar topic list |
-   *   awk '/source: file/ && !/picocli|millrace.(cli|Main)/ { print $2 }'
-   * }</pre>
-   */
-  static List<String> listedClasses() {
-    try (InputStream list =
-        Objects.requireNonNull(
-            ClientPreloading.class.getResourceAsStream("preloaded-classes.txt"))) {
-      return new String(list.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Loads a class without initializing it, which is safe at any time; false if there is none. */
-  static boolean load(String name) {
-    return Class.forName(ClientPreloading.class.getModule(), name) != null;
-  }
 
   private static void start(Runnable task) {
     Thread thread = new Thread(task, "preloading");

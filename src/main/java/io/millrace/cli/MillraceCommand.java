@@ -98,7 +98,7 @@ public final class MillraceCommand {
    * commands takes as long as half a broker's start.
    */
   static CommandLine commandLine(ServerStarter starter, String... arguments) {
-    Map<String, Supplier<Object>> commands = commands(starter, arguments);
+    Map<String, Supplier<Object>> commands = commands(starter);
     Set<String> wanted =
         arguments.length > 0 && !arguments[0].equals(HELP) && commands.containsKey(arguments[0])
             ? Set.of(arguments[0])
@@ -136,14 +136,13 @@ public final class MillraceCommand {
     return new CommandLine.RunLast().execute(parsed);
   }
 
-  private static Map<String, Supplier<Object>> commands(
-      ServerStarter starter, String... arguments) {
+  private static Map<String, Supplier<Object>> commands(ServerStarter starter) {
     Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
     commands.put("serve", () -> new ServeCommand(starter));
     commands.put("cluster", ClusterCommand::new);
     commands.put("node", NodeCommand::new);
     commands.put("why", WhyCommand::new);
-    commands.put("topic", () -> TopicCommand.of(arguments));
+    commands.put("topic", TopicCommand::new);
     commands.put("trash", TrashCommand::new);
     commands.put("erase", EraseCommand::new);
     commands.put("group", GroupCommand::new);

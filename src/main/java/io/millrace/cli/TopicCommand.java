@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,34 +33,17 @@ import picocli.CommandLine.Parameters;
     name = "topic",
     description = "Create, list, describe, alter and delete topics.",
     synopsisSubcommandLabel = "COMMAND",
-    sortOptions = false)
-class TopicCommand extends CommandGroup {
-  private static final Set<String> METHODS =
-      Set.of("create", "list", "ls", "describe", "alter", "delete");
-
+    sortOptions = false,
+    subcommands = {
+      TopicDeleteRecordsCommand.class,
+      TopicAcceptLossCommand.class,
+      TopicRestoreCommand.class,
+      ProduceCommand.class,
+      ConsumeCommand.class
+    })
+final class TopicCommand extends CommandGroup {
   TopicCommand() {
     super("create, list, describe, alter, accept-loss, restore, delete-records or delete");
-  }
-
-  /** The command with the subcommands that are classes too. */
-  @Command(
-      subcommands = {
-        TopicDeleteRecordsCommand.class,
-        TopicAcceptLossCommand.class,
-        TopicRestoreCommand.class,
-        ProduceCommand.class,
-        ConsumeCommand.class
-      })
-  private static final class Whole extends TopicCommand {}
-
-  /**
-   * The command for these arguments. Inspecting the classes takes a tenth of a short command's
-   * time, so they are left out if a method is named.
-   */
-  static TopicCommand of(String... arguments) {
-    boolean namesMethod =
-        arguments.length > 1 && arguments[0].equals("topic") && METHODS.contains(arguments[1]);
-    return namesMethod ? new TopicCommand() : new Whole();
   }
 
   @Command(name = "create", description = "Create one or more topics.", sortOptions = false)

@@ -40,22 +40,6 @@ class MillraceCommandTest {
     assertThat(out.toString()).startsWith("Usage: millrace topic create ");
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"create", "list", "ls", "describe", "alter", "delete", "restore", "consume"})
-  void shouldShowTheSameHelpFromAPartOfTheCommandTree(String name) {
-    // when
-    CommandLine part = MillraceCommand.commandLine(null, "topic", name);
-    CommandLine whole = MillraceCommand.commandLine(null);
-
-    // then
-    assertThat(topicHelp(part, name)).isEqualTo(topicHelp(whole, name));
-  }
-
-  private static String topicHelp(CommandLine root, String name) {
-    return root.getSubcommands().get("topic").getSubcommands().get(name).getUsageMessage();
-  }
-
   @Test
   void shouldSayThatThereIsNoHelpForAnUnknownCommand() {
     // when

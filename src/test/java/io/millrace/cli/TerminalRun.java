@@ -46,7 +46,7 @@ public final class TerminalRun {
       consume.<ConsumeCommand>getCommand().output = out;
     }
     CommandLine topic = line.getSubcommands().get("topic");
-    if (topic != null && topic.getSubcommands().containsKey("consume")) {
+    if (topic != null) {
       topic.getSubcommands().get("consume").<ConsumeCommand>getCommand().output = out;
     }
     CommandLine history = line.getSubcommands().get("history");

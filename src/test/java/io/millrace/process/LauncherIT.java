@@ -23,7 +23,6 @@ class LauncherIT {
     command.addAll(List.of(words));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("JAVA_HOME", home.toString());
-    builder.environment().put("XDG_CACHE_HOME", home.resolve("absent").toString());
     builder.environment().remove("MILLRACE_JAR");
     Process launcher = builder.start();
     String errors = new String(launcher.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
