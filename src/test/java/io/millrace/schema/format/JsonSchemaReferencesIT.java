@@ -36,6 +36,17 @@ class JsonSchemaReferencesIT {
     }
   }
 
+  @Test
+  void shouldReadNoFileOfTheClassPath() throws Exception {
+    // given
+    String text = "{\"$ref\":\"classpath:io/millrace/javascript/package.json\"}";
+    ParsedSchema stored = SchemaFormat.JSON.parse(new SchemaSource(text, List.of(), true));
+
+    // when // then
+    assertThatThrownBy(() -> stored.fromJson(json("{}"), MAX_BYTES))
+        .hasMessageContaining("not among the references");
+  }
+
   private static JsonValue json(String text) {
     return new JsonValue(UTF_8.encode(text.replace('\'', '"')));
   }
