@@ -1,6 +1,7 @@
 package io.millrace.log;
 
 import io.millrace.model.ResourceShortage;
+import io.millrace.model.Windows;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ final class DiskFailure {
   private DiskFailure() {}
 
   /**
-   * Converts the exception of a call that opens or renames a file: to a {@link
+   * Converts the exception of a call that opens, renames or deletes a file: to a {@link
    * TransientDiskException} if it may be retried, else returns it unchanged.
    */
   static IOException named(FileSystemException failure, Path path) {
@@ -31,6 +32,7 @@ final class DiskFailure {
                               .formatted(path.getFileName()),
                           failure);
                 })
-        .orElse(failure);
+        .orElseGet(
+            () -> Windows.isInUse(failure, path) ? new FileInUseException(failure) : failure);
   }
 }

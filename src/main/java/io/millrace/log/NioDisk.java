@@ -91,6 +91,8 @@ public final class NioDisk implements Disk {
   public void delete(Path path) throws IOException {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       named(path, () -> Files.walkFileTree(path, new DeletingVisitor()));
+    } else if (Windows.governs(path)) {
+      named(path, () -> Files.deleteIfExists(path));
     } else {
       Files.deleteIfExists(path);
     }

@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
@@ -24,6 +25,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Java reports success for the sync of a file that is open only for reading, which Windows
  *       has refused. So the file is opened for writing.
  *   <li>Java maps a file to send it, and a mapped file cannot be cut or deleted. So it is copied.
+ *   <li>Another program's open file can be neither replaced nor deleted. A virus scanner soon
+ *       closes it, so the call is repeated for a second.
  * </ul>
  *
  * <p>Assumes NTFS since Windows 10 1903, where a deleted file loses its name at once and stays
@@ -35,11 +38,17 @@ import org.slf4j.LoggerFactory;
 final class WindowsDisk implements Disk {
   private static final Logger LOG = LoggerFactory.getLogger(WindowsDisk.class);
   private static final int TRANSFER_BYTES = 64 << 10;
+  private static final int ATTEMPTS = 20;
+  private static final int RETRY_MS = 50;
 
   /** The maker of hard links. */
   @FunctionalInterface
   interface Links {
     void create(Path link, Path existing) throws IOException;
+  }
+
+  private interface Change {
+    void run() throws IOException;
   }
 
   private interface Use {
@@ -64,16 +73,40 @@ final class WindowsDisk implements Disk {
     return opened;
   }
 
-  /** The readers of a replaced file open it again by a second name, which is then deleted. */
   @Override
-  public synchronized void rename(Path from, Path to) throws IOException {
+  public void rename(Path from, Path to) throws IOException {
+    retrying(() -> renameOnce(from, to));
+  }
+
+  /** Runs a change under the disk's lock, which others may take between the attempts. */
+  private synchronized void retrying(Change change) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        change.run();
+        return;
+      } catch (FileInUseException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+      try {
+        wait(RETRY_MS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted while another program had a file open");
+      }
+    }
+  }
+
+  /** The readers of a replaced file open it again by a second name, which is then deleted. */
+  private void renameOnce(Path from, Path to) throws IOException {
     Path source = absolute(from);
     Path target = absolute(to);
     Path second =
         target.resolveSibling(target.getFileName() + ".replaced" + AtomicFile.TEMPORARY_SUFFIX);
     boolean isTargetOpen = paths.containsValue(target);
     if (isTargetOpen) {
-      delete(second);
+      deleteOnce(second);
       links.create(second, target);
     }
     try {
@@ -83,8 +116,17 @@ final class WindowsDisk implements Disk {
           path -> path.equals(target) ? second : target.resolve(source.relativize(path)));
     } finally {
       if (isTargetOpen) {
-        delete(second);
+        deleteSecondName(second);
       }
+    }
+  }
+
+  /** A failure is not that of the rename, which must not be repeated once it has happened. */
+  private void deleteSecondName(Path second) throws IOException {
+    try {
+      deleteOnce(second);
+    } catch (FileInUseException e) {
+      LOG.warn("cannot delete a temporary file: {}", e.getMessage());
     }
   }
 
@@ -106,7 +148,11 @@ final class WindowsDisk implements Disk {
   }
 
   @Override
-  public synchronized void delete(Path path) throws IOException {
+  public void delete(Path path) throws IOException {
+    retrying(() -> deleteOnce(path));
+  }
+
+  private void deleteOnce(Path path) throws IOException {
     disk.delete(path);
     Path deleted = absolute(path);
     paths.values().removeIf(open -> open.startsWith(deleted));

@@ -1,5 +1,8 @@
 package io.millrace.model;
 
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
@@ -22,5 +25,16 @@ public final class Windows {
   /** Whether Windows takes a file name for a device, which it does whatever follows a dot. */
   public static boolean isDeviceName(String fileName) {
     return DEVICE.matcher(fileName).matches();
+  }
+
+  /**
+   * Whether a rename or deletion may have failed because another program has the file open. Windows
+   * then denies access, or reports a sharing violation, which Java passes on only as translated
+   * text.
+   */
+  public static boolean isInUse(IOException failure, Path path) {
+    return governs(path)
+        && (failure instanceof AccessDeniedException
+            || failure.getClass() == FileSystemException.class);
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,5 +105,20 @@ final class OpenFileRenameTest {
     ByteArrayOutputStream sink = new ByteArrayOutputStream();
     file.transferTo(0, 100, Channels.newChannel(sink));
     return sink.toString(UTF_8);
+  }
+
+  @Test
+  void shouldRepeatARenameThatAnotherProgramPrevents() throws IOException {
+    // given
+    AtomicInteger refusals = new AtomicInteger(2);
+    Disk windows =
+        new WindowsDisk(
+            new HeldFiles(disk, path -> refusals.getAndDecrement() > 0), Files::createLink);
+
+    // when
+    windows.rename(folder, moved);
+
+    // then
+    assertThat(moved.resolve("0.log")).hasContent("old");
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
+import io.millrace.log.FileInUseException;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.directory.TrashEntry.Origin;
 import io.millrace.log.segment.Departure.Piece;
@@ -313,6 +314,8 @@ public final class Trash implements SpareSpace {
     try {
       step.run();
       return true;
+    } catch (FileInUseException e) {
+      throw e; // The records wait in place, so that their deletion can still be undone.
     } catch (IOException e) {
       if (!(e instanceof NoSuchFileException) && !disk.exists(source)) {
         throw e;

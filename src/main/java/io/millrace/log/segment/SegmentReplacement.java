@@ -61,8 +61,7 @@ public final class SegmentReplacement implements LogTask<SegmentReplacement.Repl
   private void swap() throws IOException {
     Path directory = writer.directory();
     try {
-      SegmentSwap.decide(disk, directory, writer.baseOffset(), writer.nextOffset());
-      SegmentSwap.finish(disk, directory, writer.baseOffset(), writer.nextOffset());
+      SegmentSwap.run(disk, directory, writer.baseOffset(), writer.nextOffset());
     } catch (IOException e) {
       throw new InterruptedSwapException(e);
     }

@@ -1,6 +1,7 @@
 package io.millrace.log.segment;
 
 import io.millrace.log.Disk;
+import io.millrace.log.FileInUseException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +26,28 @@ import java.util.OptionalLong;
  * <p>Threading: stateless. Blocking.
  */
 final class SegmentSwap {
+  /** The disk tries each call for a second, so this outlasts a backup of five minutes. */
+  private static final int ATTEMPTS = 300;
+
   private SegmentSwap() {}
+
+  /**
+   * Commits a replacement and carries it out. A failure takes the log offline, so this waits for
+   * other programs that have its files open.
+   */
+  static void run(Disk disk, Path directory, long base, long next) throws IOException {
+    decide(disk, directory, base, next);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        finish(disk, directory, base, next);
+        return;
+      } catch (FileInUseException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
 
   /**
    * Commits the replacement of all segments from base to next by the new one, which must be synced.

@@ -22,7 +22,7 @@ public final class AtomicFile {
     try (AppendFile file = directory.append(temporary)) {
       fill(file, content);
     } catch (DiskFullException e) {
-      directory.delete(temporary);
+      directory.tryDelete(temporary);
       throw e;
     }
     directory.rename(temporary, name);
@@ -48,7 +48,7 @@ public final class AtomicFile {
         file.close();
       }
       if (e instanceof DiskFullException) {
-        directory.delete(temporary);
+        directory.tryDelete(temporary);
       }
       throw e;
     }
@@ -66,7 +66,7 @@ public final class AtomicFile {
   public static void deleteUnfinished(MetadataDirectory directory) throws IOException {
     for (String name : directory.names()) {
       if (name.endsWith(FileNames.TEMPORARY)) {
-        directory.delete(name);
+        directory.tryDelete(name);
       }
     }
   }

@@ -45,6 +45,12 @@ public interface MetadataDirectory {
 
   void delete(String name) throws IOException;
 
+  /** Deletes a file that does no harm if it stays; false if another program has it open. */
+  default boolean tryDelete(String name) throws IOException {
+    delete(name);
+    return true;
+  }
+
   /** Makes all file names durable. */
   void sync() throws IOException;
 

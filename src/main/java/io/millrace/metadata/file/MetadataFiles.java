@@ -100,14 +100,14 @@ final class MetadataFiles implements AutoCloseable {
   /** Deletes those of these files that are not needed besides the snapshot of this index. */
   private void deleteBefore(long keptSnapshot, List<String> names) throws IOException {
     for (long snapshot : FileNames.snapshots(names)) {
-      if (snapshot < keptSnapshot) {
-        directory.delete(FileNames.snapshot(snapshot));
+      if (snapshot < keptSnapshot && !directory.tryDelete(FileNames.snapshot(snapshot))) {
+        return; // The next snapshot continues here.
       }
     }
     List<Long> logs = FileNames.logs(names);
     for (int i = 0; i + 1 < logs.size(); i++) {
-      if (logs.get(i + 1) <= keptSnapshot + 1) {
-        directory.delete(FileNames.log(logs.get(i)));
+      if (logs.get(i + 1) <= keptSnapshot + 1 && !directory.tryDelete(FileNames.log(logs.get(i)))) {
+        return;
       }
     }
   }

@@ -138,7 +138,14 @@ public final class NioMetadataDirectory implements MetadataDirectory {
                   case OPEN_FILES ->
                       new DiskFullException("too many open files; raise ulimit -n", e);
                 })
-        .orElse(e);
+        .orElseGet(() -> temporaryIfInUse(e));
+  }
+
+  private IOException temporaryIfInUse(IOException e) {
+    return Windows.isInUse(e, directory)
+        ? new DiskFullException(
+            "a file is read-only, or open in another program: " + e.getMessage(), e)
+        : e;
   }
 
   private static DiskFullException full(IOException e) {
@@ -147,14 +154,18 @@ public final class NioMetadataDirectory implements MetadataDirectory {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    write(
-        () ->
-            Files.move(
-                directory.resolve(from),
-                directory.resolve(to),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING),
-        () -> 0);
+    try {
+      write(
+          () ->
+              Files.move(
+                  directory.resolve(from),
+                  directory.resolve(to),
+                  StandardCopyOption.ATOMIC_MOVE,
+                  StandardCopyOption.REPLACE_EXISTING),
+          () -> 0);
+    } catch (IOException e) {
+      throw temporaryIfInUse(e);
+    }
   }
 
   @Override
@@ -168,6 +179,19 @@ public final class NioMetadataDirectory implements MetadataDirectory {
   @Override
   public void delete(String name) throws IOException {
     Files.deleteIfExists(directory.resolve(name));
+  }
+
+  @Override
+  public boolean tryDelete(String name) throws IOException {
+    try {
+      delete(name);
+      return true;
+    } catch (IOException e) {
+      if (!Windows.isInUse(e, directory)) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   @Override

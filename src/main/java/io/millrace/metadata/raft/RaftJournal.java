@@ -151,7 +151,7 @@ final class RaftJournal implements AutoCloseable {
     FrameAppender next = begin(number + 1, records);
     current.close();
     current = next;
-    directory.delete(older);
+    directory.tryDelete(older);
   }
 
   private FrameAppender begin(long newNumber, List<byte[]> records) throws IOException {
@@ -177,7 +177,7 @@ final class RaftJournal implements AutoCloseable {
   private void deleteOlder() throws IOException {
     for (long older : numbers(directory)) {
       if (older < number) {
-        directory.delete(name(older));
+        directory.tryDelete(name(older));
       }
     }
   }

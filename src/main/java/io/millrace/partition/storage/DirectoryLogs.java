@@ -277,12 +277,17 @@ public final class DirectoryLogs implements PartitionLogs {
             if (directory.trash().needsMaintenance()) {
               stored.disposal().maintainTrash();
             }
+            if (stored.hasRefusedRemovals()) {
+              stored.retryRemovals();
+            }
           } finally {
             directory.eraseVoidEntries();
           }
           return true;
         };
-    return directory.trash().needsMaintenance() || directory.isErasureDue()
+    return directory.trash().needsMaintenance()
+            || directory.isErasureDue()
+            || stored.hasRefusedRemovals()
         ? Optional.of(task)
         : Optional.empty();
   }

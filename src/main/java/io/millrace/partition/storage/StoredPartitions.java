@@ -1,6 +1,8 @@
 package io.millrace.partition.storage;
 
 import io.millrace.log.Disk;
+import io.millrace.log.FileInUseException;
+import io.millrace.log.LogTask;
 import io.millrace.log.LostRecordsException;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.directory.CheckpointFile;
@@ -35,6 +37,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -70,6 +73,10 @@ public final class StoredPartitions {
   private final Set<PartitionId> unexamined = ConcurrentHashMap.newKeySet();
   private final Map<PartitionId, ReplicaExit> exits = new ConcurrentHashMap<>();
   private final Map<PartitionId, InterruptedCut> interrupted = new ConcurrentHashMap<>();
+
+  /** The removals of deleted topics' partitions, of which another program had a file open. */
+  private final Map<PartitionId, LogTask<?>> refused = new ConcurrentHashMap<>();
+
   private final Set<PartitionId> unconfirmed = ConcurrentHashMap.newKeySet();
   private boolean hasLostRecords;
   private Set<PartitionId> synced = Set.of();
@@ -283,7 +290,14 @@ public final class StoredPartitions {
       try {
         remove(id, image, self);
       } catch (IOException e) {
-        if (!(e instanceof TransientDiskException && awaitsSpace(id))) {
+        if (e instanceof FileInUseException && image.topic(id.topicId()).isEmpty()) {
+          refused.put(
+              id,
+              () -> {
+                remove(List.of(id), image, self);
+                return id;
+              });
+        } else if (!(e instanceof TransientDiskException && awaitsSpace(id))) {
           failure = e; // The others may free the space that this one lacks.
         }
       }
@@ -291,6 +305,23 @@ public final class StoredPartitions {
     directory.removeDeleted();
     if (failure != null) {
       throw failure;
+    }
+  }
+
+  boolean hasRefusedRemovals() {
+    return !refused.isEmpty();
+  }
+
+  /** Repeats the refused removals, up to the first that is refused again. */
+  synchronized void retryRemovals() throws IOException {
+    for (PartitionId id : List.copyOf(refused.keySet())) {
+      LogTask<?> removal = refused.remove(id);
+      if (removal != null) {
+        removal.run();
+      }
+      if (refused.containsKey(id)) {
+        return;
+      }
     }
   }
 
@@ -344,6 +375,7 @@ public final class StoredPartitions {
   synchronized PartitionDirectory prepare(
       PartitionId id, TopicPartition name, ClusterImage image, NodeId self) throws IOException {
     assigned.put(id, image.version());
+    refused.remove(id);
     kept.endWaitForSpace(id);
     disposal.onTopic(id, image.topic(id.topicId()).orElseThrow());
     PartitionImage partition = image.partition(id).orElseThrow();

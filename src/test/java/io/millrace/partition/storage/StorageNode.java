@@ -6,6 +6,7 @@ import io.millrace.log.AppendOutcome;
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Batches;
 import io.millrace.log.Disk;
+import io.millrace.log.HeldFiles;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TestDisks;
 import io.millrace.log.directory.DataDirectory;
@@ -41,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /** The storage of one node on a simulated disk, used in the order in which a broker uses it. */
@@ -63,6 +65,7 @@ final class StorageNode {
   static final ClusterImage ALONE = image(ID, SELF, EPOCH, List.of(SELF), List.of(SELF), List.of());
 
   SimulatedDisk disk = new SimulatedDisk();
+  Predicate<Path> isHeld = path -> false;
   DataDirectory directory;
   StoredPartitions stored;
   DirectoryLogs logs;
@@ -140,7 +143,7 @@ final class StorageNode {
 
   /** Begins a start, up to the node's registration. */
   StoredPartitions check() throws IOException {
-    Disk used = TestDisks.over(disk);
+    Disk used = new HeldFiles(TestDisks.over(disk), path -> isHeld.test(path));
     directory = DataDirectory.open(used, ROOT, machine());
     if (trashLimits != null) {
       directory.trash().configure(trashLimits, time);

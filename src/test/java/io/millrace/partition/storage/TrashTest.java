@@ -636,4 +636,40 @@ final class TrashTest {
     assertThatThrownBy(() -> trash().purge(entry -> true)).hasMessageContaining("cannot delete");
     assertThat(trash().entries()).hasSize(1);
   }
+
+  @Test
+  void shouldTakeADeletedTopicOnceAnotherProgramHasClosedItsFiles() throws IOException {
+    // given
+    node.isHeld = ROOT.resolve(NAME.toString())::equals;
+    node.remove(DELETED);
+    maintain();
+    assertThat(events).isEmpty();
+
+    // when
+    node.isHeld = path -> false;
+    maintain();
+
+    // then
+    assertThat(exported()).hasSize(35);
+  }
+
+  @Test
+  void shouldOpenALogOfWhichAnotherProgramHeldADeletedSegment() throws IOException {
+    // given
+    node.isHeld = path -> path.toString().endsWith(".log");
+    assertThatThrownBy(() -> deleteBefore(ID, 10)).hasMessageContaining("another program");
+    node.isHeld = path -> false;
+    deleteBefore(ID, 20);
+
+    // when
+    node.stop();
+    node.start(ALONE);
+
+    // then
+    assertThat(node.log(ID).damage()).isEmpty();
+    assertThat(node.log(ID).startOffset()).isEqualTo(20);
+    assertThat(node.log(ID).endOffset()).isEqualTo(35);
+    deleteBefore(ID, 20);
+    assertThat(node.log(ID).firstOffset()).isEqualTo(20);
+  }
 }
