@@ -1,6 +1,7 @@
 package io.millrace;
 
 import io.millrace.cli.MillraceCommand;
+import io.millrace.cli.WindowsArguments;
 import io.millrace.server.CompilerDirectives;
 import io.millrace.server.Server;
 import java.nio.file.Path;
@@ -10,7 +11,8 @@ public final class Main {
   private Main() {}
 
   /** Runs one command line and exits with its code, or the broker of a test. */
-  public static void main(String[] arguments) {
+  public static void main(String[] given) {
+    String[] arguments = WindowsArguments.orElse(given);
     if (TestMain.isMeant(arguments)) {
       new TestMain(Path.of(arguments[1])).run();
     } else {

@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.cli.kafka.KafkaTopicsCommand;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.Windows;
 import io.millrace.model.access.BearerToken;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
@@ -122,7 +123,12 @@ public final class MillraceCommand {
 
   /** Runs a command. Terminals get no control characters, except the styles of the help. */
   static int execute(CommandLine.ParseResult parsed, boolean showsOutput, boolean showsErrors) {
-    requireDecoded(parsed, System.getProperty("sun.jnu.encoding", "UTF-8"));
+    String encoding = System.getProperty("sun.jnu.encoding", "UTF-8");
+    requireDecoded(parsed, encoding);
+    MangledArguments.refuseQuotes(parsed, Windows.isThisSystem());
+    if (Windows.isThisSystem() && !WindowsArguments.arePresent()) {
+      MangledArguments.refuseSubstitutes(parsed, encoding);
+    }
     CommandLine root = parsed.commandSpec().commandLine();
     boolean isHelp =
         parsed.asCommandLineList().stream()
