@@ -4,6 +4,7 @@ import io.millrace.cli.ServerStarter.Running;
 import io.millrace.cli.apply.ClusterFile;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.ServerSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +101,12 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
     }
     running.toReady();
     print(running.readyLine());
+    if (running.settings().get(ServerSettings.KAFKA_VARIABLES_ENABLE)) {
+      print(
+          "for tools that wait for Kafka's log: Transitioning from RECOVERY to RUNNING;"
+              + " [KafkaServer id=%s] started; Kafka Server started"
+                  .formatted(Math.max(0, running.settings().get(ServerSettings.NODE_ID))));
+    }
     return running.awaitStop();
   }
 }

@@ -72,7 +72,25 @@ final class KafkaVariables {
     translated.forEach((name, given) -> take(name, given, own));
     Optional.ofNullable(kafka.get("message.max.bytes")).ifPresent(size -> fitRequests(size, own));
     new KafkaVolumes(root, own).apply(logDirs);
+    warnOfOwnAddress(own);
     return passwords;
+  }
+
+  /**
+   * A client on the host and a container that uses the published port both arrive from the gateway,
+   * but only the first can use localhost. So the address stays the container's own.
+   */
+  private static void warnOfOwnAddress(GivenSettings own) {
+    int port = own.values().get(ListenerSettings.KAFKA_PORT);
+    if (port >= 0
+        && own.values().get(ListenerSettings.KAFKA_HOST).equals("0.0.0.0")
+        && !own.has(KafkaSettings.ADVERTISED_LISTENERS.name())) {
+      own.warn(
+          "Kafka clients are sent to this container's own address, which the host cannot reach"
+              + " with Docker Desktop; for clients there, set advertised.listeners, as with"
+              + " -e KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:"
+              + port);
+    }
   }
 
   /** Warns of the variables that look like a broker's settings, where they are not read. */

@@ -100,6 +100,14 @@ class KafkaVariablesTest {
   }
 
   @Test
+  void shouldNameTheSettingForClientsOnTheHostUntilItIsSet() {
+    assertThat(load("KAFKA_NODE_ID=1").warnings())
+        .anyMatch(line -> line.contains("KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092"));
+    assertThat(load("KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092").warnings())
+        .noneMatch(line -> line.contains("Docker Desktop"));
+  }
+
+  @Test
   void shouldListWhatIsIgnoredInOneLine() {
     assertThat(
             load("KAFKA_NUM_IO_THREADS=8 KAFKA_ZOOKEEPER_SSL_KEYSTORE_PASSWORD=x KAFKA_PORT=tcp://a")

@@ -1,0 +1,14 @@
+// A test of the named image in the Kafka module of Testcontainers for Node, with its defaults.
+import assert from 'node:assert/strict';
+import {execFileSync} from 'node:child_process';
+import {KafkaContainer} from '@testcontainers/kafka';
+
+const kafka = await new KafkaContainer(process.argv[2]).start();
+try {
+  const topic = ['-b', `${kafka.getHost()}:${kafka.getMappedPort(9093)}`, '-t', 'orders'];
+  execFileSync('kcat', [...topic, '-P'], {input: 'first\n', timeout: 60_000});
+  assert.equal(execFileSync('kcat', [...topic, '-C', '-e', '-q'], {encoding: 'utf8', timeout: 60_000}), 'first\n');
+  console.log('ok      the module for Node produces and consumes');
+} finally {
+  await kafka.stop();
+}
