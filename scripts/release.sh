@@ -22,7 +22,6 @@ usage() {
 require_tools() {
   local tool
   require_java
-  require_maven
   for tool in npm jq unzip sha256sum; do
     command -v "$tool" >/dev/null || fail "$tool was not found; install it"
   done
@@ -42,7 +41,7 @@ require_versions() {
 
 build_java() {
   # shellcheck disable=SC2086  # a list of words
-  mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} --quiet -Pquick,packages package \
+  mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} --quiet -Pquick,packages -Dmillrace.commit="$commit" package \
     "$CYCLONEDX:makeBom" -DoutputFormat=json -DprojectType=application -DincludeProvidedScope=false \
     dependency:copy-dependencies -DincludeScope=runtime
   cp target/millrace.jar "$out/millrace-$version.jar"

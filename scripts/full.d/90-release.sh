@@ -32,7 +32,7 @@ build() {
   commit 'Set one version'
   git tag "v$VERSION"
   refuses "v$VERSION" 'package.json has another version'
-  sed -i -E "s/^(  \"version\": \"|version: |appVersion: )[^\"]*/\1$VERSION/" package.json packaging/helm/millrace/Chart.yaml
+  scripts/set-version.sh "$VERSION"
   commit 'Set the other versions'
   git tag --force "v$VERSION" >/dev/null
   echo 'not committed' >>src/main/java/io/millrace/Main.java

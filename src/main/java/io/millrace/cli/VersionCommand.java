@@ -1,5 +1,9 @@
 package io.millrace.cli;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 
@@ -17,5 +21,16 @@ final class VersionCommand extends Subcommand implements Runnable {
     print(
         "millrace %s (Java %s, %s)"
             .formatted(version, Runtime.version(), System.getProperty("os.name")));
+    String commit = commit();
+    print("commit " + (commit.isEmpty() ? "unknown" : commit));
+  }
+
+  /** The commit that the build has recorded; empty if it had no Git repository. */
+  private static String commit() {
+    try (InputStream file = VersionCommand.class.getResourceAsStream("commit.txt")) {
+      return file == null ? "" : new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -106,7 +106,8 @@ final class CommandLineIT {
   @Test
   void shouldSayThatTheCommandLineIsWrong() throws Exception {
     // then
-    assertThat(CommandRun.run("version").out()).startsWith("millrace ");
+    assertThat(CommandRun.run("version").out())
+        .matches("millrace .*\\Rcommit ([0-9a-f]{40}(-dirty)?|unknown)\\s*");
     assertThat(CommandRun.run("topic").exitCode()).isEqualTo(2);
     CommandResult unknown = CommandRun.run("consume", "places", "--form", "raw");
     assertThat(unknown.exitCode()).isEqualTo(2);
