@@ -114,7 +114,6 @@ echo "tests: ${tests:-none}"
 [[ $list == no ]] || exit 0
 
 require_java
-require_maven
 if is_changed '\.(sh|[cm]?js|ts)$|^scripts/millrace$'; then scripts/lint.sh; fi
 
 forget_affected

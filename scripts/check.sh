@@ -2,7 +2,7 @@
 # Checks everything: format, linters, static analysis, unit, property, simulation and architecture tests, the jar, integration tests against
 # it, clients that others wrote, three faults on a real cluster (as root on Linux, where network namespaces are allowed; else it says why
 # not), and the seeds of each fuzzer. Ends with what could not run, the number of tests, and the exit code that goes with it.
-# It needs a JDK and Maven. As root on Debian, it installs the other tools.
+# It needs a JDK. As root on Debian, it installs the other tools.
 #
 # Format, linters, size and architecture come first, and a failure there ends the check.
 #
@@ -148,7 +148,6 @@ finish() {
 }
 
 require_java
-require_maven
 # Now, because apt runs only once at a time. Each step that lacks one of them says so.
 for tool in shellcheck flake8 npm kcat curl openssl python3 ps:procps; do has_tool "${tool%:*}" "${tool#*:}" || :; done
 # Several Mavens fill one local repository: each download gets a temporary file of its own.

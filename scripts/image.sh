@@ -15,7 +15,6 @@ source scripts/lib/prerequisites.sh
 engine=${ENGINE:-$(command -v docker || command -v podman)} || fail 'neither docker nor podman was found; install one of them'
 if [[ ! -f target/millrace.jar || -n $(find src/main pom.xml -newer target/millrace.jar -print -quit) ]]; then
   require_java
-  require_maven
   # shellcheck disable=SC2086  # a list of words
   mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} --quiet package -Pquick
 fi

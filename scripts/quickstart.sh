@@ -19,7 +19,6 @@ build_if_needed() {
   if [ -f target/millrace.jar ] && [ -z "$(find src/main pom.xml -newer target/millrace.jar -type f | head -1)" ]; then
     return
   fi
-  command -v mvn >/dev/null || fail "no mvn found. Install Maven 3.8 or newer (Debian: apt-get install maven)."
   say "Building target/millrace.jar (about a minute on two cores, and longer if Maven has to download dependencies) ..."
   # The build has one thread, so other cores can collect and compile for it. With less inlining, its code is compiled sooner.
   local options='-XX:InitialRAMPercentage=6 -XX:NewRatio=1 -XX:Tier4InvocationThreshold=30000 -XX:FreqInlineSize=100'

@@ -4,6 +4,7 @@
 # On real verticles and files, through the group client: commits/s, what compaction left of the log, then five restarts, each in a JVM of its own.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
+source scripts/lib/maven.sh
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mvn -B -q test-compile dependency:build-classpath -DincludeScope=test -Dmdep.outputFile="$work/classpath"

@@ -8,6 +8,7 @@
 # 1 s that count: -f 2 -wi 2 -w 1 -i 3 -r 1. With -prof gc it says what is allocated. Results are also in target/jmh.json.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
+source scripts/lib/maven.sh
 case ${1:-} in --help) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"; exit 0 ;; esac
 # shellcheck disable=SC2086  # MAVEN_FLAGS is a list of words
 mvn -B -q ${MAVEN_FLAGS:-} -Pbench process-classes dependency:build-classpath -Dmdep.outputFile=target/jmh-classpath

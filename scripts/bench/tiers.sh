@@ -15,6 +15,8 @@
 # shellcheck disable=SC2086  # load and client are lists of words
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
+# shellcheck source=scripts/lib/maven.sh
+source "$root/scripts/lib/maven.sh"
 usage() { sed -n '2,/^# shellcheck/{/^# shellcheck/d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"; }
 case ${1:-} in
   join) nodes=3 ;;

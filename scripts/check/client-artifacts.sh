@@ -5,6 +5,7 @@
 #   scripts/check/client-artifacts.sh [REPOSITORY]   the Maven repository to install into (default: target/client-repository)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 repository=${1:-$PWD/target/client-repository}
 
 fail() {

@@ -7,6 +7,7 @@
 #   scripts/check/maven.sh newer-dependencies   lists the direct dependencies that have a newer release, which is no failure
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 # shellcheck disable=SC2086  # MAVEN_FLAGS is a list of words.
 maven() { mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} "$@"; }

@@ -10,6 +10,8 @@
 # Sets: bootstrap (host:port), scratch (a directory that is removed at the end), root (of the project).
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+# shellcheck source=scripts/lib/maven.sh
+source "$root/scripts/lib/maven.sh"
 # Several event loops, as on the machines of users; by default a small machine has one.
 export MILLRACE_EVENT_LOOPS=${MILLRACE_EVENT_LOOPS:-4}
 scratch=$(mktemp -d)

@@ -3,6 +3,7 @@
 # seed in src/test/resources. Its inputs are kept in .cifuzz-corpus, so that the next run goes on from there.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 seconds=${FULL_FUZZ_SECONDS:-120}
 # Each fuzzer has a JVM of its own, which also has to start and to replay its seeds.

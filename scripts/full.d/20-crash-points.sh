@@ -5,6 +5,7 @@
 # Then it leaves out each sync in the code in turn, and searches as long for a promise that this breaks.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 # One JVM runs all of it: its limit is only there to end one that hangs.
 # shellcheck disable=SC2086

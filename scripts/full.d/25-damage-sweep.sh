@@ -7,6 +7,7 @@
 # SWEEP_FILES (all), a pattern of the paths to damage, such as 'mirror-0|promoted-0'.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 # shellcheck disable=SC2086
 mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} test -Dtest=DamageSweepIT \

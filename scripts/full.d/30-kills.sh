@@ -4,6 +4,7 @@
 # moments; FULL_KILLS_SEED=N replays them, the first round's being N.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 # The jar is what is killed: it has to be of the sources as they are.
 if [[ ! -f target/millrace.jar || -n $(find src/main pom.xml -newer target/millrace.jar -print -quit) ]]; then

@@ -3,6 +3,7 @@
 # 32 MiB, the other keeps 90 % of its rate alone, and afterwards the first gets every record in order. Prints what was measured.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 if [[ ! -f target/millrace.jar ]]; then
   # shellcheck disable=SC2086

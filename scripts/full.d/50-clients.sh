@@ -2,6 +2,7 @@
 # Every check with clients that others wrote: kcat, KafkaJS, Apache Kafka's Java client of three releases, its tools.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 if [[ ! -f target/millrace.jar ]]; then
   # shellcheck disable=SC2086

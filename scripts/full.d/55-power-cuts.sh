@@ -4,6 +4,7 @@
 # Environment: POWER_CUTS (10) for each size; POWER_SEED (a hundred times the day of the year), the first seed.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 if ((EUID != 0)) || ! command -v mkfs.ext4 >/dev/null || ! losetup --find >/dev/null; then
   echo 'not run: power cuts under applications (needs root, mkfs.ext4 and loop devices)'

@@ -3,6 +3,7 @@
 # Flink SQL and Kafka Connect. Every input must be counted, joined and copied once.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 if [[ ! -f target/millrace.jar ]]; then
   # shellcheck disable=SC2086

@@ -3,6 +3,7 @@
 # checkpoints, groups' offsets and heartbeats. About two minutes.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 if [[ ! -f target/millrace.jar ]]; then
   # shellcheck disable=SC2086
   mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} --quiet package -Pquick

@@ -4,6 +4,7 @@
 # ReplicationMutationSimulationTest is made in the program in turn, and must be found.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 # One JVM runs all of it: its limit is only there to end one that hangs.
 # shellcheck disable=SC2086

@@ -3,6 +3,7 @@
 # (default 20). A failure names its seed.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 tests=$(grep -rlF --include='*Test.java' --include=TicketLimitsIT.java 'Seeds.count(' src/test/java | sed 's|.*/||; s|\.java$||' | paste -sd,)
 read -ra flags <<<"${MAVEN_FLAGS:-}"

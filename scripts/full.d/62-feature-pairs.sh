@@ -5,6 +5,7 @@
 # Environment: PAIRS_SEED (ten times the day of the year), the first seed; PAIRS_SEEDS (10), how many.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 read -ra flags <<<"${MAVEN_FLAGS:-}"
 first=${PAIRS_SEED:-$((10 * $(date +%-j)))}

@@ -4,6 +4,7 @@
 # is made in the program in turn, and must be found.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 first="${FULL_OPERATOR_FIRST:-$(date +%s)000}"
 echo "operators in the simulation, from seed $first on"

@@ -3,6 +3,7 @@
 # QueueMutationSimulationTest is made in the program in turn, and must be found.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 read -ra flags <<<"${MAVEN_FLAGS:-}"
 # The limits are only there to end a JVM that hangs.

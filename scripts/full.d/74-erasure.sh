@@ -4,6 +4,7 @@
 # Then the longer cases of ErasureIT: a mirror, and erasures beside compaction.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 
 read -ra flags <<<"${MAVEN_FLAGS:-}"
 mvn --batch-mode --no-transfer-progress "${flags[@]}" test -Dtest=ErasureClusterIT,ErasureIT

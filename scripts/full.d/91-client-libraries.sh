@@ -3,6 +3,7 @@
 # repository of its own, the JavaScript client from the file of "npm pack", with TypeScript's check of its types.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 export CLIENT=client-libraries
 # shellcheck source=scripts/compat/lib.sh
 source scripts/compat/lib.sh

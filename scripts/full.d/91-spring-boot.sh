@@ -5,6 +5,7 @@
 #   scripts/full.d/91-spring-boot.sh [REPOSITORY [PART...]]   with this Maven repository, only these of: install shaded plain
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 export CLIENT=spring-boot
 # shellcheck source=scripts/compat/lib.sh
 source scripts/compat/lib.sh

@@ -2,6 +2,7 @@
 # The tests of the S3 store against a second server, SeaweedFS, which comes from conda-forge unless weed is on the PATH.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+source scripts/lib/maven.sh
 BASE_PORT=${BASE_PORT:-26600}
 export AWS_EC2_METADATA_DISABLED=true
 

@@ -1,6 +1,9 @@
 # shellcheck shell=bash
-# Checks that Java and Maven are there, to be sourced by the other scripts. What is missing is installed
+# Checks that Java and other tools are there, to be sourced by the other scripts. What is missing is installed
 # where that is possible (as root, with apt), else the error says what to do.
+
+# shellcheck source=scripts/lib/maven.sh
+source "$(dirname "${BASH_SOURCE[0]}")/maven.sh"
 
 readonly REQUIRED_JAVA=17
 
@@ -48,11 +51,6 @@ require_java() {
   fi
   [[ -n $found && $found -ge $REQUIRED_JAVA ]] ||
     fail "a JDK $REQUIRED_JAVA or later is needed, this is ${found:-none}; set JAVA_HOME to one"
-}
-
-# require_maven: Maven, of any version that runs the build.
-require_maven() {
-  command -v mvn >/dev/null || install_or_fail maven 'Maven'
 }
 
 # has_tool COMMAND PACKAGE: whether the command is there, after an attempt to install it. With REQUIRE_TOOLS=yes, a missing one ends the script.

@@ -29,6 +29,7 @@ class PortableScriptsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "mvnw",
         "packaging/stage-manual.sh",
         "scripts/check.sh",
         "scripts/check/client-artifacts.sh",
@@ -43,6 +44,7 @@ class PortableScriptsTest {
         "scripts/compat/run.sh",
         "scripts/image.sh",
         "scripts/lib/count-tests.sh",
+        "scripts/lib/maven.sh",
         "scripts/lib/nodes.sh",
         "scripts/lib/prerequisites.sh",
         "scripts/lint.sh",

@@ -1,0 +1,96 @@
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/** The download of Maven for mvnw and mvnw.cmd. Arguments: URL, SHA-256, target directory. */
+final class InstallMaven {
+  private static final int TIMEOUT_MS = 60_000;
+
+  public static void main(String[] arguments) throws NoSuchAlgorithmException {
+    String url = arguments[0];
+    String mirror = System.getenv().getOrDefault("MVNW_REPOURL", "");
+    if (!mirror.isEmpty()) {
+      String file = url.substring(url.lastIndexOf('/') + 1);
+      String version = file.replaceAll("^apache-maven-|-bin\\.zip$", "");
+      url =
+          mirror.replaceFirst("/$", "") + "/org/apache/maven/apache-maven/" + version + "/" + file;
+    }
+    System.err.println("Downloading Maven to " + arguments[2]);
+    try {
+      byte[] zip = download(URI.create(url).toURL());
+      String sum = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(zip));
+      if (!sum.equals(arguments[1])) {
+        throw new IOException("its SHA-256 is " + sum + ", expected " + arguments[1]);
+      }
+      install(zip, Path.of(arguments[2]).toAbsolutePath());
+    } catch (IOException e) {
+      System.err.println("mvnw: cannot install Maven: " + e);
+      System.err.println("Set HTTPS_PROXY, name a mirror in MVNW_REPOURL, or install Maven.");
+      System.exit(1);
+    }
+  }
+
+  private static byte[] download(URL url) throws IOException {
+    System.setProperty("java.net.useSystemProxies", "true");
+    String named =
+        System.getenv()
+            .getOrDefault("https_proxy", System.getenv().getOrDefault("HTTPS_PROXY", ""));
+    URLConnection connection =
+        named.isEmpty() || !url.getProtocol().equals("https")
+            ? url.openConnection()
+            : url.openConnection(proxy(named));
+    connection.setConnectTimeout(TIMEOUT_MS);
+    connection.setReadTimeout(TIMEOUT_MS);
+    try (InputStream in = connection.getInputStream()) {
+      return in.readAllBytes();
+    }
+  }
+
+  private static Proxy proxy(String address) {
+    URI uri = URI.create(address.contains("://") ? address : "http://" + address);
+    return new Proxy(
+        Proxy.Type.HTTP,
+        new InetSocketAddress(uri.getHost(), uri.getPort() < 0 ? 80 : uri.getPort()));
+  }
+
+  /** The directory appears whole, also if several builds install it at once. */
+  private static void install(byte[] zip, Path home) throws IOException {
+    Path work = Files.createTempDirectory(Files.createDirectories(home.getParent()), "unfinished");
+    Path unpacked = work.resolve("maven");
+    try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(zip))) {
+      for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+        if (!entry.isDirectory()) {
+          Path file = unpacked.resolve(entry.getName().split("/", 2)[1]);
+          Files.createDirectories(file.getParent());
+          Files.copy(in, file);
+        }
+      }
+      Files.move(unpacked, home, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      if (!Files.exists(home.resolve("bin/mvn"))) {
+        throw e;
+      }
+    } finally {
+      try (Stream<Path> left = Files.walk(work)) {
+        for (Path path : left.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(path);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,13 @@
+@echo off
+rem Runs the Maven that .mvn\wrapper\maven-wrapper.properties names. The first call downloads it, and needs only a JDK.
+rem Environment: as for mvnw.
+setlocal DisableDelayedExpansion
+set "_java=java"
+if defined JAVA_HOME set "_java=%JAVA_HOME%\bin\java.exe"
+for /f "usebackq tokens=1,2 delims==" %%a in ("%~dp0.mvn\wrapper\maven-wrapper.properties") do set "_%%a=%%b"
+if not defined MAVEN_USER_HOME set "MAVEN_USER_HOME=%USERPROFILE%\.m2"
+set "_maven=%MAVEN_USER_HOME%\wrapper\dists\maven-%_distributionSha256Sum:~0,12%"
+if not exist "%_maven%\bin\mvn.cmd" "%_java%" "%~dp0.mvn\wrapper\InstallMaven.java" "%_distributionUrl%" %_distributionSha256Sum% "%_maven%"
+if not exist "%_maven%\bin\mvn.cmd" exit /b 1
+call "%_maven%\bin\mvn.cmd" %*
+exit /b %ERRORLEVEL%
