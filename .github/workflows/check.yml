@@ -40,3 +40,22 @@ jobs:
           path: |
             target/*-reports
             target/*.log
+
+  smoke:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [windows-2025, macos-15, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 21
+          cache: maven
+      - run: ./mvnw${{ runner.os == 'Windows' && '.cmd' || '' }} -B -q -Pquick package
+      - run: java -cp target/millrace.jar src/test/java/io/millrace/process/Smoke.java

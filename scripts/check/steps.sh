@@ -37,6 +37,9 @@ release() {
   long_run 89-chart 10
   long_run 89-controllers 15
   step 89-compose 15 scripts/full.d/89-compose.sh one-node three-nodes
+  long_run 89-testcontainers 10
+  long_run 90-windows 10
+  long_run 90-arm64 15
   long_run 90-packages 15
 }
 
