@@ -12,6 +12,7 @@ export VERSION=$1
 
 # set_after PREFIX PATHSPEC...: replaces each version that follows this regular expression.
 set_after() {
+  # shellcheck disable=SC2016  # For Perl.
   git grep -Ilz '' -- "${@:2}" | PREFIX=$1 xargs -0 perl -0777 -ne '
     next unless s/$ENV{PREFIX}\K\d+\.\d+\.\d+(-[0-9A-Za-z.]+)?/$ENV{VERSION}/gm;
     open(my $file, ">", $ARGV) or die "$ARGV: $!";

@@ -33,7 +33,7 @@ build_release() {
     exit 0
   }
   mkdir -p "$sources"
-  git archive "$RELEASE" | tar x -C "$sources"
+  git -c core.autocrlf=false archive "$RELEASE" | tar x -C "$sources"
   # shellcheck disable=SC2086
   mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} --quiet -f "$sources/pom.xml" package -Pquick -DskipTests -Dspotless.check.skip=true
 }

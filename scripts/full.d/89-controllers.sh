@@ -26,7 +26,7 @@ if [[ ${1:-} != inside ]]; then
   { can_run "$WHAT" node ip openssl git && has_chart_tools "$WHAT" helm kubectl kube-apiserver kube-controller-manager etcd; } || exit 0
   require_run
   if [[ ! -f $RELEASED_JAR ]]; then
-    git archive --prefix "released-$RELEASED/" "$RELEASED" | tar -x -C target
+    git -c core.autocrlf=false archive --prefix "released-$RELEASED/" "$RELEASED" | tar -x -C target
     # shellcheck disable=SC2086  # a list of words
     mvn --batch-mode ${MAVEN_FLAGS:-} --quiet --file "target/released-$RELEASED/pom.xml" package -Pquick
   fi
@@ -145,7 +145,7 @@ step_scaling() {
 
 chmod 755 "$NODES_DIR"
 mkdir "$NODES_DIR/images"
-git archive --prefix released/ "$RELEASED" packaging scripts/millrace | tar -x -C "$NODES_DIR"
+git -c core.autocrlf=false archive --prefix released/ "$RELEASED" packaging scripts/millrace | tar -x -C "$NODES_DIR"
 make_image released "$NODES_DIR/released" "$RELEASED_JAR"
 make_image new . target/millrace.jar
 start_kubernetes
