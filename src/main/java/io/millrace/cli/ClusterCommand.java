@@ -118,6 +118,9 @@ final class ClusterCommand extends CommandGroup {
         print(
             "node " + node + (dryRun ? " would be" : " is being") + " drained",
             AdminSession.await(drain(session.admin(), node, dryRun)));
+        MovePlanText.ifKnown(session.admin().cluster().planDrain(node))
+            .map(plan -> dryRun ? MovePlanText.preview(plan) : MovePlanText.warnings(plan))
+            .ifPresent(lines -> lines.forEach(this::print));
       }
     }
   }
@@ -164,10 +167,21 @@ final class ClusterCommand extends CommandGroup {
 
   @Command(
       name = "rebalance",
-      description = "Balance replicas and leaders across the nodes.",
+      description = "Balance disk use, replicas and leaders across the nodes.",
       sortOptions = false)
-  void rebalance(@Mixin ClientOptions client) throws InterruptedException {
-    print("partitions that move: " + AdminSession.ask(client, Admin::rebalanceCluster));
+  void rebalance(
+      @Mixin ClientOptions client,
+      @Option(
+              names = "--dry-run",
+              description = "Show each node's disk use before and after, without making changes.")
+          boolean dryRun)
+      throws InterruptedException {
+    if (dryRun) {
+      MovePlanText.preview(AdminSession.ask(client, admin -> admin.cluster().planRebalance()))
+          .forEach(this::print);
+    } else {
+      print("partitions that move: " + AdminSession.ask(client, Admin::rebalanceCluster));
+    }
   }
 
   @Command(

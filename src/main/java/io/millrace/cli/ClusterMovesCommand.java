@@ -1,12 +1,15 @@
 package io.millrace.cli;
 
+import static io.millrace.cli.MovePlanText.number;
+
 import io.millrace.model.ErrorCode;
+import io.millrace.model.MovePlan;
 import io.millrace.model.MoveProgress;
 import io.millrace.model.StreamException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,7 +18,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "moves",
     description =
-        "Show the progress of drains and reassignments: remaining bytes, rate, and what blocks"
+        "Show the progress of drains and reassignments: remaining bytes, rate, time left, and what blocks"
             + " them.",
     sortOptions = false)
 final class ClusterMovesCommand extends Subcommand implements Callable<Integer> {
@@ -24,23 +27,33 @@ final class ClusterMovesCommand extends Subcommand implements Callable<Integer> 
 
   @Override
   public Integer call() throws InterruptedException {
-    MoveProgress all = AdminSession.ask(client, admin -> admin.cluster().moves());
+    MoveProgress all;
+    Optional<MovePlan> plan;
+    try (AdminSession session = new AdminSession(client)) {
+      all = AdminSession.await(session.admin().cluster().moves());
+      plan =
+          MovePlanText.ifKnown(session.admin().cluster().currentPlan())
+              .filter(known -> known.moves() + known.blocked() > 0);
+    }
     if (output.isJson()) {
-      print(
+      JsonObject json =
           new JsonObject()
               .put("count", all.count())
               .put("bytesLeft", all.bytesLeft())
               .put("bytesPerSecond", all.bytesPerSecond())
               .put(
                   "moves",
-                  new JsonArray(all.moves().stream().map(ClusterMovesCommand::json).toList()))
-              .encode());
+                  new JsonArray(all.moves().stream().map(ClusterMovesCommand::json).toList()));
+      plan.ifPresent(known -> json.put("plan", MovePlanText.json(known)));
+      print(json.encode());
       return ExitCode.OK;
     }
     print(summary(all));
     if (!all.moves().isEmpty()) {
       table(all).lines().forEach(this::print);
     }
+    // On standard error, because scripts read the summary and the table.
+    plan.ifPresent(known -> MovePlanText.progress(known).forEach(err()::println));
     return ExitCode.OK;
   }
 
@@ -94,10 +107,6 @@ final class ClusterMovesCommand extends Subcommand implements Callable<Integer> 
           move.waitsFor());
     }
     return table;
-  }
-
-  private static String number(long bytes) {
-    return bytes < 0 ? "-" : String.format(Locale.ROOT, "%,d", bytes);
   }
 
   private static JsonObject json(MoveProgress.Move move) {

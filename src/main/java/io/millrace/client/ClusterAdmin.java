@@ -3,6 +3,7 @@ package io.millrace.client;
 import io.millrace.model.BackupProgress;
 import io.millrace.model.ClusterOutline;
 import io.millrace.model.LossReport;
+import io.millrace.model.MovePlan;
 import io.millrace.model.MoveProgress;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.RestoreReport;
@@ -24,9 +25,12 @@ import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MoveDescription;
 import io.millrace.protocol.stream.message.MovesDescribed;
+import io.millrace.protocol.stream.message.MovesPlanned;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
 import io.millrace.protocol.stream.message.NodeStopChecked;
 import io.millrace.protocol.stream.message.OutlineDescribed;
+import io.millrace.protocol.stream.message.PlanMoves;
+import io.millrace.protocol.stream.message.PlannedNode;
 import io.millrace.protocol.stream.message.RecordsRestored;
 import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RequestBackup;
@@ -50,6 +54,7 @@ import java.util.Set;
 public final class ClusterAdmin {
   private final AdminRequests.OfFeature requests;
   private final AdminRequests.OfFeature maintenance;
+  private final AdminRequests.OfFeature plans;
   private final AdminRequests.OfFeature restores;
   private final AdminRequests.OfFeature claims;
   private final AdminRequests.OfFeature backups;
@@ -59,6 +64,7 @@ public final class ClusterAdmin {
   ClusterAdmin(AdminRequests requests) {
     this.maintenance = requests.requiring(Features.MAINTENANCE, "this request");
     this.requests = requests.requiring(Features.SAFE_OPERATIONS, "this request");
+    this.plans = requests.requiring(Features.MOVE_PLANS, "plans of moves");
     this.restores = requests.requiring(Features.RESTORE, "restores");
     this.backups = requests.requiring(Features.BACKUPS, "requests about backups");
     this.outlines = requests.requiring(Features.OUTLINE, "outlines of the cluster");
@@ -260,6 +266,48 @@ public final class ClusterAdmin {
                 reply.getBytesLeft(),
                 reply.getBytesPerSecond(),
                 reply.getMoves().stream().map(ClusterAdmin::move).toList()));
+  }
+
+  /** Finds the effect on disks of all moves that the cluster will make, and the time left. */
+  public Future<MovePlan> currentPlan() {
+    return plan(MovePlan.Action.CURRENT, -1);
+  }
+
+  /** Finds the effect that a rebalance would have on disks, and changes nothing. */
+  public Future<MovePlan> planRebalance() {
+    return plan(MovePlan.Action.REBALANCE, -1);
+  }
+
+  /** Finds the effect that a drain would have on disks, and changes nothing. */
+  public Future<MovePlan> planDrain(int nodeId) {
+    return plan(MovePlan.Action.DRAIN, nodeId);
+  }
+
+  private Future<MovePlan> plan(MovePlan.Action action, int nodeId) {
+    return plans.ask(
+        id -> new PlanMoves(id, action.text(), nodeId),
+        true,
+        MovesPlanned.class,
+        reply ->
+            new MovePlan(
+                reply.getMoves(),
+                reply.getBlocked(),
+                reply.getNodes().stream().map(ClusterAdmin::plannedNode).toList()));
+  }
+
+  private static MovePlan.Node plannedNode(PlannedNode node) {
+    return new MovePlan.Node(
+        node.getNodeId(),
+        node.getCapacityBytes(),
+        node.getSharesVolume(),
+        node.getUsedBytes(),
+        node.getUsedBytesAfter(),
+        node.getReplicas(),
+        node.getReplicasAfter(),
+        node.getBytesToCopy(),
+        node.getMissingBytes(),
+        node.getBytesPerSecond(),
+        node.getThrottleBytesPerSecond());
   }
 
   private static MoveProgress.Move move(MoveDescription move) {

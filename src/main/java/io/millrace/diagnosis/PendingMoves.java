@@ -1,6 +1,7 @@
 package io.millrace.diagnosis;
 
 import io.millrace.model.Feature;
+import io.millrace.model.MovePlan;
 import io.millrace.model.MoveProgress.Move;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -26,6 +27,7 @@ public final class PendingMoves {
 
   private final ClusterImage image;
   private final Replicas replicas;
+  private final Optional<MovePlan> plan;
 
   /** The replicas as their nodes report them. */
   @FunctionalInterface
@@ -36,7 +38,8 @@ public final class PendingMoves {
 
   private record Step(String state, long bytesLeft, long bytesPerSecond, String waitsFor) {}
 
-  private PendingMoves(ClusterImage image, Replicas replicas) {
+  private PendingMoves(ClusterImage image, Replicas replicas, Optional<MovePlan> plan) {
+    this.plan = plan;
     this.image = image;
     this.replicas = replicas;
   }
@@ -49,8 +52,8 @@ public final class PendingMoves {
   }
 
   /** All of them; those that cannot advance come first. */
-  public static List<Move> of(ClusterImage image, Replicas replicas) {
-    PendingMoves pending = new PendingMoves(image, replicas);
+  public static List<Move> of(ClusterImage image, Replicas replicas, Optional<MovePlan> plan) {
+    PendingMoves pending = new PendingMoves(image, replicas, plan);
     List<Move> moves = new ArrayList<>();
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
@@ -95,6 +98,10 @@ public final class PendingMoves {
     long sizeBytes =
         replicas.on(partition.leader().get(), id).map(Replica::sizeBytes).orElse(UNKNOWN);
     if (!partition.isMoving()) {
+      if (canBegin(partition)
+          && plan.filter(known -> known.blocked() > 0 && known.moves() == 0).isPresent()) {
+        return new Step(WAITING, sizeBytes, 0, "disk space on another node");
+      }
       return canBegin(partition)
           ? new Step(QUEUED, sizeBytes, 0, "its turn (cluster.balance.moves.max)")
           : new Step(WAITING, sizeBytes, 0, "a running node that can host the replica");

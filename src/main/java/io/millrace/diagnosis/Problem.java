@@ -70,6 +70,7 @@ public record Problem(
         "a leader was elected from a single log", "leaders were elected from a single log"),
     DISK_FAILED("a node has offline replicas", "nodes have offline replicas"),
     DISK_FULL("a disk is filling up", "disks are filling up"),
+    NO_DISK_SPACE("replicas cannot move for lack of disk space", "nodes lack disk space for moves"),
     RESTORE_UNFINISHED("a restore is unfinished", "nodes report an unfinished restore"),
     STORE_NOT_OWNED(
         "this cluster does not own the object store",
@@ -147,6 +148,7 @@ public record Problem(
         "a topic ignores its local retention", "topics ignore their local retention"),
     DRAINING("a node is being drained", "nodes are being drained"),
     MOVING("a topic's replicas are moving", "topics' replicas are moving"),
+    UNEVEN_DISKS("a disk is much fuller than the others", "disks are much fuller than the others"),
     SHARED_RACK("a topic is not spread over the racks", "topics are not spread over the racks"),
     LEARNER("a node is not a voter yet", "nodes are not voters yet"),
     UPGRADE_PENDING("an upgrade is not finished", "upgrades are not finished"),
@@ -181,6 +183,7 @@ public record Problem(
               || this == DRAINING
               || this == MOVING
               || this == SHARED_RACK
+              || this == UNEVEN_DISKS
               || this == LEARNER
               || this == UPGRADE_PENDING
               || this == NOT_EXAMINED

@@ -29,12 +29,16 @@ import java.util.function.Function;
  *
  * <p>No move for the brokers' totals makes a topic less even. So those moves and the moves for a
  * single topic cannot undo each other.
+ *
+ * <p>It plans no move that does not fit its target's disk. {@link ByteBalancer} evens out the
+ * bytes.
  */
 final class Balancer {
   static final int DEFAULT_REPLICAS = 3;
 
   private final ClusterImage image;
   private final BrokerLoad load;
+  private final DiskLoad disks;
   private final Map<TopicId, BrokerLoad> byTopic = new HashMap<>();
   private final List<NodeId> candidates;
   private final List<NodeId> staying;
@@ -61,29 +65,39 @@ final class Balancer {
   private record Route(NodeId from, String toRack) {}
 
   /** The move of a partition to these replicas. */
-  record Move(TopicImage topic, PartitionImage partition, List<NodeId> target) {}
+  record Move(TopicImage topic, PartitionImage partition, List<NodeId> target) {
+    PartitionId id() {
+      return topic.partitionId(partition.partition());
+    }
 
-  private Balancer(ClusterImage image, int limit) {
+    boolean copies() {
+      return !partition.replicas().containsAll(target);
+    }
+  }
+
+  private Balancer(ClusterImage image, DiskLoad disks, int limit) {
+    this.disks = disks;
     this.image = image;
     this.load = BrokerLoad.of(image);
     this.candidates = ReplicaPlacement.candidates(image);
     this.staying =
         image.brokers().stream().filter(BrokerImage::isStaying).map(BrokerImage::id).toList();
-    this.limit = limit - copying();
+    this.limit = limit;
   }
 
   /** The moves that copy records now; those that wait for a broker must not hold up the others. */
-  private int copying() {
+  static int copying(ClusterImage image) {
+    List<NodeId> candidates = ReplicaPlacement.candidates(image);
     int copying = 0;
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
-        copying += isCopying(partition) ? 1 : 0;
+        copying += isCopying(partition, candidates) ? 1 : 0;
       }
     }
     return copying;
   }
 
-  private boolean isCopying(PartitionImage partition) {
+  private static boolean isCopying(PartitionImage partition, List<NodeId> candidates) {
     return partition.leader().isPresent()
         && partition.addingReplicas().stream()
             .anyMatch(
@@ -93,10 +107,11 @@ final class Balancer {
   /**
    * The next moves, most urgent first.
    *
-   * @param limit how many partitions may move at a time, including those that are being copied now
+   * @param disks gets the replicas that these moves add
+   * @param limit the most moves to return
    */
-  static List<Move> plan(ClusterImage image, int limit, Goal goal) {
-    Balancer balancer = new Balancer(image, limit);
+  static List<Move> plan(ClusterImage image, DiskLoad disks, int limit, Goal goal) {
+    Balancer balancer = new Balancer(image, disks, limit);
     balancer.drainAndGrow();
     if (goal != Goal.NECESSARY && balancer.moves.isEmpty()) {
       balancer.spreadOverRacks();
@@ -109,20 +124,70 @@ final class Balancer {
     return balancer.moves;
   }
 
+  /** The {@link Goal#NECESSARY} moves of all partitions but these. */
+  static List<Move> planNecessary(
+      ClusterImage image, DiskLoad disks, int limit, Set<PartitionId> except) {
+    Balancer balancer = new Balancer(image, disks, limit);
+    balancer.moved.addAll(except);
+    balancer.drainAndGrow();
+    return balancer.moves;
+  }
+
+  /** The changes of preferred leaders that even out these topics, and then the brokers' totals. */
+  static List<Move> planLeaders(
+      ClusterImage image, DiskLoad disks, int limit, Collection<TopicImage> topics) {
+    Balancer balancer = new Balancer(image, disks, limit);
+    topics.forEach(topic -> balancer.spreadLeaders(balancer.loadOf(topic), List.of(topic)));
+    balancer.spreadLeaders(balancer.load, image.topics());
+    return balancer.moves;
+  }
+
   private void drainAndGrow() {
+    List<Held> needy = new ArrayList<>();
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
-        if (moves.size() >= limit) {
-          return;
-        }
-        if (partition.leader().isPresent()) {
-          List<NodeId> target = grown(topic, partition, drained(topic, partition));
-          if (!target.equals(partition.targetReplicas())) {
-            move(topic, partition, target);
-          }
+        if (partition.leader().isPresent()
+            && mustMove(image, topic, partition)
+            && !moved.contains(topic.partitionId(partition.partition()))) {
+          needy.add(new Held(topic, partition));
         }
       }
     }
+    if (disks.sizes().balancesBytes()) { // Small replicas fit into what the large ones leave.
+      needy.sort(Comparator.comparingLong(each -> -copyBytes(each.topic(), each.partition())));
+    }
+    for (Held each : needy) {
+      if (moves.size() >= limit) {
+        return;
+      }
+      List<NodeId> target =
+          grown(each.topic(), each.partition(), drained(each.topic(), each.partition()));
+      if (!target.equals(each.partition().targetReplicas())) {
+        move(each.topic(), each.partition(), target);
+      }
+    }
+  }
+
+  /** Whether the partition lacks a replica, or has one on a broker that is leaving. */
+  static boolean mustMove(ClusterImage image, TopicImage topic, PartitionImage partition) {
+    List<NodeId> replicas = partition.targetReplicas();
+    return replicas.size() < wantedReplicas(image, topic)
+        || replicas.stream().anyMatch(node -> isLeaving(image, node));
+  }
+
+  private static boolean isLeaving(ClusterImage image, NodeId node) {
+    return image.broker(node).map(BrokerImage::draining).orElse(true);
+  }
+
+  static int wantedReplicas(ClusterImage image, TopicImage topic) {
+    // Without a stored factor, fewer replicas than other partitions have may be an operator's wish.
+    return Math.max(
+        image.supports(Feature.SAFE_OPERATIONS) ? topic.replicationFactor() : 0,
+        topic.replicationGrows() ? DEFAULT_REPLICAS : 0);
+  }
+
+  private long copyBytes(TopicImage topic, PartitionImage partition) {
+    return disks.sizes().copyBytes(topic.partitionId(partition.partition()));
   }
 
   /**
@@ -132,7 +197,7 @@ final class Balancer {
   private List<NodeId> drained(TopicImage topic, PartitionImage partition) {
     List<NodeId> target = new ArrayList<>(partition.targetReplicas());
     for (NodeId node : partition.targetReplicas()) {
-      if (image.broker(node).map(BrokerImage::draining).orElse(true)) {
+      if (isLeaving(image, node)) {
         Optional<NodeId> other = another(topic, partition, target);
         if (other.isPresent()) {
           target.set(target.indexOf(node), other.get());
@@ -146,11 +211,7 @@ final class Balancer {
   }
 
   private List<NodeId> grown(TopicImage topic, PartitionImage partition, List<NodeId> replicas) {
-    // Without a stored factor, fewer replicas than other partitions have may be an operator's wish.
-    int wanted =
-        Math.max(
-            image.supports(Feature.SAFE_OPERATIONS) ? topic.replicationFactor() : 0,
-            topic.replicationGrows() ? DEFAULT_REPLICAS : 0);
+    int wanted = wantedReplicas(image, topic);
     List<NodeId> target = new ArrayList<>(replicas);
     while (target.size() < wanted) {
       Optional<NodeId> other = another(topic, partition, target);
@@ -168,7 +229,18 @@ final class Balancer {
     return partition.removingReplicas().stream()
         .filter(node -> candidates.contains(node) && !target.contains(node))
         .findFirst()
-        .or(() -> ReplicaPlacement.another(image, byLoad(topic, target), target));
+        .or(() -> withRoom(topic, partition, target));
+  }
+
+  /** The broker for a new copy. If the rack that it needs has no room, there is none. */
+  private Optional<NodeId> withRoom(
+      TopicImage topic, PartitionImage partition, List<NodeId> present) {
+    long bytes = copyBytes(topic, partition);
+    Comparator<NodeId> byRoom =
+        Comparator.<NodeId>comparingLong(node -> disks.missingBytes(node, bytes))
+            .thenComparing(node -> disks.isNearlyFull(node, bytes));
+    return ReplicaPlacement.another(image, byRoom.thenComparing(byLoad(topic, present)), present)
+        .filter(node -> disks.fits(node, bytes));
   }
 
   /** The order in which brokers get one more replica of a partition. */
@@ -187,14 +259,15 @@ final class Balancer {
         if (moves.size() < limit
             && racks(replicas) < Math.min(replicas.size(), available)
             && isWhole(topic, partition)) {
-          inMoreRacks(topic, replicas).ifPresent(target -> move(topic, partition, target));
+          inMoreRacks(topic, partition).ifPresent(target -> move(topic, partition, target));
         }
       }
     }
   }
 
-  private Optional<List<NodeId>> inMoreRacks(TopicImage topic, List<NodeId> replicas) {
-    return ReplicaPlacement.another(image, byLoad(topic, replicas), replicas)
+  private Optional<List<NodeId>> inMoreRacks(TopicImage topic, PartitionImage partition) {
+    List<NodeId> replicas = partition.replicas();
+    return withRoom(topic, partition, replicas)
         .flatMap(
             to ->
                 replicas.stream()
@@ -242,7 +315,9 @@ final class Balancer {
         if (counted.replicas(from) - counted.replicas(to) < 2) {
           break;
         }
-        if (isOpen(from, ReplicaPlacement.rack(image, to))
+        if (disks.sizes().isUneven(counted, from, to)
+            && isOpen(from, ReplicaPlacement.rack(image, to))
+            && disks.fitsForBalance(from, to, 0)
             && moveOne(partitions.apply(from), from, to)) {
           return true;
         }
@@ -330,7 +405,8 @@ final class Balancer {
   private boolean mayMove(TopicImage topic, PartitionImage partition, NodeId from, NodeId to) {
     return loadOf(topic).replicas(from) > loadOf(topic).replicas(to)
         && ReplicaPlacement.mayReplace(image, partition.replicas(), from, to)
-        && isWhole(topic, partition);
+        && isWhole(topic, partition)
+        && disks.fitsForBalance(from, to, copyBytes(topic, partition));
   }
 
   private static List<NodeId> replaced(List<NodeId> replicas, NodeId from, NodeId to) {
@@ -399,14 +475,19 @@ final class Balancer {
 
   private boolean isWhole(TopicImage topic, PartitionImage partition) {
     return !topic.placedByHand()
-        && !partition.isMoving()
-        && partition.leader().isPresent()
-        && partition.inSyncReplicas().size() == partition.replicas().size()
+        && isHealthy(partition)
         && !moved.contains(topic.partitionId(partition.partition()));
+  }
+
+  static boolean isHealthy(PartitionImage partition) {
+    return !partition.isMoving()
+        && partition.leader().isPresent()
+        && partition.inSyncReplicas().size() == partition.replicas().size();
   }
 
   private void move(TopicImage topic, PartitionImage partition, List<NodeId> target) {
     moves.add(new Move(topic, partition, List.copyOf(target)));
+    disks.begin(topic.partitionId(partition.partition()), partition, target);
     load.remove(partition.targetReplicas());
     load.add(target);
     BrokerLoad ofTopic = loadOf(topic);

@@ -45,12 +45,19 @@ public final class BrokerDecisions {
   private final HeardBrokers heard;
   private final RetentionRules retention = new RetentionRules();
   private final MaintenanceRules maintenance;
+  private final MoveSchedule moves;
 
   BrokerDecisions(Controller controller, NodeSettings settings, AccessRules access) {
     this.controller = controller;
     this.recovery = new RecoveryRules(settings);
     this.heard = new HeardBrokers(settings);
-    this.maintenance = new MaintenanceRules(settings, recovery, access);
+    this.moves = new MoveSchedule(settings, this::latest);
+    this.maintenance = new MaintenanceRules(settings, recovery, access, moves);
+  }
+
+  /** The schedule of replica moves. */
+  public MoveSchedule moves() {
+    return moves;
   }
 
   /** The members of the metadata log, or the change of them that is under way, are others now. */
@@ -61,6 +68,7 @@ public final class BrokerDecisions {
   void onElected() {
     recovery.forget();
     heard.onElected();
+    moves.onElected();
     retention.forget();
   }
 
@@ -207,6 +215,9 @@ public final class BrokerDecisions {
   /** Moves partitions to other replicas, or cancels the move if none are given. */
   public Decision<List<PartitionResult>> reassign(
       Map<PartitionId, Optional<List<NodeId>>> targets) {
+    if (targets.containsValue(Optional.empty())) {
+      moves.cancel();
+    }
     return perPartition(
         isOpen -> {
           Map<PartitionId, Optional<List<NodeId>>> open = new LinkedHashMap<>(targets);
@@ -254,7 +265,17 @@ public final class BrokerDecisions {
    * move.
    */
   public Decision<Integer> rebalance() {
-    return parts().counting(() -> maintenance.rebalance(latest()));
+    return parts().counting(() -> MoveRules.rebalance(latest(), moves::rebalanceByCount));
+  }
+
+  /** Follows the plan of a rebalance, and returns the number of all its moves. */
+  public Decision<Integer> rebalance(MovePlanner.Result plan) {
+    int count = moves.follow(plan);
+    Decision<Integer> first = parts().counting(() -> MoveRules.rebalance(latest(), moves::next));
+    if (first instanceof Decision.Refused) {
+      moves.cancel();
+    }
+    return first.map(begun -> count);
   }
 
   /** Lets partitions continue without the records that they have lost; see {@link LossRules}. */
@@ -291,6 +312,7 @@ public final class BrokerDecisions {
   void onTime(long nowNanos) {
     recovery.onTime(nowNanos);
     heard.onTime(nowNanos);
+    moves.onTime(nowNanos);
   }
 
   /** Takes what a registered broker says about itself in a heartbeat. */

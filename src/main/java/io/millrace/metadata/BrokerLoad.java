@@ -68,6 +68,12 @@ final class BrokerLoad {
     replicas.merge(node, 1, Integer::sum);
   }
 
+  /** Moves one replica, and leaves the leaders as they are. */
+  void moveReplica(NodeId from, NodeId to) {
+    replicas.merge(from, -1, Integer::sum);
+    addFollower(to);
+  }
+
   void remove(List<NodeId> partition) {
     count(partition, -1);
   }

@@ -27,6 +27,7 @@ final class MaintenanceRules {
 
   private final RecoveryRules recovery;
   private final AccessRules access;
+  private final MoveSchedule moves;
   private QuorumMembers quorum = QuorumMembers.NONE;
 
   /** The last input for which the partitions needed no change. */
@@ -45,7 +46,9 @@ final class MaintenanceRules {
     }
   }
 
-  MaintenanceRules(NodeSettings settings, RecoveryRules recovery, AccessRules access) {
+  MaintenanceRules(
+      NodeSettings settings, RecoveryRules recovery, AccessRules access, MoveSchedule moves) {
+    this.moves = moves;
     this.settings = settings;
 
     this.recovery = recovery;
@@ -78,7 +81,7 @@ final class MaintenanceRules {
    * Runs the tasks that look at every partition, unless nothing has changed since they were idle.
    */
   private Grant<Integer> plan(PlanInput input) {
-    if (idle != null && input.isSameAs(idle)) {
+    if (idle != null && !moves.isDue() && input.isSameAs(idle)) {
       idle = input;
       return none();
     }
@@ -90,11 +93,7 @@ final class MaintenanceRules {
                 () -> BrokerRules.failOver(image),
                 () -> BrokerRules.relieveDraining(image),
                 () -> preferredLeaders(image, input.isCalm()),
-                () ->
-                    MoveRules.maintain(
-                        image,
-                        settings.get(ControllerSettings.CLUSTER_BALANCE_MOVES_MAX),
-                        settings.get(ControllerSettings.CLUSTER_BALANCE_ENABLE))));
+                () -> MoveRules.maintain(image, moves)));
     idle = task.records().isEmpty() ? input : null;
     return task;
   }
@@ -176,11 +175,6 @@ final class MaintenanceRules {
             partition ->
                 partition.leader().isPresent() && !partition.isLedBy(partition.replicas().get(0)),
             (topic, draft) -> election.electPreferred(draft)));
-  }
-
-  /** Starts to spread replicas and leaders evenly, as an operator asks. */
-  Grant<Integer> rebalance(ClusterImage image) {
-    return MoveRules.rebalance(image, settings.get(ControllerSettings.CLUSTER_BALANCE_MOVES_MAX));
   }
 
   private static Grant<Integer> of(PartitionChanges changes) {

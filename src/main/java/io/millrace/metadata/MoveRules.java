@@ -19,17 +19,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The rules that begin and complete moves of replicas, and the records that they write. */
 final class MoveRules {
   private MoveRules() {}
 
-  /**
-   * The periodic moves; the result is the number of partitions that change.
-   *
-   * @param evenly whether to balance the load, not only to drain brokers and add missing replicas
-   */
-  static Grant<Integer> maintain(ClusterImage image, int limit, boolean evenly) {
+  /** The periodic moves; the result is the number of partitions that change. */
+  static Grant<Integer> maintain(ClusterImage image, MoveSchedule schedule) {
     LeaderElection election = new LeaderElection(image.brokers());
     // An election or a setting can complete a move without a change of the in-sync replicas.
     PartitionChanges completed =
@@ -39,11 +36,7 @@ final class MoveRules {
             (topic, draft) -> Reassignment.completeIfDone(draft, election));
     return completed.count() > 0
         ? new Grant<>(completed.records(), done -> completed.count())
-        : begin(
-            image,
-            ReplicationFactorRules.grow(image),
-            limit,
-            evenly ? Balancer.Goal.EVEN_BROKERS : Balancer.Goal.NECESSARY);
+        : begin(image, ReplicationFactorRules.grow(image), schedule.next(image));
   }
 
   /** Completes the moves that waited for these replicas; reports of other epochs are ignored. */
@@ -68,35 +61,47 @@ final class MoveRules {
   }
 
   /** The moves that an operator asks for, which include the topics that were placed by hand. */
-  static Grant<Integer> rebalance(ClusterImage image, int limit) {
+  static Grant<Integer> rebalance(
+      ClusterImage image, Function<ClusterImage, List<Balancer.Move>> plan) {
+    List<MetadataRecord> records =
+        image.topics().stream()
+            .filter(TopicImage::placedByHand)
+            .<MetadataRecord>map(
+                topic ->
+                    new TopicReplicationChanged(
+                        topic.id(), topic.replicationFactor(), topic.replicationGrows(), false))
+            .toList();
+    ClusterImage freed = withoutManualPlacement(image);
+    return begin(freed, records, plan.apply(freed));
+  }
+
+  static ClusterImage withoutManualPlacement(ClusterImage image) {
     ClusterImage freed = image;
-    List<MetadataRecord> records = new ArrayList<>();
     for (TopicImage topic : image.topics()) {
       if (topic.placedByHand()) {
-        records.add(
-            new TopicReplicationChanged(
-                topic.id(), topic.replicationFactor(), topic.replicationGrows(), false));
-        freed =
-            freed.withTopic(
-                new TopicImage(
-                    topic.id(),
-                    topic.name(),
-                    topic.partitions(),
-                    topic.settings(),
-                    topic.replicationGrows(),
-                    topic.replicationFactor(),
-                    false,
-                    topic.mirror()));
+        freed = freed.withTopic(placed(topic, topic.partitions(), false));
       }
     }
-    return begin(freed, records, limit, Balancer.Goal.EVEN_TOPICS);
+    return freed;
+  }
+
+  static TopicImage placed(TopicImage topic, List<PartitionImage> partitions, boolean byHand) {
+    return new TopicImage(
+        topic.id(),
+        topic.name(),
+        partitions,
+        topic.settings(),
+        topic.replicationGrows(),
+        topic.replicationFactor(),
+        byHand,
+        topic.mirror());
   }
 
   private static Grant<Integer> begin(
-      ClusterImage image, List<MetadataRecord> first, int limit, Balancer.Goal goal) {
+      ClusterImage image, List<MetadataRecord> first, List<Balancer.Move> moves) {
     LeaderElection election = new LeaderElection(image.brokers());
     PartitionChanges changes = new PartitionChanges();
-    for (Balancer.Move move : Balancer.plan(image, limit, goal)) {
+    for (Balancer.Move move : moves) {
       PartitionDraft draft = new PartitionDraft(image, move.topic(), move.partition());
       Reassignment.begin(draft, move.target(), election);
       changes.add(move.topic(), move.partition(), draft.finished());

@@ -14,24 +14,59 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
  * The placement of new replicas: spreads each partition over as many racks as possible, and each
  * topic over all brokers. Among equals it prefers the brokers with the fewest replicas of all
  * topics. Ties are broken at random, so that many small topics do not all begin with the same
- * broker.
+ * broker. A broker whose disk is nearly full gets a replica only if racks or the factor leave no
+ * choice.
  */
 final class ReplicaPlacement {
   /** The partitions with which each one tries to exchange a follower. */
   private static final int EXCHANGE_ATTEMPTS = 16;
 
   private final RandomGenerator random;
+  private Predicate<NodeId> isNearlyFull = node -> false;
   private ClusterImage countedImage = ClusterImage.empty();
   private BrokerLoad countedLoad = BrokerLoad.of(countedImage);
 
   ReplicaPlacement(RandomGenerator random) {
     this.random = random;
+  }
+
+  /** Sets the test for brokers whose disk is nearly full. */
+  void avoid(Predicate<NodeId> nearlyFull) {
+    isNearlyFull = nearlyFull;
+  }
+
+  /** The candidates, without the nearly full ones that no partition needs. */
+  private List<NodeId> preferred(ClusterImage image, int replicationFactor) {
+    List<NodeId> all = candidates(image);
+    List<NodeId> withRoom = all.stream().filter(isNearlyFull.negate()).toList();
+    boolean suffice =
+        withRoom.size() >= replicationFactor
+            && racks(image, withRoom).size()
+                >= Math.min(replicationFactor, racks(image, all).size());
+    return suffice
+        ? withRoom
+        : all.stream()
+            .filter(
+                node ->
+                    withRoom.contains(node)
+                        || !hasStandIn(image, node, withRoom, replicationFactor))
+            .toList();
+  }
+
+  /**
+   * Whether one replica for each rack is enough, and another broker of this one's rack has room.
+   */
+  private static boolean hasStandIn(
+      ClusterImage image, NodeId node, List<NodeId> withRoom, int replicationFactor) {
+    return racks(image, candidates(image)).size() >= replicationFactor
+        && racks(image, withRoom).contains(rack(image, node));
   }
 
   /** The brokers that may get replicas, ordered by id. */
@@ -50,11 +85,12 @@ final class ReplicaPlacement {
     countedLoad = countedLoad.with(image.changesSince(countedImage));
     countedImage = image;
     BrokerLoad load = countedLoad.copy();
-    Map<NodeId, Integer> order = shuffled(candidates(image));
+    Map<NodeId, Integer> order = shuffled(preferred(image, replicationFactor));
     BrokerLoad ofTopic = new BrokerLoad();
     present.forEach(partition -> ofTopic.add(partition.targetReplicas()));
     Comparator<NodeId> byReplicas =
-        Comparator.comparingInt(ofTopic::replicas)
+        Comparator.comparing(isNearlyFull::test)
+            .thenComparingInt(ofTopic::replicas)
             .thenComparingInt(load::replicas)
             .thenComparingInt(load::leaders)
             .thenComparing(order::get);

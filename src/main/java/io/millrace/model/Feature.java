@@ -94,6 +94,8 @@ public enum Feature {
   PERSONAL_TICKETS(9),
   /** Records can be erased. An older node would keep them, and ignore the markers. */
   ERASURE(10),
+  /** Brokers report their disk use to the controller, which answers questions about its plans. */
+  DISK_REPORTS(10),
 
   /** Key indexes list their keys by prefix, and nodes ask each other for the rows. */
   ROW_LISTS(10),

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.request.LogsReply;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.control.ReplicaPosition;
@@ -36,8 +37,13 @@ final class LogPositions {
 
   /** The position of each of these partitions that this node has. */
   Future<Map<PartitionId, ReplicaPosition>> of(List<PartitionId> wanted) {
+    return describe(wanted).map(reply -> reply.positions(wanted));
+  }
+
+  /** Describes this node's logs of these partitions. */
+  Future<LogsReply> describe(List<PartitionId> wanted) {
     long deadline = TimeSource.SYSTEM.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(ANSWER_MS);
-    return client().describeLogs(wanted, deadline).map(reply -> reply.positions(wanted));
+    return client().describeLogs(wanted, deadline);
   }
 
   private PartitionClient client() {

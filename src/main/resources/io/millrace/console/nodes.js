@@ -2,11 +2,11 @@
 import {html, useState, useAnswer, useSubmit, Awaited, Dialog, Failed, Missing, Table, Text, Warn, say} from './ui.js';
 import {request} from './api.js';
 import {Events} from './events.js';
+import {Moves, Plan} from './moves.js';
 import Store from './store.js';
-import {UNKNOWN, ago, bytes, count, duration, percent, plural, short} from './format.js';
+import {UNKNOWN, ago, bytes, count, percent, plural, short} from './format.js';
 
 const PERCENT_FULL = 0.85;
-const THROTTLE = 'replication.throttle.bytes.per.sec';
 const drainPath = (node) => `v1/cluster/brokers/${node}/drain`;
 /** @param {number} node */
 const forgetPath = (node) => `v1/cluster/brokers/${node}/forget`;
@@ -36,28 +36,21 @@ function Forget({node, close}) {
 }
 
 /** Says what moving a node's replicas away would mean, then does it. */
-function Drain({node, all, close}) {
-  const others = all.filter((n) => n !== node && !n.fenced && !n.draining);
-  const sizes = others.every((n) => n.diskBytes) && node.recordsBytes !== undefined;
-  const [full, fullest] = sizes && others.length ? others.map((n) => [(Number(n.usedBytes) + node.recordsBytes / others.length) / n.diskBytes, n.nodeId]).sort((a, b) => b[0] - a[0])[0] : [0];
+function Drain({node, hasPlans, close}) {
   const {answer: report, error: refusal} = useAnswer(drainPath(node.nodeId));
-  const {answer: throttle} = useAnswer(`v1/cluster/settings?name=${THROTTLE}`);
-  // Each node copies at its own throttle. The speed is unknown to who may not read settings.
-  const speed = others.reduce((sum, n) => sum + Number(throttle?.settings[0].values.find((each) => each.nodes.includes(n.nodeId))?.value), 0);
-  const drops = report?.reducedTopics.length > 0;
-  const fits = full < 0.95;
+  const {answer: plan, error: noPlan} = useAnswer(hasPlans && `v1/cluster/plan?action=drain&node=${node.nodeId}`);
   const {submit, error} = useSubmit(async () => {
     await request('POST', drainPath(node.nodeId));
     say(`Node ${node.nodeId} is being drained.`);
     close();
   });
   return html`<${Dialog} title=${`Drain node ${node.nodeId}`} close=${close}><form class="stack" onSubmit=${submit}>
-    <p>Leadership of its ${plural(node.leads, 'partition')} would move immediately. It would give up its ${plural(node.replicas, 'replica')}${sizes && `, ${bytes(node.recordsBytes)}`}. Then it can be decommissioned.</p>
+    <p>Leadership of its ${plural(node.leads, 'partition')} would move immediately. It would give up its ${plural(node.replicas, 'replica')}${node.recordsBytes !== undefined && `, ${bytes(node.recordsBytes)}`}. Then it can be decommissioned.</p>
     <${Consequences} report=${report} />
-    ${sizes && report && !drops && html`<dl class="facts">${speed > 0 && html`<div><dt title=${THROTTLE}>Time at the throttle of ${bytes(speed)}/s</dt><dd>at least ${duration(node.recordsBytes / speed * 1000)}</dd></div>`}<div><dt>Fullest disk afterwards</dt><dd class=${fits ? '' : 'warn'}>node ${fullest}, ${percent(full)}</dd></div></dl>`}
-    ${!fits && html`<p class="note">The data may not fit: free disk space on node ${fullest} first.</p>`}
-    <${Failed} error=${error || refusal} />
-    <p class="actions"><button class="main ${report?.warnings.length ? 'danger' : ''}" disabled=${!fits || !report}>Drain node ${node.nodeId}</button></p></form><//>`;
+    ${report && plan && html`<${Plan} plan=${plan} />`}
+    ${!hasPlans && html`<p class="note">Disk space is not checked until all nodes are upgraded. Make sure that the data fits on the other nodes.</p>`}
+    <${Failed} error=${error || refusal || noPlan} />
+    <p class="actions"><button class="main ${report?.warnings.length || plan?.blocked ? 'danger' : ''}" disabled=${!report}>Drain node ${node.nodeId}</button></p></form><//>`;
 }
 
 const stateOf = (node) => node.fenced ? 'down' : node.draining ? (node.replicas > 0 ? 'draining' : 'drained') : node.outOfSync > 0 ? 'catching up' : 'ready';
@@ -70,6 +63,7 @@ export default function Nodes() {
   if (!answer && !error) return html`<${Awaited} title="Nodes" />`;
   const away = nodes.filter((b) => b.fenced);
   const isOld = answer?.leaseLapsedMs > 0;
+  const hasPlans = Boolean(answer?.features?.includes('plans'));
   const stay = async (b) => {
     try {
       await request('DELETE', drainPath(b.nodeId));
@@ -99,16 +93,9 @@ export default function Nodes() {
     <${Failed} error=${error} again=${again} /><${Missing} nodes=${answer?.missing} away=${nodes} />
     ${answer && html`<${Table} rows=${nodes} id=${(b) => b.nodeId} columns=${columns} />`}
     ${nodes.some((b) => b.remote) && html`<${Store} nodes=${nodes} />`}
-    <div class="pair"><${Moves} nodes=${nodes} /><${Events} title="Recent changes" kind="node" /></div>
+    <div class="pair"><${Moves} nodes=${nodes} hasPlans=${hasPlans && !isOld} /><${Events} title="Recent changes" kind="node" /></div>
     ${forget && html`<${Forget} node=${forget} close=${() => { setForget(null); again(); }} />`}
-    ${drain && html`<${Drain} node=${drain} all=${nodes} close=${() => { setDrain(null); again(); }} />`}`;
-}
-
-function Moves({nodes}) {
-  const moving = nodes.filter((b) => b.draining && b.replicas > 0);
-  const spread = () => request('POST', 'v1/cluster/rebalance').then(({moves}) => say(moves ? `${plural(moves, 'replica moves', 'replicas move')}.` : 'The cluster is already balanced.'), (e) => say(e.message));
-  return html`<section><h2>Moves</h2><p>${moving.length === 0 ? 'No node is being drained.' : moving.map((b) => `Node ${b.nodeId} still has ${plural(b.replicas, 'replica')}. `)}</p>
-    ${nodes.length > 1 && html`<p class="actions"><button onClick=${spread}>Rebalance replicas and leaders</button></p>`}</section>`;
+    ${drain && html`<${Drain} node=${drain} hasPlans=${hasPlans} close=${() => { setDrain(null); again(); }} />`}`;
 }
 
 function Disk({node}) {

@@ -1512,15 +1512,67 @@ paths:
     post:
       operationId: rebalance
       tags: [cluster]
-      summary: Rebalance replicas and leaders
+      summary: Rebalance disk use, replicas and leaders
       responses:
         '200':
-          description: The number of moves that have begun.
+          description: The number of moves that have begun or are planned.
           content:
             application/json: {schema: {type: object, required: [moves], properties: {moves: {type: integer}}}}
         '403':
           $ref: '#/components/responses/Failure'
           description: POLICY_VIOLATION if no other node or no majority would run.
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/cluster/plan:
+    get:
+      operationId: planMoves
+      tags: [cluster]
+      summary: Get the effect of moves on disk use, without making changes
+      parameters:
+        - name: action
+          in: query
+          description: The moves that the cluster is making, or those of a rebalance or a drain.
+          schema: {type: string, enum: [current, rebalance, drain], default: current}
+        - name: node
+          in: query
+          description: The node of a drain.
+          schema: {type: integer}
+      responses:
+        '200':
+          description: The plan, including moves in progress. The trash counts as free space.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [moves, blocked, bytesToCopy, missingBytes, secondsLeft, rateMeasured, nodes]
+                properties:
+                  moves: {type: integer, description: The partitions that change.}
+                  blocked: {type: integer, description: The replicas for which no node has enough disk space.}
+                  bytesToCopy: {$ref: '#/components/schemas/Long'}
+                  missingBytes: {$ref: '#/components/schemas/Long'}
+                  secondsLeft: {type: number}
+                  rateMeasured: {type: boolean, description: False if secondsLeft is only a lower bound.}
+                  throttledNode: {type: integer, description: The node whose throttle determines secondsLeft.}
+                  nodes:
+                    type: array
+                    items:
+                      type: object
+                      required: [nodeId, capacityBytes, sharesVolume, usedBytes, usedBytesAfter, replicas, replicasAfter, bytesToCopy, missingBytes, bytesPerSecond, throttleBytesPerSecond]
+                      properties:
+                        nodeId: {type: integer}
+                        capacityBytes: {$ref: '#/components/schemas/Long'}
+                        sharesVolume: {type: boolean}
+                        usedBytes: {$ref: '#/components/schemas/Long'}
+                        usedBytesAfter: {$ref: '#/components/schemas/Long'}
+                        replicas: {type: integer}
+                        replicasAfter: {type: integer}
+                        bytesToCopy: {$ref: '#/components/schemas/Long'}
+                        missingBytes: {$ref: '#/components/schemas/Long'}
+                        bytesPerSecond: {$ref: '#/components/schemas/Long'}
+                        throttleBytesPerSecond: {$ref: '#/components/schemas/Long'}
+        '403':
+          $ref: '#/components/responses/Failure'
+          description: POLICY_VIOLATION on a single node.
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/cluster/moves:

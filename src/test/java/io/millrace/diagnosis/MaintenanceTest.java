@@ -154,7 +154,8 @@ class MaintenanceTest {
   }
 
   private List<Move> moves() {
-    return PendingMoves.of(image, (node, id) -> Optional.ofNullable(reported.get(node.value())));
+    return PendingMoves.of(
+        image, (node, id) -> Optional.ofNullable(reported.get(node.value())), Optional.empty());
   }
 
   private String step() {

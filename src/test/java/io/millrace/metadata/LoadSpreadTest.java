@@ -218,7 +218,8 @@ class LoadSpreadTest {
         new MaintenanceRules(
             settings,
             new RecoveryRules(settings),
-            new AccessRules(settings, new SplittableRandom(1)));
+            new AccessRules(settings, new SplittableRandom(1)),
+            new MoveSchedule(settings, this::image));
     maintenance.next(rules.state(), true);
 
     // when

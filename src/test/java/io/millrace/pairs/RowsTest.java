@@ -86,6 +86,7 @@ class RowsTest {
               Feature.NAMED_LISTENERS,
               Feature.LIVE_ID_EXPIRY,
               Feature.ROW_LISTS,
+              Feature.DISK_REPORTS,
               Listener.SCHEMA_REGISTRY));
 
   @Test

@@ -44,6 +44,7 @@ class OpenApiIT {
   /** Their success needs a second node, a lost coordinator, or a WebSocket. */
   private static final Set<String> ONLY_REFUSED =
       Set.of(
+          "planMoves",
           "previewDrain",
           "cancelDrain",
           "rebalance",
@@ -289,7 +290,14 @@ class OpenApiIT {
         "canStop",
         "listMoves");
     for (String id :
-        List.of("previewDrain", "cancelDrain", "rebalance", "drain", "previewForget", "forget")) {
+        List.of(
+            "planMoves",
+            "previewDrain",
+            "cancelDrain",
+            "rebalance",
+            "drain",
+            "previewForget",
+            "forget")) {
       call(id, "{}", 403);
     }
     call("live", "ready", "caughtUp", "getMetrics", "listProblems", "listEvents", "getHistory");

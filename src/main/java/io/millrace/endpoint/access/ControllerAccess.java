@@ -14,6 +14,7 @@ import io.millrace.bus.client.CommandClient;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.LossReport;
+import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.StreamException;
@@ -87,6 +88,16 @@ public final class ControllerAccess implements CommandClient {
                 ? new ControllerCommand.ForgetBroker(node)
                 : new ControllerCommand.DrainBroker(node, true))
         .map(report);
+  }
+
+  /** Asks for the effect of moves on disks, which changes nothing. */
+  public Future<MovePlan> planMoves(MovePlan.Action action, Optional<NodeId> node) {
+    access.require(DESCRIBE);
+    control.image().require(Feature.DISK_REPORTS, "show a plan of moves");
+    return control
+        .metadata()
+        .execute(new ControllerCommand.PlanMoves(action, node))
+        .map(ControllerResult.MovesPlanned::plan);
   }
 
   /**

@@ -14,8 +14,11 @@ import io.millrace.bus.report.ProblemReport.Entry;
 import io.millrace.bus.report.Reports;
 import io.millrace.diagnosis.ClusterEvent;
 import io.millrace.diagnosis.ClusterNotes;
+import io.millrace.diagnosis.DiskBalanceNotes;
 import io.millrace.diagnosis.LapsedLease;
 import io.millrace.diagnosis.Omissions;
+import io.millrace.diagnosis.PendingMoves;
+import io.millrace.diagnosis.Problem;
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.diagnosis.Resource;
@@ -23,6 +26,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.NamedResources;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -201,13 +205,32 @@ public final class ProblemAdmin {
   }
 
   private Future<List<Entry>> notes(String about) {
-    return MaintenanceAdmin.pending(services)
+    Future<Optional<MovePlan>> plan =
+        about.isEmpty() || about.startsWith("node ") || PendingMoves.exist(services.image())
+            ? new MaintenanceAdmin(services, access).planIfKnown(MovePlan.Action.CURRENT)
+            : Future.succeededFuture(Optional.empty());
+    Future<List<Problem>> ofDisks =
+        plan.compose(
+            known -> known.map(this::diskNotes).orElseGet(() -> Future.succeededFuture(List.of())));
+    return MaintenanceAdmin.pending(services, () -> plan)
+        .compose(moves -> ofDisks.map(moves))
         .map(
             moves ->
-                ClusterNotes.about(about, services.image(), moves).stream()
+                Stream.concat(
+                        ofDisks.result().stream()
+                            .filter(note -> about.isEmpty() || note.isAbout(about)),
+                        ClusterNotes.about(about, services.image(), moves).stream())
                     .filter(note -> NamedResources.areVisible(note.resources(), access))
                     .map(note -> Entry.of(note.since(services.time().wallClockMs())))
                     .toList());
+  }
+
+  private Future<List<Problem>> diskNotes(MovePlan current) {
+    return DiskBalanceNotes.isUneven(current)
+        ? new MaintenanceAdmin(services, access)
+            .planIfKnown(MovePlan.Action.REBALANCE)
+            .map(rebalance -> DiskBalanceNotes.of(services.image(), current, rebalance))
+        : Future.succeededFuture(DiskBalanceNotes.of(services.image(), current, Optional.empty()));
   }
 
   /** Adds the topic's removed records to its problems, and also knows a deleted topic. */

@@ -34,6 +34,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 
 /** Routes that show the cluster as this node knows it and change it: {@code /v1/cluster}. */
 final class ClusterRoutes implements HttpRoutes {
@@ -54,6 +55,11 @@ final class ClusterRoutes implements HttpRoutes {
         .on(HttpMethod.GET, Needs.to(DESCRIBE, CLUSTER), this::describe)
         .end();
     resources.at("/v1/cluster/moves").on(HttpMethod.GET, MaintenanceAdmin.NEEDS, this::moves).end();
+    resources
+        .at("/v1/cluster/plan")
+        .on(HttpMethod.GET, MaintenanceAdmin.TO_PLAN, this::plan)
+        .taking("action", "node")
+        .end();
     resources
         .at("/v1/cluster/brokers/:node/can-stop")
         .on(HttpMethod.GET, MaintenanceAdmin.NEEDS, this::canStop)
@@ -114,6 +120,16 @@ final class ClusterRoutes implements HttpRoutes {
         .put("bytesLeft", JsonReply.number(move.bytesLeft()))
         .put("bytesPerSecond", move.bytesPerSecond())
         .put("waitsFor", move.waitsFor());
+  }
+
+  private void plan(RoutingContext context, ClientAccess access) {
+    Optional<NodeId> node =
+        Optional.ofNullable(context.request().getParam("node")).map(ClusterRoutes::parseNode);
+    JsonReply.answer(
+        context,
+        new MaintenanceAdmin(admin, access)
+            .plan(context.request().getParam("action", "current"), node)
+            .map(plan -> new JsonObject(plan.fields(JsonReply::number))));
   }
 
   private void canStop(RoutingContext context, ClientAccess access) {
@@ -179,7 +195,10 @@ final class ClusterRoutes implements HttpRoutes {
 
   /** The broker named in the path. */
   static NodeId node(RoutingContext context) {
-    String number = context.pathParam("node");
+    return parseNode(context.pathParam("node"));
+  }
+
+  private static NodeId parseNode(String number) {
     try {
       return new NodeId(Integer.parseInt(number));
     } catch (NumberFormatException | StreamException e) {
@@ -248,6 +267,9 @@ final class ClusterRoutes implements HttpRoutes {
     }
     if (image.supports(Feature.LINKS)) {
       features.add("links");
+    }
+    if (image.supports(Feature.DISK_REPORTS) && image.brokers().size() > 1) {
+      features.add("plans");
     }
     return features;
   }

@@ -1,5 +1,6 @@
 package io.millrace.model.control;
 
+import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
@@ -226,6 +227,17 @@ public sealed interface ControllerCommand<R extends ControllerResult> {
 
   /** Spreads replicas and leaders evenly over the brokers. */
   record Rebalance() implements ControllerCommand<Done> {}
+
+  /** A broker's periodic report of its disk use. */
+  record ReportDisk(DiskReport report) implements ControllerCommand<Done> {}
+
+  /**
+   * A question about planned moves, which changes nothing.
+   *
+   * @param node the broker of a drain
+   */
+  record PlanMoves(MovePlan.Action action, Optional<NodeId> node)
+      implements ControllerCommand<ControllerResult.MovesPlanned> {}
 
   /**
    * Elects the preferred replicas as leaders or, if unclean, any replica where there is no leader.

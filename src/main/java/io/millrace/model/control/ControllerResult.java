@@ -1,5 +1,6 @@
 package io.millrace.model.control;
 
+import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.TopicImage;
 import java.util.List;
@@ -43,4 +44,6 @@ public sealed interface ControllerResult {
    * @param count the number of changes that were started
    */
   record Done(int count, long imageVersion) implements ControllerResult {}
+
+  record MovesPlanned(MovePlan plan) implements ControllerResult {}
 }

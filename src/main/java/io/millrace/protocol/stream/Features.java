@@ -109,6 +109,9 @@ public final class Features {
   /** The server restores from the trash too, and to a time. */
   public static final String RESTORE_RECORDS = "restoreRecords";
 
+  /** The server knows planMoves. */
+  public static final String MOVE_PLANS = "movePlans";
+
   /** The server lists and purges the trash. */
   public static final String TRASH = "trash";
 

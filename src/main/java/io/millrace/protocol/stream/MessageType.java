@@ -100,6 +100,7 @@ import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.MirrorDescribed;
 import io.millrace.protocol.stream.message.MovesDescribed;
+import io.millrace.protocol.stream.message.MovesPlanned;
 import io.millrace.protocol.stream.message.NodeChanged;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
 import io.millrace.protocol.stream.message.NodeStopChecked;
@@ -112,6 +113,7 @@ import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.PlaceRecords;
+import io.millrace.protocol.stream.message.PlanMoves;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PositionReply;
 import io.millrace.protocol.stream.message.PresenceLost;
@@ -305,6 +307,8 @@ public enum MessageType {
   RECORDS_RESTORED(RecordsRestored.class, 0xc4b24df62c3ba3d4L),
   DESCRIBE_MOVES(DescribeMoves.class, 0x6c2a15a266e0c3f4L),
   MOVES_DESCRIBED(MovesDescribed.class, 0x037d3584cf2f12a2L),
+  PLAN_MOVES(PlanMoves.class, 0x6d50ae24379d231bL),
+  MOVES_PLANNED(MovesPlanned.class, 0x53e303994d96bc82L),
   CHECK_NODE_STOP(CheckNodeStop.class, 0x0394a774ccae6833L),
   NODE_STOP_CHECKED(NodeStopChecked.class, 0x2494c771893b8db9L),
   REQUEST_BACKUP(RequestBackup.class, 0x5e5bbae7e26220d5L),

@@ -27,6 +27,7 @@ import io.millrace.protocol.stream.message.PartitionDescription;
 import io.millrace.protocol.stream.message.PartitionLoss;
 import io.millrace.protocol.stream.message.PlainHeader;
 import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.protocol.stream.message.PlannedNode;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.ProblemDescription;
 import io.millrace.protocol.stream.message.ProblemEvidence;
@@ -77,6 +78,7 @@ final class NestedRecords {
               ListedGroup::new,
               ListedOffset::new,
               MoveDescription::new,
+              PlannedNode::new,
               NodeDescription::new,
               PartitionDescription::new,
               HistoryGap::new,

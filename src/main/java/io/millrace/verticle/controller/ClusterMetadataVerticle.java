@@ -67,6 +67,8 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   private volatile @Nullable IsrProposals proposals;
   private volatile Supplier<List<DecisionFailure>> failures = List::of;
   private volatile Supplier<List<SingleLogElection>> singleLogs = List::of;
+  private volatile DiskReporter.@Nullable Source disk;
+  private Runnable diskTick = () -> {};
   private long maintenanceDueNanos;
   private volatile boolean holdsLeadership;
 
@@ -161,10 +163,35 @@ public final class ClusterMetadataVerticle extends VerticleBase {
                 self,
                 environment.settings().get(ServerSettings.METADATA_PENDING_MAX))
             .listen(environment.bus()));
+    startDiskBalancing(driver, service, controller);
     timers.add(vertx.setPeriodic(TICK_MS, id -> tick(driver, supervisor)));
     timers.add(vertx.setPeriodic(1, heartbeatMs(), id -> broker.onHeartbeatDue()));
     driver.start();
     return holdsLeadership ? broker.hold() : broker.active();
+  }
+
+  /** Makes the node report its disk use, and plan by sizes; call this before the deployment. */
+  public void measureDiskBy(DiskReporter.Source source) {
+    disk = source;
+  }
+
+  private void startDiskBalancing(
+      ControllerDriver driver, ControllerService service, ControllerClient controller) {
+    DiskReporter.Source source = disk;
+    if (source == null) {
+      return;
+    }
+    driver.inform(own -> own.brokers().moves().expectReports());
+    DiskReporter reporter = new DiskReporter(environment, source, controller);
+    MovePlanning planning =
+        new MovePlanning(
+            driver, environment.time(), planner -> context.executeBlocking(planner::plan, false));
+    service.planMovesWith(planning);
+    diskTick =
+        () -> {
+          reporter.tick();
+          planning.tick();
+        };
   }
 
   /** Keeps the node fenced until {@link #lead}; call this before the deployment. */
@@ -296,6 +323,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     driver.retryTermStart();
     createClusterIfNeeded(driver);
     supervisor.tick(now).forEach(broker -> probe(broker, supervisor));
+    diskTick.run();
     if (driver.isLeading() && (now - maintenanceDueNanos >= 0 || hasOtherVoters(driver))) {
       long intervalMs = environment.settings().get(ControllerSettings.CLUSTER_BALANCE_INTERVAL_MS);
       maintenanceDueNanos = now + intervalMs * 1_000_000;

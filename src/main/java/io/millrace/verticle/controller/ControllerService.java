@@ -66,6 +66,7 @@ final class ControllerService {
       new HashMap<>();
   private final Function<AlterTopic, Future<?>> replicaCheck;
   private Function<String, Optional<BrokerEndpoint>> busOfDirectory = any -> Optional.empty();
+  private MovePlanning planning;
 
   /** Creates a service that refuses all commands until this node is the controller. */
   ControllerService(ControllerDriver driver, BrokerSupervisor supervisor, TimeSource time) {
@@ -84,7 +85,14 @@ final class ControllerService {
     this.driver = driver;
     this.supervisor = supervisor;
     this.time = time;
+    this.planning =
+        new MovePlanning(driver, time, planner -> Future.succeededFuture(planner.plan()));
     addHandlers();
+  }
+
+  /** Replaces the planning on the caller's thread. */
+  void planMovesWith(MovePlanning onWorker) {
+    planning = onWorker;
   }
 
   /** Sets the source of the addresses of nodes that ask for any id. */
@@ -109,7 +117,12 @@ final class ControllerService {
     on(DrainBroker.class, ask -> done(c -> c.brokers().drain(ask.nodeId(), ask.draining())));
     on(ForgetBroker.class, ask -> done(c -> c.brokers().forget(ask.nodeId())));
     on(AlterBrokerSettings.class, this::alterBrokerSettings);
-    on(Rebalance.class, ask -> counted(c -> c.brokers().rebalance()));
+    on(Rebalance.class, ask -> planning.rebalance().map(count -> new Done(count, version())));
+    on(ControllerCommand.ReportDisk.class, this::reportDisk);
+    on(
+        ControllerCommand.PlanMoves.class,
+        ask ->
+            planning.preview(ask).map(plan -> new ControllerResult.MovesPlanned(plan.summary())));
 
     on(AcceptLoss.class, ask -> partitions(c -> c.brokers().acceptLoss(ask)));
     on(AlterPartition.class, this::alterPartition);
@@ -198,6 +211,11 @@ final class ControllerService {
             "change in-sync replicas",
             c -> c.brokers().alterIsr(ask.nodeId(), ask.incarnation(), ask.changes()))
         .map(results -> new ControllerResult.PartitionsDone(results, version()));
+  }
+
+  private Future<Done> reportDisk(ControllerCommand.ReportDisk ask) {
+    planning.onReport(ask.report());
+    return Future.succeededFuture(new Done(0, 0));
   }
 
   private Future<Done> changeLink(ChangeLink ask) {

@@ -130,7 +130,8 @@ public final class MetadataVerticle extends VerticleBase {
   private static Future<ControllerResult> execute(
       ControllerService service, ControllerCommand<?> command) {
     if (command instanceof ControllerCommand.DrainBroker
-        || command instanceof ControllerCommand.Rebalance) {
+        || command instanceof ControllerCommand.Rebalance
+        || command instanceof ControllerCommand.PlanMoves) {
       return Future.failedFuture(
           new StreamException(
               ErrorCode.POLICY_VIOLATION,

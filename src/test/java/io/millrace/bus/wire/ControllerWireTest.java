@@ -13,6 +13,7 @@ import io.millrace.bus.request.ControllerRequest;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.Scope;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordLoss;
@@ -25,6 +26,7 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
+import io.millrace.model.control.DiskReport;
 import io.millrace.model.control.HeartbeatReply;
 import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.control.IsrChange;
@@ -124,6 +126,10 @@ class ControllerWireTest {
                     7,
                     List.of(new IsrChange.Member(NODE, 5)),
                     List.of(new NodeId(2))))),
+        new ControllerCommand.ReportDisk(
+            new DiskReport(
+                NODE, 5, "sda", 100, 60, Map.of(PARTITION, new DiskReport.Replica(9, true)), 8, 7)),
+        new ControllerCommand.PlanMoves(MovePlan.Action.DRAIN, Optional.of(NODE)),
         new ControllerCommand.AllocateProducerIds(NODE));
   }
 
@@ -248,6 +254,8 @@ class ControllerWireTest {
                 TopicSettings.of(Map.of("retention.ms", "1")),
                 true),
             77),
+        new ControllerResult.MovesPlanned(
+            new MovePlan(2, 1, List.of(new MovePlan.Node(3, 100, true, 80, 60, 9, 8, 7, 6, 5, 4)))),
         new ControllerResult.Done(3, 77));
   }
 

@@ -109,6 +109,7 @@ class AccessControlTest {
           "'type':'rebalanceCluster'",
           "'type':'describeMoves'",
           "'type':'checkNodeStop','nodeId':0",
+          "'type':'planMoves'",
           "'type':'acceptLoss','topic':'?','dryRun':true",
           "'type':'removeNode','nodeId':1,'forget':true,'dryRun':true",
           "'type':'renewTicketKey'",

@@ -103,6 +103,7 @@ final class ConnectionHandlers {
                 Features.RECORD_SCHEMAS,
                 Features.LOCATE_KEYS,
                 Features.MAINTENANCE,
+                Features.MOVE_PLANS,
                 Features.BACKUPS,
                 Features.OUTLINE,
                 Features.UNDO_CHECKS,

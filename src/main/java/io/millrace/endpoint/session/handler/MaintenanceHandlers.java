@@ -5,6 +5,7 @@ import io.millrace.endpoint.access.ClusterOutlines;
 import io.millrace.endpoint.admin.MaintenanceAdmin;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.handler.AdminHandler.Call;
+import io.millrace.model.MovePlan;
 import io.millrace.model.MoveProgress;
 import io.millrace.model.NodeId;
 import io.millrace.protocol.stream.message.CheckNodeStop;
@@ -12,10 +13,14 @@ import io.millrace.protocol.stream.message.DescribeMoves;
 import io.millrace.protocol.stream.message.DescribeOutline;
 import io.millrace.protocol.stream.message.MoveDescription;
 import io.millrace.protocol.stream.message.MovesDescribed;
+import io.millrace.protocol.stream.message.MovesPlanned;
 import io.millrace.protocol.stream.message.NodeStopChecked;
 import io.millrace.protocol.stream.message.OutlineDescribed;
+import io.millrace.protocol.stream.message.PlanMoves;
+import io.millrace.protocol.stream.message.PlannedNode;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 
 /** The handlers of questions about moves, and about stopping a node. */
 final class MaintenanceHandlers {
@@ -43,6 +48,38 @@ final class MaintenanceHandlers {
         move.bytesLeft(),
         move.bytesPerSecond(),
         move.waitsFor());
+  }
+
+  static Call<?> planMoves(SessionLoop loop, PlanMoves message, ClientAccess access) {
+    return new Call<>(
+        () ->
+            new MaintenanceAdmin(loop.admin(), access)
+                .plan(
+                    message.getAction(),
+                    Optional.of(message.getNodeId())
+                        .filter(id -> id != -1)
+                        .map(ClusterHandlers::node)),
+        plan ->
+            new MovesPlanned(
+                message.getRequestId(),
+                plan.moves(),
+                plan.blocked(),
+                plan.nodes().stream().map(MaintenanceHandlers::plannedNode).toList()));
+  }
+
+  private static PlannedNode plannedNode(MovePlan.Node node) {
+    return new PlannedNode(
+        node.nodeId(),
+        node.capacityBytes(),
+        node.sharesVolume(),
+        node.usedBytes(),
+        node.usedBytesAfter(),
+        node.replicas(),
+        node.replicasAfter(),
+        node.bytesToCopy(),
+        node.missingBytes(),
+        node.bytesPerSecond(),
+        node.throttleBytesPerSecond());
   }
 
   static Call<?> checkNodeStop(SessionLoop loop, CheckNodeStop message, ClientAccess access) {

@@ -108,6 +108,7 @@ import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.PlaceRecords;
+import io.millrace.protocol.stream.message.PlanMoves;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PreviewDeletion;
 import io.millrace.protocol.stream.message.PreviewSettings;
@@ -284,6 +285,7 @@ public final class MessageHandlers implements MessageDispatcher {
     add(DescribeCluster.class, Needs.to(DESCRIBE, CLUSTER), ClusterHandlers::describeCluster);
     add(DescribeProblems.class, ProblemAdmin.NEEDS, new DescribeProblemsHandler());
     add(DescribeMoves.class, MaintenanceAdmin.NEEDS, MaintenanceHandlers::describeMoves);
+    add(PlanMoves.class, MaintenanceAdmin.TO_PLAN, MaintenanceHandlers::planMoves);
     add(CheckNodeStop.class, MaintenanceAdmin.NEEDS, MaintenanceHandlers::checkNodeStop);
     add(RequestBackup.class, BackupAdmin.TO_REQUEST, BackupHandlers::request);
     add(DescribeBackup.class, Needs.to(DESCRIBE, CLUSTER), BackupHandlers::describe);

@@ -1,0 +1,199 @@
+package io.millrace.metadata;
+
+import io.millrace.model.MovePlan;
+import io.millrace.model.NodeId;
+import io.millrace.model.TopicId;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The computation of a whole plan from a snapshot. It lets {@link Balancer} and {@link
+ * ByteBalancer} take turns on a copy of the image, in which each move completes at once. The plan
+ * is the difference to the real image, so a replica is copied only to its final place.
+ *
+ * <p>Threading: any one thread. It can take seconds in a large cluster, so not the controller's.
+ */
+public final class MovePlanner {
+  /** The gap between disks that a plan leaves, as a share of the mean use: 2.4 points at 60 %. */
+  private static final double TOLERANCE = 0.04;
+
+  private static final int MAX_TURNS = 12;
+  private static final int NO_LIMIT = Integer.MAX_VALUE;
+
+  private final ClusterImage image;
+  private final DiskSizes sizes;
+  private final Balancer.Goal goal;
+  private final List<Balancer.Move> queued;
+  private final boolean balances;
+
+  /** A plan, which {@link MoveSchedule} can follow. */
+  public static final class Result {
+    final ClusterImage image;
+    final Balancer.Goal goal;
+    final List<Balancer.Move> moves;
+    private final MovePlan summary;
+
+    private Result(MovePlanner planner, List<Balancer.Move> moves, MovePlan summary) {
+      this.image = planner.image;
+      this.goal = planner.goal;
+      this.moves = moves;
+      this.summary = summary;
+    }
+
+    public MovePlan summary() {
+      return summary;
+    }
+  }
+
+  /**
+   * @param queued the moves that are decided, but have not begun
+   * @param balances whether an empty broker is expected to get replicas
+   */
+  MovePlanner(
+      ClusterImage image,
+      DiskSizes sizes,
+      Balancer.Goal goal,
+      List<Balancer.Move> queued,
+      boolean balances) {
+    this.image = image;
+    this.sizes = sizes;
+    this.goal = goal;
+    this.queued = List.copyOf(queued);
+    this.balances = balances;
+  }
+
+  /** Computes the plan. */
+  public Result plan() {
+    ClusterImage start = completed(completed(image, inProgress()), queued);
+    ClusterImage planned = byCount(start);
+    if (sizes.balancesBytes() && needsBytes(start, planned)) {
+      planned = byBytes(start, planned);
+    }
+    List<Balancer.Move> moves = differences(image, planned);
+    // Missing replicas come first, the quickest first. Then the largest bring the most relief.
+    moves.sort(
+        Comparator.comparingLong(
+            move ->
+                Balancer.mustMove(image, move.topic(), move.partition())
+                    ? Long.MIN_VALUE + sizes.copyBytes(move.id())
+                    : -sizes.copyBytes(move.id())));
+    return new Result(this, moves, new PlanSummary(image, planned, sizes).of(balances));
+  }
+
+  /** The moves in progress that can complete. */
+  private List<Balancer.Move> inProgress() {
+    Set<NodeId> candidates = Set.copyOf(ReplicaPlacement.candidates(image));
+    List<Balancer.Move> moves = new ArrayList<>();
+    for (TopicImage topic : image.topics()) {
+      for (PartitionImage partition : topic.partitions()) {
+        if (partition.isMoving()
+            && partition.leader().isPresent()
+            && candidates.containsAll(partition.targetReplicas())) {
+          moves.add(new Balancer.Move(topic, partition, partition.targetReplicas()));
+        }
+      }
+    }
+    return moves;
+  }
+
+  /** Sizes alone start moves only on request, and from twice the gap that a plan leaves. */
+  private boolean needsBytes(ClusterImage start, ClusterImage planned) {
+    return differences(start, planned).stream().anyMatch(Balancer.Move::copies)
+        || (goal == Balancer.Goal.EVEN_TOPICS
+            && !new ByteBalancer(start, planned, sizes, goal, 2 * TOLERANCE).improve().isEmpty());
+  }
+
+  private ClusterImage byCount(ClusterImage from) {
+    return untilDone(from, now -> Balancer.plan(now, new DiskLoad(now, sizes), NO_LIMIT, goal));
+  }
+
+  private ClusterImage byBytes(ClusterImage start, ClusterImage counted) {
+    ClusterImage planned = counted;
+    for (int turn = 0; turn < MAX_TURNS; turn++) {
+      ClusterImage improved =
+          completed(planned, new ByteBalancer(start, planned, sizes, goal, TOLERANCE).improve());
+      planned = byCount(improved);
+      if (differences(improved, planned).stream().noneMatch(Balancer.Move::copies)) {
+        break;
+      }
+    }
+    if (goal == Balancer.Goal.NECESSARY) {
+      return planned;
+    }
+    List<TopicId> moved =
+        differences(start, planned).stream().map(move -> move.topic().id()).distinct().toList();
+    return untilDone(
+        planned,
+        now ->
+            Balancer.planLeaders(
+                now,
+                new DiskLoad(now, sizes),
+                NO_LIMIT,
+                moved.stream().map(id -> now.topic(id).orElseThrow()).toList()));
+  }
+
+  private static ClusterImage untilDone(
+      ClusterImage from, Function<ClusterImage, List<Balancer.Move>> next) {
+    ClusterImage now = from;
+    for (List<Balancer.Move> moves = next.apply(now); !moves.isEmpty(); moves = next.apply(now)) {
+      now = completed(now, moves);
+    }
+    return now;
+  }
+
+  private static List<Balancer.Move> differences(ClusterImage before, ClusterImage after) {
+    List<Balancer.Move> moves = new ArrayList<>();
+    for (TopicImage topic : before.topics()) {
+      List<PartitionImage> later = after.topic(topic.id()).orElseThrow().partitions();
+      for (PartitionImage partition : topic.partitions()) {
+        List<NodeId> target = later.get(partition.partition()).targetReplicas();
+        if (!target.equals(partition.targetReplicas())) {
+          moves.add(new Balancer.Move(topic, partition, target));
+        }
+      }
+    }
+    return moves;
+  }
+
+  /** The image after these moves. */
+  private static ClusterImage completed(ClusterImage before, List<Balancer.Move> moves) {
+    Map<TopicId, List<PartitionImage>> changed = new LinkedHashMap<>();
+    for (Balancer.Move move : moves) {
+      PartitionImage old = before.partition(move.id()).orElseThrow();
+      List<NodeId> inSync =
+          move.target().stream()
+              .filter(
+                  node ->
+                      old.inSyncReplicas().contains(node)
+                          || old.addingReplicas().contains(node)
+                          || !old.replicas().contains(node))
+              .toList();
+      changed
+          .computeIfAbsent(
+              move.topic().id(), id -> new ArrayList<>(before.topic(id).orElseThrow().partitions()))
+          .set(
+              old.partition(),
+              new PartitionImage(
+                  old.partition(),
+                  inSync.stream().findFirst(),
+                  old.leaderEpoch(),
+                  old.partitionEpoch(),
+                  move.target(),
+                  inSync));
+    }
+    ClusterImage after = before;
+    for (Map.Entry<TopicId, List<PartitionImage>> each : changed.entrySet()) {
+      TopicImage topic = before.topic(each.getKey()).orElseThrow();
+      after = after.withTopic(MoveRules.placed(topic, each.getValue(), topic.placedByHand()));
+    }
+    return after;
+  }
+}

@@ -1,0 +1,303 @@
+package io.millrace.metadata;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.ControllerSettings;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.DiskReport;
+import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The controller's choice of the next replica moves. Without sizes, it takes those of {@link
+ * Balancer} directly. With sizes, a move of that balancer is the occasion for a whole plan.
+ *
+ * <pre>
+ * Idle --the count wants a copy--> Wanted --plan--> Following --all have begun--> Idle
+ * Idle, Following --no room--> Blocked --other brokers, capacities or counts--> Idle
+ * any --an operator's plan--> Following --other brokers--> Idle, or Wanted for that plan
+ * </pre>
+ *
+ * <p>Drains and missing replicas advance in every state. They wait at most {@link #WAIT_NANOS} for
+ * reports or a plan. Nothing here is stored: a new controller plans again.
+ *
+ * <p>Threading: the controller's.
+ */
+public final class MoveSchedule {
+  private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final NodeSettings settings;
+  private final Supplier<ClusterImage> latest;
+  private final DiskReports reports = new DiskReports();
+  private State state = new Idle();
+  private long nowNanos;
+  private OptionalLong waitingSinceNanos = OptionalLong.empty();
+  private boolean isDue;
+
+  private sealed interface State {}
+
+  private record Idle() implements State {}
+
+  private record Wanted(Balancer.Goal goal) implements State {}
+
+  /** A plan, which ends if {@code cluster.balance.enable} was on at its start and is turned off. */
+  private record Following(MoveQueue queue, boolean wasEnabled) implements State {}
+
+  /** Counts that stay uneven for lack of room. Space that becomes free is no occasion for moves. */
+  private record Blocked(
+      Map<NodeId, Integer> counts, Set<String> racks, Map<NodeId, Double> weights)
+      implements State {
+    static Blocked at(ClusterImage image, DiskSizes sizes) {
+      List<NodeId> nodes = ReplicaPlacement.candidates(image);
+      return new Blocked(
+          nodes.stream().collect(Collectors.toMap(node -> node, BrokerLoad.of(image)::replicas)),
+          ReplicaPlacement.racks(image, nodes),
+          sizes.weights());
+    }
+  }
+
+  MoveSchedule(NodeSettings settings, Supplier<ClusterImage> latest) {
+    this.settings = settings;
+    this.latest = latest;
+  }
+
+  /** Makes plans wait for the reports of all running brokers. */
+  public void expectReports() {
+    reports.expect();
+  }
+
+  /** Takes a broker's report, unless it is of an earlier registration. */
+  public void onReport(DiskReport report) {
+    if (latest
+        .get()
+        .broker(report.nodeId())
+        .filter(broker -> broker.incarnation() == report.incarnation())
+        .isPresent()) {
+      isDue |= reports.add(report);
+    }
+  }
+
+  /** The running brokers whose report has yet to arrive. */
+  public List<NodeId> missingReports() {
+    return reports.missing(latest.get());
+  }
+
+  /** Whether plans consider bytes. */
+  public boolean balancesBytes() {
+    return reports.sizes(latest.get()).balancesBytes();
+  }
+
+  boolean isNearlyFull(NodeId node) {
+    return reports.isNearlyFull(node);
+  }
+
+  void onElected() {
+    reports.clear();
+    waitingSinceNanos = OptionalLong.empty();
+    cancel();
+  }
+
+  /** Gives up the plan. */
+  void cancel() {
+    state = new Idle();
+    isDue = true;
+  }
+
+  void onTime(long monotonicNanos) {
+    nowNanos = monotonicNanos;
+  }
+
+  /** Whether {@link #next} may have moves although the image is the same. */
+  boolean isDue() {
+    return isDue || state instanceof Wanted || state instanceof Following;
+  }
+
+  /** The computation whose result {@link #onPlanned} waits for. */
+  public Optional<MovePlanner> wantedPlan() {
+    return state instanceof Wanted wanted && missingReports().isEmpty()
+        ? Optional.of(planner(latest.get(), wanted.goal(), List.of()))
+        : Optional.empty();
+  }
+
+  /** Takes the result of {@link #wantedPlan}. */
+  public void onPlanned(MovePlanner.Result plan) {
+    if (state.equals(new Wanted(plan.goal))) {
+      follow(plan);
+    }
+  }
+
+  /** Follows a plan, and returns its number of moves. */
+  int follow(MovePlanner.Result plan) {
+    state =
+        new Following(
+            new MoveQueue(plan, nowNanos), plan.goal == Balancer.Goal.EVEN_BROKERS || isEnabled());
+    return plan.moves.size();
+  }
+
+  /**
+   * The computation of a plan that an operator asks about.
+   *
+   * @throws StreamException if the node cannot be drained
+   */
+  public MovePlanner preview(ControllerCommand.PlanMoves question) {
+    ClusterImage image = latest.get();
+    return switch (question.action()) {
+      case CURRENT -> current(image);
+      case REBALANCE ->
+          planner(
+              MoveRules.withoutManualPlacement(image),
+              Balancer.Goal.EVEN_TOPICS,
+              isRequested() ? queued(image) : List.of());
+      case DRAIN -> {
+        NodeId node =
+            question
+                .node()
+                .orElseThrow(
+                    () ->
+                        new StreamException(
+                            ErrorCode.INVALID_REQUEST, "the plan of a drain needs a node"));
+        image.requireBroker(node);
+        BrokerImage broker = image.broker(node).orElseThrow();
+        yield broker.draining()
+            ? current(image)
+            : planner(
+                image.withBroker(broker.marked(broker.fenced(), true)), automaticGoal(), List.of());
+      }
+    };
+  }
+
+  private MovePlanner current(ClusterImage image) {
+    Balancer.Goal goal =
+        state instanceof Wanted wanted
+            ? wanted.goal()
+            : state instanceof Idle ? automaticGoal() : Balancer.Goal.NECESSARY;
+    return planner(image, goal, queued(image));
+  }
+
+  private List<Balancer.Move> queued(ClusterImage image) {
+    return state instanceof Following following && !following.queue().isOutdated(image)
+        ? following.queue().remaining(image)
+        : List.of();
+  }
+
+  private boolean isRequested() {
+    return state instanceof Following following
+        && following.queue().goal() == Balancer.Goal.EVEN_TOPICS;
+  }
+
+  private MovePlanner planner(ClusterImage image, Balancer.Goal goal, List<Balancer.Move> queued) {
+    return new MovePlanner(
+        image,
+        reports.sizes(image),
+        goal,
+        queued,
+        isEnabled() || goal == Balancer.Goal.EVEN_TOPICS);
+  }
+
+  /** The first moves of a rebalance by count. */
+  List<Balancer.Move> rebalanceByCount(ClusterImage image) {
+    return Balancer.plan(
+        image,
+        new DiskLoad(image, reports.sizes(image)),
+        freeSlots(image),
+        Balancer.Goal.EVEN_TOPICS);
+  }
+
+  /** The moves to begin now. */
+  List<Balancer.Move> next(ClusterImage image) {
+    DiskLoad disks = new DiskLoad(image, reports.sizes(image));
+    if (!reports.missing(image).isEmpty()) {
+      isDue = true;
+      return afterWaiting(image, disks);
+    }
+    List<Balancer.Move> moves = next(image, disks);
+    isDue |= disks.hasRefused();
+    return moves;
+  }
+
+  private List<Balancer.Move> next(ClusterImage image, DiskLoad disks) {
+    isDue = false;
+    if (state instanceof Following following) {
+      review(image, following);
+    }
+    if (state instanceof Wanted) {
+      return afterWaiting(image, disks);
+    }
+    waitingSinceNanos = OptionalLong.empty();
+    int slots = freeSlots(image);
+    if (state instanceof Following following) {
+      return fromQueue(image, disks, following.queue(), slots);
+    } else if (!disks.sizes().balancesBytes()) {
+      return Balancer.plan(image, disks, slots, automaticGoal());
+    }
+    Blocked blocked = Blocked.at(image, disks.sizes());
+    if (!state.equals(blocked)) {
+      DiskLoad trial = new DiskLoad(image, disks.sizes());
+      if (Balancer.plan(image, trial, Math.max(1, slots), automaticGoal()).stream()
+          .anyMatch(Balancer.Move::copies)) {
+        state = new Wanted(automaticGoal());
+        return List.of();
+      }
+      // Moves in progress may yet free the room.
+      state = trial.hasRefused() && Balancer.copying(image) == 0 ? blocked : new Idle();
+    }
+    List<Balancer.Move> moves = Balancer.plan(image, disks, slots, Balancer.Goal.NECESSARY);
+    return moves.isEmpty() && isEnabled()
+        ? Balancer.planLeaders(image, disks, slots, List.of())
+        : moves;
+  }
+
+  private void review(ClusterImage image, Following following) {
+    MoveQueue queue = following.queue();
+    if (queue.remaining(image).isEmpty() || (following.wasEnabled() && !isEnabled())) {
+      state = new Idle();
+    } else if (queue.isOutdated(image)) {
+      state = isRequested() ? new Wanted(queue.goal()) : new Idle();
+    }
+  }
+
+  private List<Balancer.Move> fromQueue(
+      ClusterImage image, DiskLoad disks, MoveQueue queue, int slots) {
+    Set<PartitionId> queued =
+        queue.remaining(image).stream().map(Balancer.Move::id).collect(Collectors.toSet());
+    List<Balancer.Move> moves =
+        new ArrayList<>(Balancer.planNecessary(image, disks, slots, queued));
+    moves.addAll(queue.next(image, disks, slots - moves.size(), nowNanos));
+    if (moves.isEmpty() && queue.isStalled(nowNanos)) {
+      state = queue.lacksOnlySpace() ? Blocked.at(image, disks.sizes()) : new Idle();
+      isDue = true;
+    }
+    return moves;
+  }
+
+  private List<Balancer.Move> afterWaiting(ClusterImage image, DiskLoad disks) {
+    waitingSinceNanos = OptionalLong.of(waitingSinceNanos.orElse(nowNanos));
+    return nowNanos - waitingSinceNanos.getAsLong() < WAIT_NANOS
+        ? List.of()
+        : Balancer.plan(image, disks, freeSlots(image), Balancer.Goal.NECESSARY);
+  }
+
+  private int freeSlots(ClusterImage image) {
+    return settings.get(ControllerSettings.CLUSTER_BALANCE_MOVES_MAX) - Balancer.copying(image);
+  }
+
+  private boolean isEnabled() {
+    return settings.get(ControllerSettings.CLUSTER_BALANCE_ENABLE);
+  }
+
+  private Balancer.Goal automaticGoal() {
+    return isEnabled() ? Balancer.Goal.EVEN_BROKERS : Balancer.Goal.NECESSARY;
+  }
+}

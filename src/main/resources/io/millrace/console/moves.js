@@ -1,0 +1,70 @@
+// The plans of replica moves: their effect on disks, and their progress.
+import {html, useState, useAnswer, useSubmit, Dialog, Failed, Table, say} from './ui.js';
+import {request} from './api.js';
+import {UNKNOWN, bytes, count, duration, percent, plural} from './format.js';
+
+/**
+ * @typedef {{nodeId: number, capacityBytes: string, sharesVolume: boolean, usedBytes: string, usedBytesAfter: string, replicas: number,
+ *   replicasAfter: number, bytesToCopy: string, missingBytes: string, throttleBytesPerSecond: string}} PlannedNode
+ * @typedef {{moves: number, blocked: number, bytesToCopy: string, secondsLeft: number, rateMeasured: boolean, throttledNode?: number,
+ *   nodes: PlannedNode[]}} MovePlan
+ */
+
+/** @type {(node: PlannedNode, used: string) => unknown} */
+const use = (node, used) => Number(node.capacityBytes) > 0 ? percent(Number(used) / Number(node.capacityBytes)) : UNKNOWN;
+
+/** @type {[string, string, (node: PlannedNode) => unknown][]} */
+const COLUMNS = [
+  ['Node', '', (n) => n.nodeId],
+  ['Disk now', 'num', (n) => use(n, n.usedBytes)],
+  ['Disk after', 'num', (n) => use(n, n.usedBytesAfter)],
+  ['Replicas', 'num p2', (n) => `${count(n.replicas)} → ${count(n.replicasAfter)}`],
+  ['To copy', 'num', (n) => bytes(n.bytesToCopy)],
+];
+
+/**
+ * The figures of a plan.
+ * @param {{plan: MovePlan}} props
+ */
+export function Plan({plan}) {
+  const throttled = plan.nodes.find((n) => n.nodeId === plan.throttledNode);
+  const time = plan.secondsLeft > 0 ? ` That takes ${plan.rateMeasured ? 'about' : 'at least'} ${duration(plan.secondsLeft * 1000)}.` : '';
+  return html`
+    <p>${plan.moves === 0 ? 'No partition moves.' : `${plural(plan.moves, 'partition')} to move, and ${bytes(plan.bytesToCopy)} to copy.${time}`}</p>
+    ${throttled && html`<p>The limit is the throttle of node ${throttled.nodeId}, ${bytes(throttled.throttleBytesPerSecond)}/s (<code>replication.throttle.bytes.per.sec</code>).</p>`}
+    ${plan.nodes.filter((n) => Number(n.missingBytes) > 0).map((n) => html`<p class="note">Not all replicas fit: node ${n.nodeId} needs ${bytes(n.missingBytes)} more disk space.</p>`)}
+    ${plan.moves > 0 && html`<${Table} rows=${plan.nodes} id=${(/** @type {PlannedNode} */ n) => n.nodeId} columns=${COLUMNS} />`}
+    ${plan.moves > 0 && plan.nodes.some((n) => n.sharesVolume) && html`<p class="soft">Nodes that share a volume are balanced by count.</p>`}`;
+}
+
+/**
+ * The dialog that previews a rebalance, and then starts it.
+ * @param {{hasPlans: boolean, close: () => void}} props
+ */
+function Rebalance({hasPlans, close}) {
+  const {answer: plan, error: refusal} = useAnswer(hasPlans && 'v1/cluster/plan?action=rebalance');
+  const {submit, error} = useSubmit(async () => {
+    const {moves} = await request('POST', 'v1/cluster/rebalance');
+    say(moves ? `${plural(moves, 'partition moves', 'partitions move')}.` : 'No partition moves.');
+    close();
+  });
+  return html`<${Dialog} title="Rebalance the cluster" close=${close}><form class="stack" onSubmit=${submit}>
+    <p>This evens out disk use, replicas and leaders. It includes manually assigned topics.</p>
+    ${plan && html`<${Plan} plan=${plan} />`}<${Failed} error=${error || refusal} />
+    <p class="actions"><button class="main" disabled=${hasPlans && !plan && !refusal}>Rebalance</button></p></form><//>`;
+}
+
+/**
+ * The section about moves in progress.
+ * @param {{nodes: {nodeId: number, draining: boolean, replicas: number}[], hasPlans: boolean}} props
+ */
+export function Moves({nodes, hasPlans}) {
+  const {answer: plan, error, again} = useAnswer(hasPlans && 'v1/cluster/plan', 3000);
+  const [isAsking, setAsking] = useState(false);
+  const draining = nodes.filter((b) => b.draining && b.replicas > 0);
+  return html`<section><h2>Moves</h2>
+    <p>${draining.length === 0 ? 'No node is being drained.' : draining.map((b) => `Node ${b.nodeId} still has ${plural(b.replicas, 'replica')}. `)}</p>
+    ${hasPlans && (error ? html`<${Failed} error=${error} again=${again} />` : plan && html`<${Plan} plan=${plan} />`)}
+    ${nodes.length > 1 && html`<p class="actions"><button onClick=${() => setAsking(true)}>Rebalance…</button></p>`}
+    ${isAsking && html`<${Rebalance} hasPlans=${hasPlans} close=${() => { setAsking(false); again(); }} />`}</section>`;
+}
