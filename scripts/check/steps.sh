@@ -18,13 +18,14 @@ client() { step "$1" 10 scripts/compat/run.sh only "$@"; }
 # usual VARIABLE=VALUE...: check.sh comes first, since it builds from scratch.
 usual() {
   echo check $((45 * 60)) "$@" scripts/check.sh
-  step long-tests 10 scripts/check/maven.sh long-tests
+  step long-tests 20 scripts/check/maven.sh long-tests
 }
 
 release() {
   usual CHECK_SEED=1
-  long_run 99-rehearsal 15
+  long_run 99-rehearsal 25
   long_run 86-upgrade 15 RELEASE=$LAST_RELEASE
+  long_run 84-full-disks 10
   long_run 70-cluster-kills 10 FULL_CLUSTER_KILLS=8 FULL_CLUSTER_SECONDS=0
   long_run 30-kills 10 FULL_KILLS=10 FULL_KILLS_SEED=2
   client python
