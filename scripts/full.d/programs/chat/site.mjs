@@ -43,7 +43,7 @@ export async function until(check) {
 }
 
 export async function admin(path, body, node = 1) {
-  const headers = { Authorization: `Basic ${btoa(`admin:${password()}`)}`, 'Content-Type': 'application/json' };
+  const headers = { ...(loginFile() && { Authorization: `Basic ${btoa(`admin:${password()}`)}` }), 'Content-Type': 'application/json' };
   const response = await fetch(urlOf(node) + path, { method: body ? 'POST' : 'GET', headers, body: JSON.stringify(body) });
   if (!response.ok) throw new Error(await response.text());
   return path === '/metrics' ? response.text() : response.json();

@@ -84,10 +84,10 @@ async function churn() {
     await (await visitors[lane % visitors.length].enter('used', roomOf(number), { typing: false }, { subject: `guest${number}` })).leave();
     if (number % 100_000 === 0) say(`${number} visits`);
   });
-  const ratio = await compare(visitors[0], `after ${VISITS} visits`);
+  const ratios = [await compare(visitors[0], `after ${VISITS} visits`), await compare(visitors[0], 'once more')];
   say(`the log has ${(await admin('/v1/topics/used')).partitions.map(({ sizeBytes }) => sizeBytes)} bytes`);
   sayHeap();
-  assert.ok(ratio <= 2);
+  assert.ok(Math.max(...ratios) <= 2);
 }
 
 await startNode(1, [], process.argv[2] === 'churn' ? 'open' : 'enforce');
