@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.SchemaRegistry;
-import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.SpecVersion;
+import com.networknt.schema.ValidationMessage;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -18,8 +19,8 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 /** An OpenAPI description whose objects are closed, so that a member which it lacks is an error. */
 final class ApiDescription {
   static final ObjectMapper JSON = new ObjectMapper();
-  private static final SchemaRegistry SCHEMAS =
-      SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
+  private static final JsonSchemaFactory SCHEMAS =
+      JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
 
   private final JsonNode root;
 
@@ -84,7 +85,9 @@ final class ApiDescription {
   List<String> violations(JsonNode schema, JsonNode value) {
     ObjectNode whole = schema.deepCopy();
     whole.set("components", root.get("components"));
-    return SCHEMAS.getSchema(whole).validate(value).stream().map(Object::toString).toList();
+    return SCHEMAS.getSchema(whole).validate(value).stream()
+        .map(ValidationMessage::getMessage)
+        .toList();
   }
 
   /** The ways in which an answer differs from those of its route. */

@@ -2,13 +2,15 @@ package io.millrace.schema.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.ExecutionContext;
-import com.networknt.schema.Schema;
-import com.networknt.schema.SchemaContext;
-import com.networknt.schema.SchemaException;
+import com.networknt.schema.JsonNodePath;
+import com.networknt.schema.JsonSchema;
+import com.networknt.schema.JsonSchemaException;
+import com.networknt.schema.JsonValidator;
+import com.networknt.schema.Keyword;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.keyword.Keyword;
-import com.networknt.schema.keyword.KeywordValidator;
-import com.networknt.schema.path.NodePath;
+import com.networknt.schema.ValidationContext;
+import com.networknt.schema.ValidationMessage;
+import java.util.Set;
 
 /**
  * A keyword of JSON Schema that refers to another schema, with a limit on how often this happens
@@ -27,19 +29,24 @@ record BoundedReference(Keyword keyword) implements Keyword {
     }
   }
 
-  private record Validator(KeywordValidator validator) implements KeywordValidator {
+  private record Validator(JsonValidator validator) implements JsonValidator {
     @Override
-    public void validate(
-        ExecutionContext context, JsonNode node, JsonNode rootNode, NodePath location) {
+    public Set<ValidationMessage> validate(
+        ExecutionContext context, JsonNode node, JsonNode rootNode, JsonNodePath location) {
       if (context instanceof Steps steps && --steps.left < 0) {
-        throw new SchemaException("the schema refers to its parts too often for this value");
+        throw new JsonSchemaException("the schema refers to its parts too often for this value");
       }
-      validator.validate(context, node, rootNode, location);
+      return validator.validate(context, node, rootNode, location);
     }
 
     @Override
     public SchemaLocation getSchemaLocation() {
       return validator.getSchemaLocation();
+    }
+
+    @Override
+    public JsonNodePath getEvaluationPath() {
+      return validator.getEvaluationPath();
     }
 
     @Override
@@ -54,13 +61,15 @@ record BoundedReference(Keyword keyword) implements Keyword {
   }
 
   @Override
-  public KeywordValidator newValidator(
+  public JsonValidator newValidator(
       SchemaLocation schemaLocation,
+      JsonNodePath evaluationPath,
       JsonNode schemaNode,
-      Schema parentSchema,
-      SchemaContext validationContext)
+      JsonSchema parentSchema,
+      ValidationContext validationContext)
       throws Exception {
     return new Validator(
-        keyword.newValidator(schemaLocation, schemaNode, parentSchema, validationContext));
+        keyword.newValidator(
+            schemaLocation, evaluationPath, schemaNode, parentSchema, validationContext));
   }
 }

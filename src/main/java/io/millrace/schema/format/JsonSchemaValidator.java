@@ -2,18 +2,17 @@ package io.millrace.schema.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.AbsoluteIri;
+import com.networknt.schema.JsonMetaSchema;
+import com.networknt.schema.JsonSchema;
+import com.networknt.schema.JsonSchemaException;
+import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.OutputFormat;
-import com.networknt.schema.Schema;
-import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SchemaRegistry;
-import com.networknt.schema.SchemaRegistryConfig;
-import com.networknt.schema.SpecificationVersion;
-import com.networknt.schema.dialect.Dialect;
-import com.networknt.schema.dialect.Dialects;
+import com.networknt.schema.SchemaValidatorsConfig;
+import com.networknt.schema.SpecVersion.VersionFlag;
+import com.networknt.schema.ValidationMessage;
 import com.networknt.schema.regex.RegularExpression;
 import com.networknt.schema.resource.InputStreamSource;
-import com.networknt.schema.resource.SchemaLoader;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -44,40 +43,40 @@ final class JsonSchemaValidator {
 
   private static final int BYTES_PER_STEP = 4;
 
-  private static final SchemaRegistryConfig CONFIG =
-      SchemaRegistryConfig.builder()
+  private static final SchemaValidatorsConfig CONFIG =
+      SchemaValidatorsConfig.builder()
           .regularExpressionFactory(JsonSchemaValidator::pattern)
           .failFast(true)
           // Else in the language of the machine.
           .locale(Locale.ROOT)
           // Else a small schema whose parts refer to each other often fills the memory.
-          .preloadSchema(false)
+          .preloadJsonSchema(false)
           .cacheRefs(false)
           .build();
 
-  private static final List<Dialect> DRAFTS =
+  private static final List<JsonMetaSchema> DRAFTS =
       Stream.of(
-              Dialects.getDraft4(),
-              Dialects.getDraft6(),
-              Dialects.getDraft7(),
-              Dialects.getDraft201909(),
-              Dialects.getDraft202012())
+              JsonMetaSchema.getV4(),
+              JsonMetaSchema.getV6(),
+              JsonMetaSchema.getV7(),
+              JsonMetaSchema.getV201909(),
+              JsonMetaSchema.getV202012())
           .map(JsonSchemaValidator::withBoundedReferences)
           .toList();
 
   /** For a {@code $schema} that names no draft, as in Confluent's registry. */
-  private static final Dialect DEFAULT_DRAFT = withBoundedReferences(Dialects.getDraft7());
+  private static final JsonMetaSchema DEFAULT_DRAFT = withBoundedReferences(JsonMetaSchema.getV7());
 
-  private static final Map<String, Schema> SCHEMAS_OF_DRAFTS = schemasOfDrafts();
+  private static final Map<String, JsonSchema> SCHEMAS_OF_DRAFTS = schemasOfDrafts();
 
-  private final Schema schema;
+  private final JsonSchema schema;
 
   JsonSchemaValidator(JsonSchemaDocuments documents) {
-    this.schema = factory(documents).getSchema(documents.root());
+    this.schema = factory(documents).getSchema(documents.root(), CONFIG);
   }
 
-  private static Dialect withBoundedReferences(Dialect draft) {
-    return Dialect.builder(draft)
+  private static JsonMetaSchema withBoundedReferences(JsonMetaSchema draft) {
+    return JsonMetaSchema.builder(draft)
         .keywords(
             keywords ->
                 keywords.replaceAll(
@@ -86,12 +85,12 @@ final class JsonSchemaValidator {
         .build();
   }
 
-  private static Map<String, Schema> schemasOfDrafts() {
-    Map<String, Schema> schemas = new HashMap<>();
-    SchemaRegistry factory = factory(null);
-    for (SpecificationVersion draft : SpecificationVersion.values()) {
+  private static Map<String, JsonSchema> schemasOfDrafts() {
+    Map<String, JsonSchema> schemas = new HashMap<>();
+    JsonSchemaFactory factory = factory(null);
+    for (VersionFlag draft : VersionFlag.values()) {
       schemas.put(
-          plain(draft.getDialectId()), factory.getSchema(SchemaLocation.of(draft.getDialectId())));
+          plain(draft.getId()), factory.getSchema(SchemaLocation.of(draft.getId()), CONFIG));
     }
     return schemas;
   }
@@ -101,40 +100,26 @@ final class JsonSchemaValidator {
     return uri.replaceFirst("^https?:", "").replaceFirst("#$", "");
   }
 
-  private static SchemaRegistry factory(@Nullable JsonSchemaDocuments documents) {
-    return SchemaRegistry.builder()
-        .defaultDialectId(DEFAULT_DRAFT.getId())
-        .dialectRegistry(
-            (id, registry) ->
-                DRAFTS.stream()
-                    .filter(draft -> draft.getId().equals(id))
-                    .findFirst()
-                    .orElse(DEFAULT_DRAFT))
-        .schemaRegistryConfig(CONFIG)
-        .schemaLoader(new Loader(documents))
-        .build();
+  private static JsonSchemaFactory factory(@Nullable JsonSchemaDocuments documents) {
+    return JsonSchemaFactory.getInstance(
+        VersionFlag.V7,
+        builder ->
+            builder
+                .metaSchemas(DRAFTS)
+                .metaSchemaFactory((iri, factory, config) -> DEFAULT_DRAFT)
+                .schemaLoaders(loaders -> loaders.add(iri -> find(iri, documents))));
   }
 
-  /** A loader of references and drafts. The library's own reads any file of the class path. */
-  private static final class Loader extends SchemaLoader {
-    Loader(@Nullable JsonSchemaDocuments documents) {
-      super(iri -> find(iri, documents));
-    }
-
-    @Override
-    protected @Nullable InputStreamSource getClasspathResource(AbsoluteIri iri) {
-      String uri = iri.toString();
-      return uri.startsWith(BUNDLED) && !uri.contains("..")
-          ? super.getClasspathResource(iri)
-          : null;
-    }
-  }
-
-  private static InputStreamSource find(AbsoluteIri iri, @Nullable JsonSchemaDocuments documents) {
+  private static @Nullable InputStreamSource find(
+      AbsoluteIri iri, @Nullable JsonSchemaDocuments documents) {
     String uri = iri.toString();
+    if (uri.startsWith(BUNDLED) && !uri.contains("..")) {
+      // The next loader has the drafts.
+      return null;
+    }
     JsonNode found = documents == null ? null : documents.find(uri);
     if (found == null) {
-      throw new SchemaException(uri + " is not among the references of the schema");
+      throw new JsonSchemaException(uri + " is not among the references of the schema");
     }
     return () -> new ByteArrayInputStream(found.toString().getBytes(StandardCharsets.UTF_8));
   }
@@ -145,7 +130,7 @@ final class JsonSchemaValidator {
         pattern
             .orElseThrow(
                 () ->
-                    new SchemaException(
+                    new JsonSchemaException(
                         "the pattern " + regex + " needs backtracking, or is too large or invalid"))
             .test(text);
   }
@@ -162,11 +147,11 @@ final class JsonSchemaValidator {
 
   static void requireValidSchema(JsonNode schema) throws InvalidSchemaException {
     String named = schema.path("$schema").asText();
-    Schema draft =
+    JsonSchema draft =
         Objects.requireNonNull(
             SCHEMAS_OF_DRAFTS.get(
-                plain(isDraft(named) ? named.replaceFirst("#.*", "") : DEFAULT_DRAFT.getId())));
-    List<?> faults = draft.validate(schema);
+                plain(isDraft(named) ? named.replaceFirst("#.*", "") : DEFAULT_DRAFT.getIri())));
+    Set<ValidationMessage> faults = draft.validate(schema);
     if (!faults.isEmpty()) {
       throw new InvalidSchemaException("the schema is not valid: " + text(faults));
     }
@@ -178,13 +163,13 @@ final class JsonSchemaValidator {
    * @param sizeBytes of the value
    */
   void requireValid(JsonNode value, int sizeBytes) throws InvalidValueException {
-    List<?> faults;
+    Set<ValidationMessage> faults;
     try {
       BoundedReference.Steps steps =
           new BoundedReference.Steps(MIN_STEPS + sizeBytes / BYTES_PER_STEP);
       steps.setExecutionConfig(schema.createExecutionContext().getExecutionConfig());
       faults = schema.validate(steps, value, OutputFormat.DEFAULT);
-    } catch (SchemaException | StackOverflowError e) {
+    } catch (JsonSchemaException | StackOverflowError e) {
       throw new InvalidValueException("cannot be checked: " + e.getMessage());
     }
     if (!faults.isEmpty()) {
@@ -192,9 +177,9 @@ final class JsonSchemaValidator {
     }
   }
 
-  private static String text(List<?> faults) {
+  private static String text(Set<ValidationMessage> faults) {
     return faults.stream()
-        .map(Object::toString)
+        .map(ValidationMessage::getMessage)
         // The place is empty for the whole value.
         .map(text -> text.startsWith(": ") ? text.substring(2) : text)
         .collect(Collectors.joining("; "));
