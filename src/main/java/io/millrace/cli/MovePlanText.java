@@ -75,7 +75,10 @@ final class MovePlanText {
     lines.addAll(time("time", plan));
     List<Integer> byCount =
         plan.nodes().stream()
-            .filter(node -> node.sharesVolume() || node.capacityBytes() == 0)
+            .filter(
+                node ->
+                    node.sharesVolume()
+                        || (node.capacityBytes() == 0 && node.throttleBytesPerSecond() > 0))
             .map(MovePlan.Node::nodeId)
             .toList();
     if (!byCount.isEmpty()) {
@@ -97,6 +100,14 @@ final class MovePlanText {
               .formatted(plan.moves(), number(plan.bytesToCopy())));
     }
     lines.addAll(time("time left", plan));
+    plan.nodes().stream()
+        .filter(node -> plan.moves() > 0 && node.throttleBytesPerSecond() == 0)
+        .forEach(
+            node ->
+                lines.add(
+                    "waiting for node "
+                        + node.nodeId()
+                        + ", which is down or has not reported its disk use"));
     lines.addAll(warnings(plan));
     return lines;
   }

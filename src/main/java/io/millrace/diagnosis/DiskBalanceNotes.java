@@ -32,11 +32,16 @@ public final class DiskBalanceNotes {
   /**
    * The findings.
    *
-   * @param rebalance the plan of a rebalance, if the disks are {@link #isUneven uneven}
+   * @param rebalance the plan of a rebalance, if the disks are {@link #isUneven uneven} and it came
+   *     in time
    */
   public static List<Problem> of(
       ClusterImage image, MovePlan current, Optional<MovePlan> rebalance) {
-    return Stream.of(noSpace(image, current), rebalance.flatMap(plan -> uneven(image, plan)))
+    return Stream.of(
+            noSpace(image, current),
+            Optional.of(current)
+                .filter(DiskBalanceNotes::isUneven)
+                .flatMap(any -> uneven(image, rebalance.orElse(current), rebalance.isPresent())))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -87,7 +92,7 @@ public final class DiskBalanceNotes {
             List.of(Resource.CLUSTER)));
   }
 
-  private static Optional<Problem> uneven(ClusterImage image, MovePlan plan) {
+  private static Optional<Problem> uneven(ClusterImage image, MovePlan plan, boolean isRebalance) {
     List<MovePlan.Node> nodes =
         measured(plan)
             .filter(
@@ -99,7 +104,8 @@ public final class DiskBalanceNotes {
             .sorted(Comparator.comparingLong(node -> -node.percent(node.usedBytes())))
             .toList();
     long gap = gap(nodes, MovePlan.Node::usedBytes);
-    if (gap < UNEVEN_POINTS || gap - gap(nodes, MovePlan.Node::usedBytesAfter) < HELPFUL_POINTS) {
+    if (gap < UNEVEN_POINTS
+        || (isRebalance && gap - gap(nodes, MovePlan.Node::usedBytesAfter) < HELPFUL_POINTS)) {
       return Optional.empty();
     }
     MovePlan.Node fullest = nodes.get(0);
@@ -117,14 +123,17 @@ public final class DiskBalanceNotes {
                     emptiest.percent(emptiest.usedBytes())),
             "Replicas do not move automatically when their sizes change.",
             Stream.of(fullest, emptiest)
+                .filter(node -> isRebalance)
                 .map(
                     node ->
                         new Evidence(
                             "node " + node.nodeId() + " after a rebalance",
                             node.percent(node.usedBytesAfter()) + " %"))
                 .toList(),
-            "Run 'millrace cluster rebalance'. It would copy %s."
-                .formatted(Quantities.bytes(plan.bytesToCopy())),
+            isRebalance
+                ? "Run 'millrace cluster rebalance'. It would copy %s."
+                    .formatted(Quantities.bytes(plan.bytesToCopy()))
+                : "Run 'millrace cluster rebalance' if its dry run shows more even disks.",
             "millrace cluster rebalance --dry-run",
             List.of(Resource.CLUSTER)));
   }

@@ -46,6 +46,12 @@ final class ByteBalancer {
    */
   private static final double FRICTION = 0.1;
 
+  /**
+   * The growth in replicas from which a broker counts as new, also if a former plan began to fill
+   * it.
+   */
+  private static final double GROWTH = 1.2;
+
   /** The limit on replicas that one run considers, which bounds it to seconds. */
   private static final long MAX_VISITS = 4_000_000;
 
@@ -126,7 +132,7 @@ final class ByteBalancer {
     }
     BrokerLoad before = BrokerLoad.of(start);
     candidates.stream()
-        .filter(node -> load.replicas(node) > 2 * before.replicas(node))
+        .filter(node -> load.replicas(node) >= GROWTH * before.replicas(node) + 1)
         .forEach(growing::add);
     this.price =
         2

@@ -77,7 +77,7 @@ public final class Controller {
     this.links = new LinkRules(settings, topics);
     this.tiers = new TierRules(settings, topics);
     this.brokers = new BrokerDecisions(this, settings, access);
-    topics.placement().avoid(brokers.moves()::isNearlyFull);
+    topics.placement().avoid(brokers.moves()::toAvoid);
   }
 
   /** The committed state of the log changed. */

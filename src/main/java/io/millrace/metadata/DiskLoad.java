@@ -23,6 +23,11 @@ final class DiskLoad {
   /** The free share below which a volume is nearly full. */
   private static final double NEARLY_FULL = 0.15;
 
+  /** The use from which a volume takes no replicas for balance from a much emptier one. */
+  private static final double FILLING = 0.7;
+
+  private static final double MUCH_EMPTIER = 0.1;
+
   /** The space beyond the size of its logs with which no volume is nearly full. */
   private static final long AMPLE_BYTES = 10L << 30;
 
@@ -124,6 +129,18 @@ final class DiskLoad {
     return Math.max(0, bytes + reserveBytes - volume.freeBytes());
   }
 
+  /**
+   * The space to add to a volume so that its replicas fit. A larger volume has a larger reserve.
+   */
+  long growthToFit(NodeId node) {
+    return (long) Math.ceil(missingBytes(node, 0) / (1 - RESERVE));
+  }
+
+  /** The space to add to a volume so that it is not nearly full. */
+  long growthForBalance(NodeId node) {
+    return (long) Math.ceil(excessBytes(node, 0) / (1 - NEARLY_FULL));
+  }
+
   /** Whether the broker can take a replica that must have a place. */
   boolean fits(NodeId node, long bytes) {
     return allows(bytes == 0 || missingBytes(node, bytes) == 0);
@@ -132,7 +149,15 @@ final class DiskLoad {
   /** Whether the broker can take a replica that moves only for balance. */
   boolean fitsForBalance(NodeId from, NodeId to, long bytes) {
     return fits(to, bytes)
-        && allows(Objects.equals(volumes.get(from), volumes.get(to)) || !isNearlyFull(to, bytes));
+        && allows(
+            Objects.equals(volumes.get(from), volumes.get(to))
+                || !(isNearlyFull(to, bytes) || isMuchFuller(to, from, bytes)));
+  }
+
+  private boolean isMuchFuller(NodeId node, NodeId other, long moreBytes) {
+    return sizes.weights().containsKey(node)
+        && sizes.weights().containsKey(other)
+        && use(node, moreBytes) > Math.max(FILLING, use(other, 0) + MUCH_EMPTIER);
   }
 
   private boolean allows(boolean fits) {
@@ -150,7 +175,7 @@ final class DiskLoad {
   }
 
   /** The bytes by which the broker is nearly full with these bytes more. */
-  long excessBytes(NodeId node, long moreBytes) {
+  private long excessBytes(NodeId node, long moreBytes) {
     Volume volume = volumes.get(node);
     return volume == null
         ? 0

@@ -5,6 +5,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.control.DiskReport;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +17,9 @@ import java.util.Set;
  * them again to a new controller.
  */
 final class DiskReports {
+  /** The gap in use below which two disks count as equally full. */
+  private static final double CLEAR_GAP = 0.05;
+
   private final Map<NodeId, DiskReport> reports = new HashMap<>();
   private final Set<NodeId> nearlyFull = new HashSet<>();
   private boolean areExpected;
@@ -40,8 +44,22 @@ final class DiskReports {
     nearlyFull.clear();
   }
 
-  boolean isNearlyFull(NodeId node) {
-    return nearlyFull.contains(node);
+  /**
+   * Those of these brokers that are nearly full and clearly fuller than another, the fullest first.
+   */
+  List<NodeId> toAvoid(List<NodeId> candidates) {
+    double least = candidates.stream().mapToDouble(this::use).min().orElse(0);
+    return candidates.stream()
+        .filter(node -> nearlyFull.contains(node) && use(node) >= least + CLEAR_GAP)
+        .sorted(Comparator.comparingDouble(this::use).reversed())
+        .toList();
+  }
+
+  private double use(NodeId node) {
+    DiskReport report = reports.get(node);
+    return report == null || report.capacityBytes() == 0
+        ? 0
+        : (double) report.usedBytes() / report.capacityBytes();
   }
 
   /** The running brokers whose report has yet to arrive. */

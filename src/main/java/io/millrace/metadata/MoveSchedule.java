@@ -99,8 +99,8 @@ public final class MoveSchedule {
     return reports.sizes(latest.get()).balancesBytes();
   }
 
-  boolean isNearlyFull(NodeId node) {
-    return reports.isNearlyFull(node);
+  List<NodeId> toAvoid(List<NodeId> candidates) {
+    return reports.toAvoid(candidates);
   }
 
   void onElected() {

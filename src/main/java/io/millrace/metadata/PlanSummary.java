@@ -49,7 +49,7 @@ final class PlanSummary {
         moves,
         blocked,
         image.brokers().stream()
-            .filter(broker -> !broker.fenced())
+            .filter(broker -> !broker.fenced() || bytesToCopy.containsKey(broker.id()))
             .map(broker -> node(broker.id()))
             .toList());
   }
@@ -87,7 +87,7 @@ final class PlanSummary {
     Set<Optional<String>> volumes = new HashSet<>();
     for (NodeId node : targets) {
       if (volumes.add(sizes.report(node).map(DiskReport::volume))) {
-        missingBytes.put(node, overfull.missingBytes(node, 0));
+        missingBytes.put(node, overfull.growthToFit(node));
       }
     }
     return targets.size();
@@ -111,7 +111,7 @@ final class PlanSummary {
           wanted.stream().filter(move -> move.target().contains(node)).toList();
       if (!own.isEmpty()
           && own.stream().allMatch(move -> disks.isNearlyFull(node, sizes.copyBytes(move.id())))) {
-        missingBytes.put(node, overfull.excessBytes(node, 0));
+        missingBytes.put(node, overfull.growthForBalance(node));
         blocked += own.size();
       }
     }

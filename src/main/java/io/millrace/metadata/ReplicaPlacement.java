@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -29,7 +29,7 @@ final class ReplicaPlacement {
   private static final int EXCHANGE_ATTEMPTS = 16;
 
   private final RandomGenerator random;
-  private Predicate<NodeId> isNearlyFull = node -> false;
+  private UnaryOperator<List<NodeId>> nearlyFull = candidates -> List.of();
   private ClusterImage countedImage = ClusterImage.empty();
   private BrokerLoad countedLoad = BrokerLoad.of(countedImage);
 
@@ -37,36 +37,23 @@ final class ReplicaPlacement {
     this.random = random;
   }
 
-  /** Sets the test for brokers whose disk is nearly full. */
-  void avoid(Predicate<NodeId> nearlyFull) {
-    isNearlyFull = nearlyFull;
+  /** Sets the choice of the candidates whose disks are nearly full, the fullest first. */
+  void avoid(UnaryOperator<List<NodeId>> choice) {
+    nearlyFull = choice;
   }
 
-  /** The candidates, without the nearly full ones that no partition needs. */
-  private List<NodeId> preferred(ClusterImage image, int replicationFactor) {
-    List<NodeId> all = candidates(image);
-    List<NodeId> withRoom = all.stream().filter(isNearlyFull.negate()).toList();
-    boolean suffice =
-        withRoom.size() >= replicationFactor
-            && racks(image, withRoom).size()
-                >= Math.min(replicationFactor, racks(image, all).size());
-    return suffice
-        ? withRoom
-        : all.stream()
-            .filter(
-                node ->
-                    withRoom.contains(node)
-                        || !hasStandIn(image, node, withRoom, replicationFactor))
-            .toList();
-  }
-
-  /**
-   * Whether one replica for each rack is enough, and another broker of this one's rack has room.
-   */
-  private static boolean hasStandIn(
-      ClusterImage image, NodeId node, List<NodeId> withRoom, int replicationFactor) {
-    return racks(image, candidates(image)).size() >= replicationFactor
-        && racks(image, withRoom).contains(rack(image, node));
+  /** The candidates, without the nearly full ones that neither the factor nor the racks need. */
+  private static List<NodeId> preferred(
+      ClusterImage image, List<NodeId> avoided, int replicationFactor) {
+    List<NodeId> left = candidates(image);
+    int racks = Math.min(replicationFactor, racks(image, left).size());
+    for (NodeId node : avoided) {
+      List<NodeId> others = left.stream().filter(other -> !other.equals(node)).toList();
+      if (others.size() >= replicationFactor && racks(image, others).size() >= racks) {
+        left = others;
+      }
+    }
+    return left;
   }
 
   /** The brokers that may get replicas, ordered by id. */
@@ -85,12 +72,12 @@ final class ReplicaPlacement {
     countedLoad = countedLoad.with(image.changesSince(countedImage));
     countedImage = image;
     BrokerLoad load = countedLoad.copy();
-    Map<NodeId, Integer> order = shuffled(preferred(image, replicationFactor));
+    Map<NodeId, Integer> order =
+        shuffled(preferred(image, nearlyFull.apply(candidates(image)), replicationFactor));
     BrokerLoad ofTopic = new BrokerLoad();
     present.forEach(partition -> ofTopic.add(partition.targetReplicas()));
     Comparator<NodeId> byReplicas =
-        Comparator.comparing(isNearlyFull::test)
-            .thenComparingInt(ofTopic::replicas)
+        Comparator.comparingInt(ofTopic::replicas)
             .thenComparingInt(load::replicas)
             .thenComparingInt(load::leaders)
             .thenComparing(order::get);

@@ -14,7 +14,7 @@ import java.util.function.LongFunction;
  *
  * @param moves the number of partitions whose replicas or preferred leader change
  * @param blocked the number of replicas for which no node has enough disk space
- * @param nodes the running nodes, by id
+ * @param nodes the nodes that are running or are to receive replicas, by id
  */
 public record MovePlan(int moves, int blocked, List<Node> nodes) {
   /** The share of its throttle from which a node counts as limited by it. */
@@ -59,7 +59,8 @@ public record MovePlan(int moves, int blocked, List<Node> nodes) {
    * @param bytesToCopy the bytes that it has yet to receive
    * @param missingBytes the space that it lacks for blocked replicas
    * @param bytesPerSecond the rate at which it receives them now
-   * @param throttleBytesPerSecond its {@code replication.throttle.bytes.per.sec}
+   * @param throttleBytesPerSecond its {@code replication.throttle.bytes.per.sec}; 0 if the node is
+   *     down or has not reported yet
    */
   public record Node(
       int nodeId,

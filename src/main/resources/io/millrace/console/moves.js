@@ -32,6 +32,7 @@ export function Plan({plan}) {
   return html`
     <p>${plan.moves === 0 ? 'No partition moves.' : `${plural(plan.moves, 'partition')} to move, and ${bytes(plan.bytesToCopy)} to copy.${time}`}</p>
     ${throttled && html`<p>The limit is the throttle of node ${throttled.nodeId}, ${bytes(throttled.throttleBytesPerSecond)}/s (<code>replication.throttle.bytes.per.sec</code>).</p>`}
+    ${plan.moves > 0 && plan.nodes.filter((n) => Number(n.throttleBytesPerSecond) === 0).map((n) => html`<p class="note">Moves wait for node ${n.nodeId}, which is down or has not reported its disk use.</p>`)}
     ${plan.nodes.filter((n) => Number(n.missingBytes) > 0).map((n) => html`<p class="note">Not all replicas fit: node ${n.nodeId} needs ${bytes(n.missingBytes)} more disk space.</p>`)}
     ${plan.moves > 0 && html`<${Table} rows=${plan.nodes} id=${(/** @type {PlannedNode} */ n) => n.nodeId} columns=${COLUMNS} />`}
     ${plan.moves > 0 && plan.nodes.some((n) => n.sharesVolume) && html`<p class="soft">Nodes that share a volume are balanced by count.</p>`}`;

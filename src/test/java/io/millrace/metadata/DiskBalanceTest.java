@@ -118,6 +118,7 @@ class DiskBalanceTest {
     MovePlan preview = cluster.preview(Action.REBALANCE);
     assertThat(DiskBalanceNotes.isUneven(cluster.preview(Action.CURRENT))).isTrue();
     assertThat(why(Optional.of(preview)))
+        .isEqualTo(why(Optional.empty()))
         .containsExactly("The disk of node 1 is 99 % full, and that of node 3 only 9 %.");
 
     // when
@@ -143,16 +144,16 @@ class DiskBalanceTest {
   void shouldHoldADrainUntilTheMissingSpaceIsThere() {
     // given
     cluster.join(100 * GB, 1, 2).create("t", 12, 1, any -> 10 * GB);
-    assertThat(cluster.preview(Action.DRAIN, 2).missingBytes()).isEqualTo(25 * GB);
+    assertThat(cluster.preview(Action.DRAIN, 2).missingBytes()).isBetween(26 * GB, 27 * GB);
 
     // when
     cluster.drain(2);
     cluster.settle();
 
     // then
-    assertThat(why(Optional.empty()))
-        .containsExactly("3 replicas cannot be placed: 25.0 GB of disk space is missing.");
-    cluster.sizes.replaceAll((id, size) -> 7 * GB);
+    assertThat(why(Optional.of(cluster.preview(Action.REBALANCE))))
+        .containsExactly("3 replicas cannot be placed: 26.3 GB of disk space is missing.");
+    cluster.capacities.merge(1, cluster.preview(Action.CURRENT).missingBytes(), Long::sum);
     assertThat(cluster.settle().replicas(2)).isZero();
   }
 
@@ -166,8 +167,8 @@ class DiskBalanceTest {
     cluster.join(100 * GB, 2).settle();
 
     // then
-    assertThat(why(Optional.empty()))
-        .containsExactly("2 replicas cannot be placed: 15.0 GB of disk space is missing.");
+    assertThat(why(Optional.of(cluster.preview(Action.REBALANCE))))
+        .containsExactly("2 replicas cannot be placed: 17.6 GB of disk space is missing.");
   }
 
   @Test
@@ -256,6 +257,50 @@ class DiskBalanceTest {
     // then
     assertThat(cluster.settle().copies).isEqualTo(20);
     assertThat(cluster.preview(Action.CURRENT).moves()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void shouldSpreadNewPartitionsOverAllButTheFullestDisk(int factor) {
+    // given
+    cluster
+        .join(100 * GB, 1, 2, 3, 4)
+        .otherBytes
+        .putAll(Map.of(1, 99 * GB, 2, 86 * GB, 3, 86 * GB, 4, 84 * GB));
+
+    // when
+    cluster.create("t", 24, factor, any -> 0);
+
+    // then
+    assertThat(cluster.settle().replicas(1)).isZero();
+    assertThat(cluster.replicas(4)).isEqualTo(8 * factor);
+  }
+
+  @Test
+  void shouldNotEvenOutCountsOntoTheFullestDisk() {
+    // given
+    cluster.join(100 * GB, 1, 2, 3).otherBytes.put(3, 86 * GB);
+    cluster.create("t", 40, 1, any -> 2 * GB);
+    cluster.settle().otherBytes.put(3, 78 * GB);
+
+    // when
+    cluster.create("next", 3, 1, any -> 0);
+
+    // then
+    assertThat(cluster.settle().copies).isZero();
+  }
+
+  @Test
+  void shouldCountTheBytesForANodeThatIsDown() {
+    // given
+    fillThree(1, 1);
+    cluster.join(100 * GB, 4).maintain(4);
+
+    // when
+    cluster.rules.fence(new NodeId(4));
+
+    // then
+    assertThat(cluster.preview(Action.CURRENT).bytesToCopy()).isBetween(59 * GB, 61 * GB);
   }
 
   private List<String> why(Optional<MovePlan> rebalance) {
