@@ -1,7 +1,9 @@
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Authenticator;
 import java.net.InetSocketAddress;
+import java.net.PasswordAuthentication;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URL;
@@ -39,7 +41,8 @@ final class InstallMaven {
       }
       install(zip, Path.of(arguments[2]).toAbsolutePath());
     } catch (IOException e) {
-      System.err.println("mvnw: cannot install Maven: " + e);
+      System.err.println(
+          "mvnw: cannot install Maven: " + e.toString().replaceAll("//[^/ ]*@", "//"));
       System.err.println("Set HTTPS_PROXY, name a mirror in MVNW_REPOURL, or install Maven.");
       System.exit(1);
     }
@@ -47,13 +50,16 @@ final class InstallMaven {
 
   private static byte[] download(URL url) throws IOException {
     System.setProperty("java.net.useSystemProxies", "true");
+    // By default, Java sends no password to a proxy for HTTPS.
+    System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
     String named =
         System.getenv()
             .getOrDefault("https_proxy", System.getenv().getOrDefault("HTTPS_PROXY", ""));
     URLConnection connection =
-        named.isEmpty() || !url.getProtocol().equals("https")
+        named.isEmpty() || !url.getProtocol().equals("https") || isExempt(url.getHost())
             ? url.openConnection()
             : url.openConnection(proxy(named));
+    Authenticator.setDefault(new Credentials(named, url.toString()));
     connection.setConnectTimeout(TIMEOUT_MS);
     connection.setReadTimeout(TIMEOUT_MS);
     try (InputStream in = connection.getInputStream()) {
@@ -61,8 +67,45 @@ final class InstallMaven {
     }
   }
 
+  private static boolean isExempt(String host) {
+    String list =
+        System.getenv().getOrDefault("no_proxy", System.getenv().getOrDefault("NO_PROXY", ""));
+    return Stream.of(list.split("[, ]+"))
+        .anyMatch(
+            each ->
+                each.equals("*") || ("." + host).endsWith("." + each.replaceFirst("^\\*?\\.", "")));
+  }
+
+  /** The passwords in the addresses of the proxy and the mirror, each for its own host. */
+  private static final class Credentials extends Authenticator {
+    private final String proxy;
+    private final String server;
+
+    Credentials(String proxy, String server) {
+      this.proxy = proxy;
+      this.server = server;
+    }
+
+    @Override
+    protected PasswordAuthentication getPasswordAuthentication() {
+      String address = getRequestorType() == RequestorType.PROXY ? proxy : server;
+      URI uri = address.isEmpty() ? null : uri(address);
+      if (uri == null
+          || uri.getUserInfo() == null
+          || !getRequestingHost().equalsIgnoreCase(uri.getHost())) {
+        return null;
+      }
+      String[] parts = uri.getUserInfo().split(":", 2);
+      return new PasswordAuthentication(parts[0], (parts.length > 1 ? parts[1] : "").toCharArray());
+    }
+  }
+
+  private static URI uri(String address) {
+    return URI.create(address.contains("://") ? address : "http://" + address);
+  }
+
   private static Proxy proxy(String address) {
-    URI uri = URI.create(address.contains("://") ? address : "http://" + address);
+    URI uri = uri(address);
     return new Proxy(
         Proxy.Type.HTTP,
         new InetSocketAddress(uri.getHost(), uri.getPort() < 0 ? 80 : uri.getPort()));
