@@ -21,6 +21,9 @@ final class MangledArguments {
   /** The labels of values in which a question mark is syntax. */
   private static final Set<String> WITH_QUESTION_MARKS = Set.of("URL", "REGEX", "PATTERN");
 
+  /** The start of a path's query, as in {@code /search?q=}. */
+  private static final String QUERY = "/[\\w.-]*\\?\\w+=";
+
   private MangledArguments() {}
 
   /**
@@ -59,7 +62,7 @@ final class MangledArguments {
             + " lacks; use millrace.cmd, or pass records with their keys on standard input";
     for (ArgSpec argument : command.matchedArgs()) {
       for (String value : typed(parsed, argument)) {
-        if (value.contains("?")
+        if (value.replaceFirst(QUERY, "").contains("?")
             && !value.contains("://")
             && !WITH_QUESTION_MARKS.contains(argument.paramLabel())) {
           throw refusal(command, argument, "has a question mark" + reason);

@@ -40,6 +40,8 @@ class MangledArgumentsTest {
   @CsvSource({
     "produce t --key ??, true",
     "history t ??, true",
+    "produce t -H path=/s?q=1, false",
+    "produce t -H path=/s?q=??, true",
     "erase t --key src, true",
     "produce t --key=src, false",
     "produce t --key Köln pom.xml, false",
