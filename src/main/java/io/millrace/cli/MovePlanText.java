@@ -27,6 +27,8 @@ final class MovePlanText {
           ErrorCode.REQUEST_TIMED_OUT,
           ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
 
+  private static final int FULL_PERCENT = 90;
+
   private MovePlanText() {}
 
   /** Waits for a plan that only adds to a command's output; empty if the cluster has none. */
@@ -86,6 +88,18 @@ final class MovePlanText {
           "note: nodes "
               + byCount
               + " share a volume or report no size, so they are balanced by count");
+    }
+    List<Integer> full =
+        plan.nodes().stream()
+            .filter(
+                node -> !node.sharesVolume() && node.percent(node.usedBytesAfter()) >= FULL_PERCENT)
+            .map(MovePlan.Node::nodeId)
+            .toList();
+    if (!full.isEmpty() && plan.blocked() == 0) {
+      lines.add(
+          "note: nodes "
+              + full
+              + " would be nearly full, because other files cannot move, and racks and replica counts stay even; free or add disk space");
     }
     lines.addAll(warnings(plan));
     return lines;

@@ -113,7 +113,7 @@ public final class ClusterNotes {
         "The next move waits for " + moves.get(0).waitsFor() + ".",
         states,
         "No action is needed while the remaining bytes decrease. Otherwise start the nodes that"
-            + " are down, and check whether replication.throttle.bytes.per.sec is too low.",
+            + " are down, add the disk space that is missing, and check whether replication.throttle.bytes.per.sec is too low.",
         "millrace cluster moves",
         List.of(resource));
   }

@@ -270,10 +270,15 @@ public final class MoveSchedule {
 
   private List<Balancer.Move> fromQueue(
       ClusterImage image, DiskLoad disks, MoveQueue queue, int slots) {
-    Set<PartitionId> queued =
-        queue.remaining(image).stream().map(Balancer.Move::id).collect(Collectors.toSet());
+    List<Balancer.Move> remaining = queue.remaining(image);
+    // Replicas that the plan has left out must not take the room of those in it.
+    DiskLoad reserved = new DiskLoad(image, disks.sizes());
+    remaining.forEach(
+        move -> reserved.begin(move.id(), image.partition(move.id()).orElseThrow(), move.target()));
+    Set<PartitionId> queued = remaining.stream().map(Balancer.Move::id).collect(Collectors.toSet());
     List<Balancer.Move> moves =
-        new ArrayList<>(Balancer.planNecessary(image, disks, slots, queued));
+        new ArrayList<>(Balancer.planNecessary(image, reserved, slots, queued));
+    moves.forEach(move -> disks.begin(move.id(), move.partition(), move.target()));
     moves.addAll(queue.next(image, disks, slots - moves.size(), nowNanos));
     if (moves.isEmpty() && queue.isStalled(nowNanos)) {
       state = queue.lacksOnlySpace() ? Blocked.at(image, disks.sizes()) : new Idle();

@@ -34,7 +34,8 @@ export function Plan({plan}) {
     ${throttled && html`<p>The limit is the throttle of node ${throttled.nodeId}, ${bytes(throttled.throttleBytesPerSecond)}/s (<code>replication.throttle.bytes.per.sec</code>).</p>`}
     ${plan.moves > 0 && plan.nodes.filter((n) => Number(n.throttleBytesPerSecond) === 0).map((n) => html`<p class="note">Moves wait for node ${n.nodeId}, which is down or has not reported its disk use.</p>`)}
     ${plan.nodes.filter((n) => Number(n.missingBytes) > 0).map((n) => html`<p class="note">Not all replicas fit: node ${n.nodeId} needs ${bytes(n.missingBytes)} more disk space.</p>`)}
-    ${plan.moves > 0 && html`<${Table} rows=${plan.nodes} id=${(/** @type {PlannedNode} */ n) => n.nodeId} columns=${COLUMNS} />`}
+    <${Table} rows=${plan.nodes} id=${(/** @type {PlannedNode} */ n) => n.nodeId} columns=${plan.moves > 0 ? COLUMNS : COLUMNS.slice(0, 2)} />
+    <p class="soft">Unlike the list of nodes, this counts the trash as free. Moved replicas stay there until they expire or the space is needed.</p>
     ${plan.moves > 0 && plan.nodes.some((n) => n.sharesVolume) && html`<p class="soft">Nodes that share a volume are balanced by count.</p>`}`;
 }
 

@@ -45,7 +45,7 @@ function Drain({node, hasPlans, close}) {
     close();
   });
   return html`<${Dialog} title=${`Drain node ${node.nodeId}`} close=${close}><form class="stack" onSubmit=${submit}>
-    <p>Leadership of its ${plural(node.leads, 'partition')} would move immediately. It would give up its ${plural(node.replicas, 'replica')}${node.recordsBytes !== undefined && `, ${bytes(node.recordsBytes)}`}. Then it can be decommissioned.</p>
+    <p>Leadership of its ${plural(node.leads, 'partition')} would move immediately. It would give up its ${plural(node.replicas, 'replica')}${node.recordsBytes !== undefined && `, ${bytes(node.recordsBytes)}`}. It can be decommissioned once it has none.</p>
     <${Consequences} report=${report} />
     ${report && plan && html`<${Plan} plan=${plan} />`}
     ${!hasPlans && html`<p class="note">Disk space is not checked until all nodes are upgraded. Make sure that the data fits on the other nodes.</p>`}

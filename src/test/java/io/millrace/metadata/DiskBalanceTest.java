@@ -148,6 +148,8 @@ class DiskBalanceTest {
 
     // when
     cluster.drain(2);
+    cluster.maintain(4);
+    assertThat(cluster.preview(Action.CURRENT).nodes().get(0).usedBytesAfter()).isEqualTo(90 * GB);
     cluster.settle();
 
     // then
