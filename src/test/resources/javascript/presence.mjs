@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
+import { Millrace, MillraceError } from '../../../main/resources/io/millrace/javascript/millrace.js';
 import { roomView, stayIn, toPeople } from '../../../main/resources/io/millrace/javascript/rooms.js';
 import { streamView, tableView } from '../../../main/resources/io/millrace/javascript/views.js';
 
@@ -47,6 +47,16 @@ async function relay() {
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   return { url: `http://127.0.0.1:${server.address().port}`, cut: () => sockets.forEach((socket) => socket.destroy()), close: () => server.close() };
+}
+
+/** The topic's values up to the first tombstone. */
+async function valuesUntilDeparture() {
+  const values = [];
+  for await (const { value } of backend.subscribe({ topics: [topic], start: 'earliest' })) {
+    if (value === null) break;
+    values.push(value);
+  }
+  return values;
 }
 
 const CASES = {
@@ -103,6 +113,68 @@ const CASES = {
       await Promise.all(Array.from({ length: 100 }, () => page.enter(topic, 'lobby', 1)));
       await watch(page)(names.slice(0, at + 1).map((each) => `${each}=${Array(100).fill(1)}`).join(' '));
     }
+  },
+
+  async routes() {
+    await create();
+    const shows = watch(backend);
+    for (const data of [1, 2, 3]) {
+      const stay = stayIn(backend, { topic, room: 'lobby', data }, assert.ifError);
+      await shows(`admin=${data}`);
+      stay.stop();
+    }
+    assert.deepEqual(await valuesUntilDeparture(), ['1', '2', '3']);
+  },
+
+  /** Each write changes the data, as a render that reads the clock does. */
+  async pacing() {
+    await create();
+    const shows = watch(backend);
+    const times = [];
+    const stay = stayIn(backend, { topic, room: 'lobby', data: 0 }, () => times.length < 10 && stay.update(times.push(performance.now())));
+    await shows('admin=10');
+    assert.ok(times[9] - times[0] > 1_900, `nine updates took ${times[9] - times[0]} ms`);
+  },
+
+  async offline() {
+    await create();
+    let isOnline = false;
+    const ann = new Millrace(url, { maxBlockMs: 0, ticket: () => (isOnline ? ticketOf('ann') : Promise.reject(new Error('offline'))) });
+    assert.equal(await new Promise((onStatus) => stayIn(ann, { topic, room: 'lobby', data: 1 }, onStatus)), null);
+    isOnline = true;
+    await watch(backend)('ann=1');
+  },
+
+  async busy() {
+    await create();
+    const ann = new Millrace(url, { bufferBytes: 1_000, ticket: () => ticketOf('ann') });
+    const row = await ann.enter(topic, 'lobby', 1);
+    const lookups = Promise.allSettled(Array.from({ length: 50 }, () => ann.latest(topic, 'lobby/')));
+    await assert.rejects(row.leave(), { name: 'BUFFER_EXHAUSTED' });
+    await lookups;
+    assert.deepEqual(await valuesUntilDeparture(), ['1']);
+  },
+
+  async firstPage() {
+    await create({ 'key.history.enable': true });
+    await backend.send(topic, [{ key: 'k', value: 'a' }]);
+    backend.history = async () => {
+      delete backend.history;
+      throw new MillraceError('REQUEST_TIMED_OUT', 'the leader is changing', true);
+    };
+    await mount(streamView(backend, { topic, key: 'k' }), ({ records }) => records.map(({ value }) => value).join())('a');
+  },
+
+  /** The grace period is an hour. */
+  async logins() {
+    await create();
+    let subject = 'ann';
+    const [page, shows] = [new Millrace(url, { ticket: () => ticketOf(subject) }), watch(backend)];
+    stayIn(page, { topic, room: 'lobby', data: 1 }, console.log);
+    await shows('ann=1');
+    subject = 'bob';
+    await page.renewTicket();
+    await shows('bob=1');
   },
 
   async silence() {

@@ -290,15 +290,15 @@ export class Millrace extends EventTarget {
       if (++silentPings > MAX_SILENT_PINGS) end({ reason: 'no answer' });
       else this.#send({ type: 'ping' });
     }, PING_MS);
-    const end = ({ code, reason }) => {
+    const end = ({ code, reason, ownCode }) => {
       clearInterval(pings);
       socket.onclose = socket.onmessage = socket.onopen = null;
       socket.onerror = () => {};
-      socket.close();
+      socket.close(ownCode);
       const cause = reason || (this.#welcomed ? `closed with ${code}` : 'cannot connect');
       this.#disconnected(this.#error ?? new MillraceError('CONNECTION_LOST', `${url}: ${cause}`, true), code);
     };
-    this.#drop = (reason) => end({ reason });
+    this.#drop = (reason, ownCode) => end({ reason, ownCode });
     socket.onopen = () => {
       socket.onerror = () => {}; // close follows, with its code
       const features = user === undefined && !this.#ticket ? this.#features : [...this.#features, 'auth', 'ticketChanges'];
@@ -345,7 +345,7 @@ export class Millrace extends EventTarget {
     if (isChanged) {
       const readers = [...this.#readers.values()];
       const canChange = !isOtherPerson && this.#welcomed.features.includes('ticketChanges') && readers.every((reader) => reader.isOutsideGroups);
-      if (!canChange) return void this.#drop('the new ticket needs a new connection');
+      if (!canChange) return void this.#drop('the new ticket needs a new connection', isOtherPerson ? LEAVING : undefined);
       for (const streamId of this.#readers.keys()) this.#send({ type: 'unsubscribe', streamId });
       for (const reader of readers) reader.disconnected();
       this.#requests.onGoingAway('the ticket is being replaced');

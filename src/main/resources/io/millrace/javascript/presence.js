@@ -12,6 +12,9 @@ const REWRITE_MAX_MS = 5_000;
 /** @type {(error: any) => boolean} */
 const isTemporary = (error) => error.retriable || error.name === 'UNKNOWN_OUTCOME';
 
+/** @type {(error: Error) => boolean} Whether the broker may still hold a row after this failure to leave. */
+const mayKeepRow = (error) => isTemporary(error) && !['CONNECTION_LOST', 'UNKNOWN_TOPIC_OR_PARTITION'].includes(error.name);
+
 /** @type {(data: unknown) => string} */
 function toPresenceValue(data) {
   const text = toJson(data);
@@ -102,8 +105,10 @@ class PresenceRow {
       if (value === this.#valid) this.end(error);
       else if (value === this.#wanted) this.#wanted = this.#valid;
     }
+    const delayMs = backoffDelayMs(REWRITE_MS, REWRITE_MAX_MS, ++this.#failures);
     // Also after a refused update, which may have taken the place of a rewrite.
-    if (!this.#ended) this.#timer = setTimeout(() => this.rewrite(), backoffDelayMs(REWRITE_MS, REWRITE_MAX_MS, ++this.#failures));
+    if (!this.#ended) this.#timer = setTimeout(() => this.rewrite(), delayMs);
+    else if (value === null && mayKeepRow(error)) this.#timer = setTimeout(() => this.#sync().catch(() => {}), delayMs); // A failure comes here again.
   }
 }
 
@@ -136,7 +141,7 @@ export class PresenceRows {
       await row.update(first);
       row.requireOpen();
     } catch (error) {
-      // An unanswered attempt may have been written. If this fails too, the row ends with the connection.
+      // An unanswered attempt may have been written. If this fails too, it is repeated, or the row ends with the connection.
       if (isTemporary(error)) row.leave().catch(() => {});
       else row.end(null);
       throw error;

@@ -3,11 +3,23 @@ import { toJson } from './arguments.js';
 import { recoveryOf } from './recovery.js';
 import { quoted, tableView } from './views.js';
 
+/** The time for which a row outlasts its component, so that the next route can take it over. */
+const HANDOVER_MS = 1_000;
+
+/** The shortest time between two updates. Each one renders the page again, which may change the data again. */
+const UPDATE_MS = 250;
+
 /**
  * @typedef {import('./millrace.js').Millrace} Millrace
  * @typedef {import('./react.js').Person<unknown>} Person
  * @typedef {import('./react.js').PresenceOptions<unknown>} Options
+ * @typedef {(error: Error | null) => void} OnStatus
+ * @typedef {{update: (data: unknown) => void, stop: () => void}} Stay
+ * @typedef {Stay & {reportTo: (onStatus: OnStatus) => void}} KeptRow
  */
+
+/** @type {Set<{client: Millrace, name: string, row: KeptRow}>} The rows of components that have just unmounted. */
+const spareRows = new Set();
 
 /** @type {(client: Millrace, options: Options) => import('./views.js').View} */
 export const roomView = (client, { topic, room }) => tableView(client, { topic, where: `key STARTS WITH ${quoted(`${room}/@`)}` });
@@ -25,15 +37,41 @@ export function toPeople(rows) {
 }
 
 /**
- * Keeps a page in a room until stop is called, and enters again after a failure.
- * @type {(client: Millrace, options: Options, onStatus: (error: Error | null) => void) => {update: (data: unknown) => void, stop: () => void}}
+ * Keeps a page in a room until shortly after stop is called.
+ * @type {(client: Millrace, options: Options, onStatus: OnStatus) => Stay}
  */
-export function stayIn(client, { topic, room, subject, data }, onStatus) {
+export function stayIn(client, options, onStatus) {
+  const name = JSON.stringify([options.topic, options.room, options.subject]);
+  const spare = [...spareRows].find((each) => each.client === client && each.name === name);
+  if (spare) spareRows.delete(spare);
+  const row = spare?.row ?? keepRow(client, options);
+  row.reportTo(onStatus);
+  row.update(options.data);
+  return {
+    update: row.update,
+    stop() {
+      const own = { client, name, row };
+      row.reportTo(() => {});
+      spareRows.add(own);
+      setTimeout(() => spareRows.delete(own) && row.stop(), HANDOVER_MS);
+    },
+  };
+}
+
+/**
+ * Keeps a row until stop is called, and enters again after a failure.
+ * @type {(client: Millrace, options: Options) => KeptRow}
+ */
+function keepRow(client, { topic, room, subject, data }) {
   /** @type {import('./millrace.js').Presence | null} */
   let presence = null;
-  let [isEntering, isStopped] = [false, false];
-  /** @type {(error: Error | null) => void} */
-  const report = (error) => void (isStopped || onStatus(error));
+  let [isEntering, isPaused, isStopped] = [false, false, false];
+  /** @type {Error | null} */
+  let status = null;
+  /** @type {OnStatus} */
+  let onStatus = () => {};
+  /** @type {OnStatus} A lost connection is not an error of the room: the next one writes the row. */
+  const report = (error) => onStatus((status = error?.name === 'CONNECTION_LOST' ? null : error));
   /** @type {(error: Error) => void} */
   const onError = (error) => {
     [presence, isEntering] = [null, false];
@@ -44,7 +82,7 @@ export function stayIn(client, { topic, room, subject, data }, onStatus) {
     report(error);
     recovery.onFailure(error);
   });
-  // If this fails, the row ends with the connection.
+  // If this fails, the client tries again, or the row ends with the connection.
   const leave = () => presence?.leave().catch(() => {});
   const sync = () => {
     if (presence || isEntering) return void write();
@@ -57,13 +95,26 @@ export function stayIn(client, { topic, room, subject, data }, onStatus) {
       else if (data !== first) write();
     }, onError);
   };
+  const syncAndPause = () => {
+    const written = data;
+    isPaused = true;
+    sync();
+    setTimeout(() => {
+      isPaused = false;
+      if (!isStopped && data !== written) syncAndPause();
+    }, UPDATE_MS);
+  };
   const recovery = recoveryOf(client, sync);
   sync();
   return {
+    reportTo(listener) {
+      onStatus = listener;
+      if (status) listener(status);
+    },
     update(next) {
       if (isStopped || toJson(next) === toJson(data)) return;
       data = next;
-      sync();
+      if (!isPaused) syncAndPause();
     },
     stop() {
       isStopped = true;

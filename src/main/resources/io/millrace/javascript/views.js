@@ -141,6 +141,7 @@ function followKey(client, { topic, key, start = 'last', pageSize = 50, decode =
       } while (isWhole && hasOlder);
     } catch (failure) {
       if (isWhole) return void fail(failure); // Its end alone would pass for the whole.
+      if (isLoading && failure instanceof MillraceError && failure.retriable) return void fail(failure);
       error = failure;
     }
     [loading, isLoading] = [null, false];

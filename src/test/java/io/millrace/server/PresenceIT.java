@@ -58,6 +58,11 @@ class PresenceIT {
         "tabs",
         "guards",
         "crowd",
+        "routes",
+        "pacing",
+        "offline",
+        "busy",
+        "firstPage",
         "silence",
         "permissions",
         "repair",
@@ -77,6 +82,7 @@ class PresenceIT {
     // given
     try (GuardedBroker before = new GuardedBroker(data, "presence.grace.ms", "3600000")) {
       run(before, "ghosts");
+      run(before, "logins");
     }
 
     // when
