@@ -90,9 +90,9 @@ function keepRow(client, { topic, room, subject, data }) {
     isEntering = true;
     client.enter(topic, room, first, { subject, onError }).then((entered) => {
       [presence, isEntering] = [entered, false];
-      report(null);
       if (isStopped) leave();
       else if (data !== first) write();
+      report(null);
     }, onError);
   };
   const syncAndPause = () => {
