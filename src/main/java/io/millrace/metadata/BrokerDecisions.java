@@ -269,7 +269,7 @@ public final class BrokerDecisions {
   }
 
   /** Follows the plan of a rebalance, and returns the number of all its moves. */
-  public Decision<Integer> rebalance(MovePlanner.Result plan) {
+  public Decision<Integer> followPlan(MovePlanner.Result plan) {
     int count = moves.follow(plan);
     Decision<Integer> first = parts().counting(() -> MoveRules.rebalance(latest(), moves::next));
     if (first instanceof Decision.Refused) {

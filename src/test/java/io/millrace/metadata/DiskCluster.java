@@ -87,7 +87,7 @@ final class DiskCluster {
 
   int rebalance() {
     MovePlanner.Result plan = plan(MovePlan.Action.REBALANCE, Optional.empty());
-    return rules.decide(brokers -> brokers.rebalance(plan));
+    return rules.decide(brokers -> brokers.followPlan(plan));
   }
 
   MovePlan preview(MovePlan.Action action, int... node) {

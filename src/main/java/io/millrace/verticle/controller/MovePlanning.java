@@ -92,7 +92,8 @@ final class MovePlanning {
     return preview(new ControllerCommand.PlanMoves(MovePlan.Action.REBALANCE, Optional.empty()))
         .compose(
             plan ->
-                StageFuture.of(driver.execute(controller -> controller.brokers().rebalance(plan))));
+                StageFuture.of(
+                    driver.execute(controller -> controller.brokers().followPlan(plan))));
   }
 
   Future<MovePlanner.Result> preview(ControllerCommand.PlanMoves question) {
