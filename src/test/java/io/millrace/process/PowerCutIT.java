@@ -26,6 +26,9 @@ class PowerCutIT {
   private static final int CUTS = Integer.getInteger("millrace.power.cuts", 1);
   private static final long FIRST_SEED = Long.getLong("millrace.power.seed", 1);
 
+  /** The further cuts while none has taken events: the kernel may write its cache at any time. */
+  private static final int SPARE_CUTS = 6;
+
   /**
    * With one partition of offsets, the tellers sync the group's commits, which so outlast its
    * events.
@@ -61,8 +64,8 @@ class PowerCutIT {
                 "PATCH",
                 "/v1/topics/__share_group_state",
                 JsonObject.of("settings", JsonObject.of("flush.mode", "ack")));
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + CUTS; seed++) {
-          cut(seed, nodes, plan.http(1), tellers, readers);
+        for (int done = 0; done < CUTS + (readers.truncations() == 0 ? SPARE_CUTS : 0); done++) {
+          cut(FIRST_SEED + done, nodes, plan.http(1), tellers, readers);
         }
         assertThat(readers.truncations()).as("cuts that took events").isPositive();
       }
