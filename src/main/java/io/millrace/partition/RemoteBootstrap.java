@@ -189,15 +189,23 @@ final class RemoteBootstrap {
   private void fill(TierPointer pointer, StoredLog.Piece piece) {
     boolean isFirst = fillingEpoch != partition.leaderEpoch();
     fillingEpoch = partition.leaderEpoch();
-    if (isFirst
-        && log.endOffset() > log.startOffset()
-        && (piece.isRestored() || log.latestEpoch() != pointer.lastEpoch())) {
+    if (isFirst && log.endOffset() > log.startOffset() && !canContinue(pointer, piece.origin())) {
       moveEndTo(log.startOffset(), ByteBuffer.allocate(0));
     } else if (piece.offset() > log.endOffset()) {
       moveEndTo(piece.offset(), ByteBuffer.allocate(0));
     } else {
       append(piece.batches());
     }
+  }
+
+  /** Whether the log is known to be the beginning of the one that the download gives. */
+  private boolean canContinue(TierPointer pointer, StoredLog.Origin origin) {
+    return switch (origin) {
+      case THIS_TOPIC -> log.latestEpoch() == pointer.lastEpoch();
+      case RESTORE ->
+          log.latestEpoch() <= pointer.lastEpoch() && log.endOffset() < pointer.endOffset();
+      case RECOVERY -> false;
+    };
   }
 
   private void append(ByteBuffer batches) {

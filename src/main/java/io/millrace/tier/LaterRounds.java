@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class LaterRounds {
   private static final Logger LOG = LoggerFactory.getLogger(LaterRounds.class);
   private static final Pattern MANIFEST = Pattern.compile(".*/(\\d{1,18})-[^/]+\\.manifest");
-  private static final TopicId NO_TOPIC = new TopicId(0, 0);
+  static final TopicId NO_TOPIC = new TopicId(0, 0);
 
   private LaterRounds() {}
 

@@ -77,22 +77,38 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
     return ByteBuffer.allocate(0);
   }
 
+  /** The source of the uploaded records. Only those of this topic keep producers and markers. */
+  public enum Origin {
+    THIS_TOPIC,
+    /** The topic that this one was restored from. Its replicas have no other records that old. */
+    RESTORE,
+    /** Uploads that recovered metadata did not know; see {@link LaterRounds#asRestored}. */
+    RECOVERY
+  }
+
   /**
    * The next part of a log.
    *
    * @param offset where it begins; if that is above the log's end, it has no batches
    * @param batches without gaps: empty batches stand for missing offsets, up to the pointer's end
-   * @param isRestored whether they lack producers and markers, and so continue no other log
    */
-  public record Piece(long offset, ByteBuffer batches, boolean isRestored) {}
+  public record Piece(long offset, ByteBuffer batches, Origin origin) {}
 
   /** The next block, for a log that ends at this offset. */
   public Piece from(long offset) throws IOException {
     long first = firstOffset();
-    boolean isRestored = !load(pointer.manifest()).topicId().equals(topicId);
+    Origin origin = origin();
     return first > offset
-        ? new Piece(first, ByteBuffer.allocate(0), isRestored)
-        : new Piece(offset, batchesFrom(offset, isRestored), isRestored);
+        ? new Piece(first, ByteBuffer.allocate(0), origin)
+        : new Piece(offset, batchesFrom(offset, origin != Origin.THIS_TOPIC), origin);
+  }
+
+  private Origin origin() throws IOException {
+    TopicId uploader = load(pointer.manifest()).topicId();
+    if (uploader.equals(topicId)) {
+      return Origin.THIS_TOPIC;
+    }
+    return uploader.equals(LaterRounds.NO_TOPIC) ? Origin.RECOVERY : Origin.RESTORE;
   }
 
   private ByteBuffer batchesFrom(long offset, boolean isRestored) throws IOException {
