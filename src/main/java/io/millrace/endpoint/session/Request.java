@@ -20,6 +20,7 @@ public final class Request {
   private final int sizeBytes;
   private final long beganNanos;
   private boolean ended;
+  private boolean isRestore;
 
   private Request(StreamSession session, SpecificRecord message, int sizeBytes) {
     this.session = session;
@@ -34,6 +35,14 @@ public final class Request {
   public static Request begin(StreamSession session, SpecificRecord message, int sizeBytes) {
     session.requestBegan(sizeBytes, silentTopic(message) != null);
     return new Request(session, message, sizeBytes);
+  }
+
+  /** Begins a restore, whose client waits for the result even if the node becomes isolated. */
+  public static Request beginRestore(StreamSession session, SpecificRecord message, int sizeBytes) {
+    Request request = begin(session, message, sizeBytes);
+    request.isRestore = true;
+    session.loop().onRestoreBegan(session);
+    return request;
   }
 
   /** The topic of a write without acks; null for any other message. */
@@ -111,6 +120,9 @@ public final class Request {
       throw new IllegalStateException("a request was answered twice: " + message.getClass());
     }
     ended = true;
+    if (isRestore) {
+      session.loop().onRestoreEnded(session);
+    }
     session.loop().meters(message).onEnd(session.loop().nowNanos() - beganNanos);
     session.requestEnded(sizeBytes);
   }

@@ -64,6 +64,10 @@ public final class SessionLoop implements AutoCloseable {
   private final LoopTimers timers = new LoopTimers();
   private final Scans scans = new Scans(this);
   private final Set<StreamSession> sessions = new LinkedHashSet<>();
+
+  /** The session of each restore that is not answered yet. */
+  private final List<StreamSession> restoring = new ArrayList<>();
+
   private final SweepRounds sweepRounds;
   private final IsolationDetector isolation;
   private final AccessControl access;
@@ -164,9 +168,23 @@ public final class SessionLoop implements AutoCloseable {
     LOG.warn(
         "this node cannot reach its cluster; telling {} clients to connect to another node",
         sessions.size());
+    String cause = "this node cannot reach its cluster; connect to another node";
     for (StreamSession session : List.copyOf(sessions)) {
-      session.sendAway("this node cannot reach its cluster; connect to another node");
+      if (restoring.contains(session)) {
+        // A restore retries its steps or fails by itself, and no other node knows its result.
+        session.goaway(cause);
+      } else {
+        session.sendAway(cause);
+      }
     }
+  }
+
+  void onRestoreBegan(StreamSession session) {
+    restoring.add(session);
+  }
+
+  void onRestoreEnded(StreamSession session) {
+    restoring.remove(session);
   }
 
   /**

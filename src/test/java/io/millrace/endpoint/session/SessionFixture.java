@@ -86,6 +86,8 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
   private final MessageCodec codec = new MessageCodec(DecodeLimits.DEFAULT);
   private final List<ByteBuf> frames = new ArrayList<>();
   boolean hasLease = true;
+
+  final FakeRestores restores = new FakeRestores();
   long leaseLapsedMs;
   final List<NodeId> silentNodes = new ArrayList<>();
 
@@ -123,7 +125,7 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
                         Future.succeededFuture(new NodeReports(reports, silentNodes))),
                 new BlockingTransactionFinder(broker, null, broker, TimeSource.SYSTEM),
                 null,
-                null,
+                restores,
                 null,
                 new ConsumerProtocolCodec(),
                 new RecordSchemas(
