@@ -180,6 +180,12 @@ final class TopicRules {
                   + " transactional ids have their state",
               name, present));
     }
+    if (topic.settings().get(TopicSettings.PRESENCE_ENABLE) && topic.readOnlyMirror().isEmpty()) {
+      return new Deny<>(
+          ErrorCode.INVALID_PARTITIONS,
+          "the presence topic '%s' keeps its %s partitions; create another one with more"
+              .formatted(name, present));
+    }
     // A mirror follows its source, which places the keys.
     if (topic.settings().get(TopicSettings.KEY_INDEX_ENABLE) && topic.readOnlyMirror().isEmpty()) {
       return new Deny<>(
