@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The planner of replica moves, some partitions at a time: it moves replicas off brokers that are
@@ -72,6 +73,11 @@ final class Balancer {
 
     boolean copies() {
       return !partition.replicas().containsAll(target);
+    }
+
+    /** The nodes of a target that have no replica of the partition yet. */
+    static Stream<NodeId> added(PartitionImage partition, List<NodeId> target) {
+      return target.stream().filter(node -> !partition.replicas().contains(node));
     }
   }
 

@@ -88,9 +88,7 @@ final class DiskLoad {
 
   /** Counts the replicas that a move to this target adds. */
   void begin(PartitionId id, PartitionImage partition, List<NodeId> target) {
-    target.stream()
-        .filter(node -> !partition.replicas().contains(node))
-        .forEach(node -> add(node, sizes.bytesOn(node, id)));
+    Balancer.Move.added(partition, target).forEach(node -> add(node, sizes.bytesOn(node, id)));
   }
 
   void add(NodeId node, long bytes) {

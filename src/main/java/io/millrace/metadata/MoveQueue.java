@@ -1,5 +1,7 @@
 package io.millrace.metadata;
 
+import static io.millrace.metadata.Balancer.Move.added;
+
 import io.millrace.model.NodeId;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
@@ -12,11 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * The moves of a plan that have not begun. A move leaves the queue only when the image shows that
- * its partition has changed, so a lost proposal is repeated.
+ * The moves of a plan that have not begun. A move leaves the queue when the image, with its pending
+ * proposals, shows that its partition has changed. One whose proposal is lost waits for the next
+ * plan.
  */
 final class MoveQueue {
   /**
@@ -77,7 +79,7 @@ final class MoveQueue {
     return topic.placedByHand() == move.topic().placedByHand()
         && move.target().size()
             <= Math.max(now.targetReplicas().size(), Balancer.wantedReplicas(image, topic))
-        && added(now, move).allMatch(node -> isUsable(image, node));
+        && added(now, move.target()).allMatch(node -> isUsable(image, node));
   }
 
   /** The moves that can begin now, checked against the present sizes. */
@@ -93,10 +95,11 @@ final class MoveQueue {
       boolean isReady =
           Balancer.mustMove(image, topic, now)
               ? now.leader().isPresent()
-              : Balancer.isHealthy(now) && added(now, move).allMatch(node -> isUsable(image, node));
+              : Balancer.isHealthy(now)
+                  && added(now, move.target()).allMatch(node -> isUsable(image, node));
       lacksOnlySpace &= isReady;
       if (isReady
-          && added(now, move)
+          && added(now, move.target())
               .allMatch(node -> disks.fits(node, disks.sizes().copyBytes(move.id())))) {
         disks.begin(move.id(), now, move.target());
         next.add(new Balancer.Move(topic, now, move.target()));
@@ -108,17 +111,18 @@ final class MoveQueue {
     return next;
   }
 
+  /** The time for which nothing has moved. */
+  long idleNanos(long nowNanos) {
+    return nowNanos - advancedNanos;
+  }
+
   /** Whether nothing has moved for so long that the plan should be given up. */
   boolean isStalled(long nowNanos) {
-    return nowNanos - advancedNanos >= (lacksOnlySpace ? SPACE_WAIT_NANOS : HEALTH_WAIT_NANOS);
+    return idleNanos(nowNanos) >= (lacksOnlySpace ? SPACE_WAIT_NANOS : HEALTH_WAIT_NANOS);
   }
 
   boolean lacksOnlySpace() {
     return lacksOnlySpace;
-  }
-
-  private static Stream<NodeId> added(PartitionImage now, Balancer.Move move) {
-    return move.target().stream().filter(node -> !now.replicas().contains(node));
   }
 
   private static boolean isUsable(ClusterImage image, NodeId node) {

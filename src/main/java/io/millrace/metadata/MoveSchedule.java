@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
  * </pre>
  *
  * <p>Drains and missing replicas advance in every state. They wait at most {@link #WAIT_NANOS} for
- * reports or a plan. Nothing here is stored: a new controller plans again.
+ * reports, for a plan, or behind a plan that stands still. Nothing here is stored: a new controller
+ * plans again.
  *
  * <p>Threading: the controller's.
  */
@@ -280,6 +281,9 @@ public final class MoveSchedule {
         new ArrayList<>(Balancer.planNecessary(image, reserved, slots, queued));
     moves.forEach(move -> disks.begin(move.id(), move.partition(), move.target()));
     moves.addAll(queue.next(image, disks, slots - moves.size(), nowNanos));
+    if (moves.isEmpty() && queue.idleNanos(nowNanos) >= WAIT_NANOS) {
+      moves.addAll(Balancer.plan(image, disks, slots, Balancer.Goal.NECESSARY));
+    }
     if (moves.isEmpty() && queue.isStalled(nowNanos)) {
       state = queue.lacksOnlySpace() ? Blocked.at(image, disks.sizes()) : new Idle();
       isDue = true;

@@ -65,7 +65,7 @@ final class PlanSummary {
             .forEach(before::addFollower);
         if (partition.isMoving() || !target.equals(partition.replicas())) {
           moves++;
-          Stream.concat(partition.addingReplicas().stream(), added(partition, target))
+          Stream.concat(partition.addingReplicas().stream(), Balancer.Move.added(partition, target))
               .forEach(node -> bytesToCopy.merge(node, sizes.bytesLeft(node, id), Long::sum));
         }
       }
@@ -73,16 +73,12 @@ final class PlanSummary {
     return moves;
   }
 
-  private static Stream<NodeId> added(PartitionImage partition, List<NodeId> target) {
-    return target.stream().filter(node -> !partition.replicas().contains(node));
-  }
-
   /** Places the replicas that found no room where they lack the least. */
   private int countBlocked() {
     DiskLoad overfull = new DiskLoad(planned, sizes).withoutLimits();
     List<NodeId> targets =
         Balancer.plan(planned, overfull, Integer.MAX_VALUE, Balancer.Goal.NECESSARY).stream()
-            .flatMap(move -> added(move.partition(), move.target()))
+            .flatMap(move -> Balancer.Move.added(move.partition(), move.target()))
             .toList();
     Set<Optional<String>> volumes = new HashSet<>();
     for (NodeId node : targets) {

@@ -310,4 +310,21 @@ class DiskBalanceTest {
         .map(Problem::text)
         .toList();
   }
+
+  @Test
+  void shouldDrainOntoAnotherDiskIfThePlannedOneHasFilled() {
+    // given
+    cluster.join(100 * GB, 1, 2, 3).create("t", 3, 1, any -> 10 * GB);
+    cluster.settle().drain(3);
+    cluster.awaitPlan();
+    int planned = cluster.preview(Action.CURRENT).nodes().get(0).usedBytesAfter() > 10 * GB ? 1 : 2;
+    assertThat(cluster.copies).isZero();
+
+    // when
+    cluster.otherBytes.put(planned, 85 * GB);
+    cluster.maintain(2);
+
+    // then
+    assertThat(cluster.logBytes(3 - planned)).isEqualTo(20 * GB);
+  }
 }

@@ -42,6 +42,7 @@ final class DiskCluster {
   private final MoveSchedule schedule;
   private ClusterImage checked;
   private long nowNanos;
+  private int plans;
 
   DiskCluster(long seed, Map<String, String> settings) {
     random = new SplittableRandom(seed);
@@ -123,7 +124,20 @@ final class DiskCluster {
       schedule.onTime(nowNanos);
       report();
       rules.maintain();
-      schedule.wantedPlan().ifPresent(planner -> schedule.onPlanned(planner.plan()));
+      schedule.wantedPlan().ifPresent(this::follow);
+    }
+  }
+
+  private void follow(MovePlanner planner) {
+    schedule.onPlanned(planner.plan());
+    plans++;
+  }
+
+  /** Runs until the controller has a new plan, of which no move has begun. */
+  void awaitPlan() {
+    for (int step = 0, before = plans; plans == before; step++) {
+      assertThat(step).as("steps until a plan").isLessThan(10);
+      maintain(1);
     }
   }
 

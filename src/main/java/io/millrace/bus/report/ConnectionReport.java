@@ -103,7 +103,7 @@ public record ConnectionReport(int count, List<Connection> connections) {
     return report.apply(json.getString("issuer"), json.getString("text"));
   }
 
-  /** Asks all nodes anew for one of the reports. */
+  /** Asks all nodes for a fresh report. */
   public static Future<Reports<ConnectionReport>> ask(
       NodeReportClient nodes, String report, String text) {
     return Reports.ask(
