@@ -300,6 +300,16 @@ expect_all_stored() {
   say "handled more than once: $(noted shipping handled | uniq -d | wc -l) orders, $(noted mailer handled | uniq -d | wc -l) mails"
 }
 
+# delete_unconfirmed NODE: the manual's step after a kill, for the writes that a leader had not replicated yet.
+delete_unconfirmed() {
+  local folder
+  for folder in "$(node_data "$1")"/stray/*.unconfirmed; do
+    [[ -d $folder ]] || continue
+    say "the kill has left unconfirmed records in $folder"
+    rm -r "$folder"
+  done
+}
+
 expect_no_problem() {
   operate why --output json >why.json
   [[ $(jq '.problems + .missing | length' why.json) == 0 ]] || find_fault "why reports: $(jq . why.json)"
@@ -341,6 +351,7 @@ archive 15000 0
 while ((SECONDS < returns_at)); do while_healthy sleep 1; done
 expect_service "after $DOWN_SECONDS s without node $node"
 bring_back "$node"
+delete_unconfirmed "$node" # The later comparisons show that no acknowledged record was among them.
 
 node=$(ask 1 /v1/cluster | jq "[.brokers[] | select(.nodeId != $node)] | max_by(.leads).nodeId")
 kill_node "$node"
