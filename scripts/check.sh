@@ -7,7 +7,7 @@
 # Format, linters, size and architecture come first, and a failure there ends the check.
 #
 #   scripts/check.sh             about 20 minutes on two cores
-#   scripts/check.sh --release   then upgrades, more clients, kills, packages, the manual and the production rehearsal: about 90 minutes in all
+#   scripts/check.sh --release   then upgrades, more clients, kills, packages, the manual and the production rehearsal: about an hour in all
 #   scripts/check.sh --full      then every long run in scripts/full.d, with searches for new seeds and soak tests: half a day
 #
 # These two end with a table of their steps, and keep results and logs in .check. Add --resume to run only the steps that have not passed,
