@@ -8,7 +8,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
-import io.millrace.record.ErasureMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -34,79 +33,37 @@ final class FollowerAppender {
   AppendOutcome append(ByteBuffer batches, int leaderEpoch) {
     long base = state.endOffset();
     int at = batches.position();
-    try {
-      while (at < batches.limit()) {
-        int runBytes = runBytes(batches, at, leaderEpoch);
-        if (runBytes > 0) {
-          appender.storeAll(batches.slice(at, runBytes));
-          at += runBytes;
-        } else {
-          Refused refused = appendAlone(batches, at, leaderEpoch);
-          if (refused != null) {
-            return refused;
-          }
-          at += BatchHeader.sizeBytes(batches, at);
-        }
+    while (at < batches.limit()) {
+      Refused refused = appendNext(batches, at, leaderEpoch);
+      if (refused != null) {
+        return refused;
       }
-    } catch (TransientDiskException e) {
-      return appender.cutPartialWrite(e);
-    } catch (IOException e) {
-      return appender.failed(e);
+      at += BatchHeader.sizeBytes(batches, at);
     }
     return new Appended(base, state.endOffset() - 1, -1);
   }
 
-  /**
-   * The size of the next batches that can share a write, which costs the kernel half as much for
-   * batches of 16 kB. They are valid, have records, and fit into the active segment.
-   */
-  private int runBytes(ByteBuffer batches, int from, int leaderEpoch) throws IOException {
-    if (state.segments().active().sizeBytes() == 0) {
-      return 0;
-    }
-    long nextOffset = state.endOffset();
-    int epoch = state.epochs().latest();
-    int at = from;
-    for (int count = 0; at < batches.limit(); count++) {
-      if (checkValid(batches, at) != null
-          || checkOrder(batches, at, nextOffset, epoch, leaderEpoch) != null
-          || BatchHeader.isControl(batches, at)
-          || ErasureMarker.isAt(batches, at)
-          || BatchHeader.recordCount(batches, at) == 0
-          || !appender.fits(batches, at, count, at - from)) {
-        break;
-      }
-      nextOffset = BatchHeader.nextOffset(batches, at);
-      epoch = BatchHeader.leaderEpoch(batches, at);
-      at += BatchHeader.sizeBytes(batches, at);
-    }
-    return at - from;
-  }
-
-  private @Nullable Refused appendAlone(ByteBuffer batches, int at, int leaderEpoch)
-      throws IOException {
-    Refused invalid = checkValid(batches, at);
-    if (invalid != null) {
-      return invalid;
+  private @Nullable Refused appendNext(ByteBuffer batches, int at, int leaderEpoch) {
+    try {
+      BatchHeader.requireValid(batches, at);
+    } catch (StreamException e) {
+      return new Refused(e.code(), String.valueOf(e.getMessage()));
     }
     ByteBuffer batch = inPlace(batches.slice(at, BatchHeader.sizeBytes(batches, at)));
-    Refused refused = checkOrder(batch, 0, state.endOffset(), state.epochs().latest(), leaderEpoch);
+    Refused refused = check(batch, leaderEpoch);
     if (refused != null) {
       return refused;
     }
-    appender.store(batch);
-    if (BatchHeader.recordCount(batch, 0) == 0) {
-      state.emptyBatchAppended(BatchHeader.lastOffset(batch, 0));
-    }
-    return null;
-  }
-
-  private static @Nullable Refused checkValid(ByteBuffer batches, int at) {
     try {
-      BatchHeader.requireValid(batches, at);
+      appender.store(batch);
+      if (BatchHeader.recordCount(batch, 0) == 0) {
+        state.emptyBatchAppended(BatchHeader.lastOffset(batch, 0));
+      }
       return null;
-    } catch (StreamException e) {
-      return new Refused(e.code(), String.valueOf(e.getMessage()));
+    } catch (TransientDiskException e) {
+      return appender.cutPartialWrite(e);
+    } catch (IOException e) {
+      return appender.failed(e);
     }
   }
 
@@ -130,21 +87,20 @@ final class FollowerAppender {
         : batch;
   }
 
-  private static @Nullable Refused checkOrder(
-      ByteBuffer batches, int at, long endOffset, int lastEpoch, int leaderEpoch) {
-    long base = BatchHeader.baseOffset(batches, at);
-    if (base != endOffset || BatchHeader.lastOffsetDelta(batches, at) < 0) {
+  private @Nullable Refused check(ByteBuffer batch, int leaderEpoch) {
+    long base = BatchHeader.baseOffset(batch, 0);
+    if (base != state.endOffset() || BatchHeader.lastOffsetDelta(batch, 0) < 0) {
       return new Refused(
           ErrorCode.OFFSET_OUT_OF_RANGE,
           "the leader's batch has offsets %s to %s, this log ends at %s"
-              .formatted(base, BatchHeader.lastOffset(batches, at), endOffset));
+              .formatted(base, BatchHeader.lastOffset(batch, 0), state.endOffset()));
     }
-    int epoch = BatchHeader.leaderEpoch(batches, at);
-    if (epoch < Math.max(0, lastEpoch) || epoch > leaderEpoch) {
+    int epoch = BatchHeader.leaderEpoch(batch, 0);
+    if (epoch < Math.max(0, state.epochs().latest()) || epoch > leaderEpoch) {
       return new Refused(
           ErrorCode.FENCED_LEADER_EPOCH,
           "the leader's batch has epoch %s, expected %s to %s"
-              .formatted(epoch, Math.max(0, lastEpoch), leaderEpoch));
+              .formatted(epoch, Math.max(0, state.epochs().latest()), leaderEpoch));
     }
     return null;
   }

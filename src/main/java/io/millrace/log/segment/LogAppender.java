@@ -124,10 +124,12 @@ final class LogAppender {
   void store(ByteBuffer batch) throws IOException {
     int at = batch.position();
     state.erasures().beforeAppend(batch, state.endOffset());
-    if (state.segments().active().sizeBytes() > 0 && !fits(batch, at, 0, 0)) {
+    int size = batch.remaining();
+    if (mustRoll(state.segments().active(), batch, BatchHeader.lastOffset(batch, at))) {
       roll();
     }
     Segment active = state.segments().active();
+    int position = active.sizeBytes();
     AbortedEntry aborted = state.producers().abortedBy(batch, at);
     if (aborted != null) {
       state.aborted().write(active.baseOffset(), aborted);
@@ -136,26 +138,6 @@ final class LogAppender {
     if (aborted != null) {
       state.aborted().add(active.baseOffset(), aborted);
     }
-    onStored(active, batch);
-  }
-
-  /** Stores checked batches with one write. All of them {@link #fits fit}, and none is a marker. */
-  void storeAll(ByteBuffer batches) throws IOException {
-    Segment active = state.segments().active();
-    active.write(batches);
-    int at = batches.position();
-    while (at < batches.limit()) {
-      ByteBuffer batch = batches.slice(at, BatchHeader.sizeBytes(batches, at));
-      at += batch.remaining();
-      active.written(batch, state.config().indexIntervalBytes());
-      onStored(active, batch);
-    }
-  }
-
-  private void onStored(Segment active, ByteBuffer batch) {
-    int at = batch.position();
-    int size = batch.remaining();
-    int position = active.sizeBytes() - size;
     long base = BatchHeader.baseOffset(batch, at);
     long nowNanos = state.time().monotonicNanos();
     state.window().appended(base, active.windowBase() + position, size, nowNanos);
@@ -169,24 +151,18 @@ final class LogAppender {
     state.pending().appended(size);
   }
 
-  /**
-   * Whether a batch fits into the active segment, which is not empty.
-   *
-   * @param batchesBefore the batches that will be stored before it; they have {@code bytesBefore}
-   */
-  boolean fits(ByteBuffer batches, int at, int batchesBefore, int bytesBefore) throws IOException {
+  private boolean mustRoll(Segment active, ByteBuffer batch, long lastOffset) throws IOException {
     LogConfig config = state.config();
-    Segment active = state.segments().active();
-    long grown = (long) active.sizeBytes() + bytesBefore + BatchHeader.sizeBytes(batches, at);
-    long spanMs = BatchHeader.maxTimestampMs(batches, at) - active.firstTimestampMs();
-    long entries = batchesBefore + 1L;
-    return grown <= config.segmentBytes()
-        && spanMs <= config.segmentMs(state.request().partition(), active.baseOffset())
-        && !active.isOutOfReach(BatchHeader.lastOffset(batches, at))
-        && active.offsets().file().sizeBytes() + entries * OffsetIndex.ENTRY_BYTES
-            <= config.indexBytes()
-        && active.times().file().sizeBytes() + (entries + 1) * TimeIndex.ENTRY_BYTES
-            <= config.indexBytes();
+    if (active.sizeBytes() == 0) {
+      return false;
+    }
+    long grown = (long) active.sizeBytes() + batch.remaining();
+    long spanMs = BatchHeader.maxTimestampMs(batch, batch.position()) - active.firstTimestampMs();
+    return grown > config.segmentBytes()
+        || spanMs > config.segmentMs(state.request().partition(), active.baseOffset())
+        || active.isOutOfReach(lastOffset)
+        || active.offsets().file().sizeBytes() + OffsetIndex.ENTRY_BYTES > config.indexBytes()
+        || active.times().file().sizeBytes() + 2 * TimeIndex.ENTRY_BYTES > config.indexBytes();
   }
 
   /** Creates a new active segment. The next flush syncs the files, in order. */

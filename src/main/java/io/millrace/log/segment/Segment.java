@@ -150,38 +150,20 @@ final class Segment {
    * possible bytes after its end.
    */
   void append(ByteBuffer batch, int indexIntervalBytes) throws IOException {
-    write(batch);
-    written(batch, indexIntervalBytes);
-  }
-
-  /** Writes batches after the segment's end. Each joins the segment with {@link #written}. */
-  void write(ByteBuffer batches) throws IOException {
-    int at = batches.position();
-    requireNext(batches);
-    newestTimestampMs();
-    try {
-      writer().write(batches, sizeBytes);
-    } finally {
-      batches.position(at);
-    }
-  }
-
-  private void requireNext(ByteBuffer batch) {
-    long baseOfBatch = BatchHeader.baseOffset(batch, batch.position());
-    long lastOffset = BatchHeader.lastOffset(batch, batch.position());
+    int at = batch.position();
+    int size = batch.remaining();
+    long baseOfBatch = BatchHeader.baseOffset(batch, at);
+    long lastOffset = BatchHeader.lastOffset(batch, at);
     if (baseOfBatch != nextOffset || lastOffset < baseOfBatch) {
       throw new IllegalStateException(
           "a batch of offsets " + baseOfBatch + " to " + lastOffset + ", expected " + nextOffset);
     }
-  }
-
-  /** Adds the next of the batches that {@link #write} has written. */
-  void written(ByteBuffer batch, int indexIntervalBytes) {
-    requireNext(batch);
-    int at = batch.position();
-    int size = batch.remaining();
-    long baseOfBatch = nextOffset;
-    long lastOffset = BatchHeader.lastOffset(batch, at);
+    newestTimestampMs();
+    try {
+      writer().write(batch, sizeBytes);
+    } finally {
+      batch.position(at);
+    }
     hasGrown = true;
     int positionOfBatch = sizeBytes;
     if (positionOfBatch == 0) {
