@@ -2,8 +2,13 @@ package io.millrace.endpoint.session;
 
 import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.protocol.stream.message.ClaimStore;
+import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.RestoreCluster;
+import io.millrace.protocol.stream.message.RestoreRecords;
+import io.millrace.protocol.stream.message.RestoreTopic;
 import io.vertx.core.Future;
 import java.util.function.Function;
 import org.apache.avro.specific.SpecificRecord;
@@ -20,7 +25,6 @@ public final class Request {
   private final int sizeBytes;
   private final long beganNanos;
   private boolean ended;
-  private boolean isRestore;
 
   private Request(StreamSession session, SpecificRecord message, int sizeBytes) {
     this.session = session;
@@ -34,15 +38,19 @@ public final class Request {
    */
   public static Request begin(StreamSession session, SpecificRecord message, int sizeBytes) {
     session.requestBegan(sizeBytes, silentTopic(message) != null);
+    if (isRestore(message)) {
+      session.loop().onRestoreBegan(session);
+    }
     return new Request(session, message, sizeBytes);
   }
 
-  /** Begins a restore, whose client waits for the result even if the node becomes isolated. */
-  public static Request beginRestore(StreamSession session, SpecificRecord message, int sizeBytes) {
-    Request request = begin(session, message, sizeBytes);
-    request.isRestore = true;
-    session.loop().onRestoreBegan(session);
-    return request;
+  /** Whether its client waits for the result even if the node becomes isolated. */
+  private static boolean isRestore(SpecificRecord message) {
+    return message instanceof RestoreCluster
+        || message instanceof ForceRestore
+        || message instanceof ClaimStore
+        || message instanceof RestoreTopic
+        || message instanceof RestoreRecords;
   }
 
   /** The topic of a write without acks; null for any other message. */
@@ -120,7 +128,7 @@ public final class Request {
       throw new IllegalStateException("a request was answered twice: " + message.getClass());
     }
     ended = true;
-    if (isRestore) {
+    if (isRestore(message)) {
       session.loop().onRestoreEnded(session);
     }
     session.loop().meters(message).onEnd(session.loop().nowNanos() - beganNanos);

@@ -294,11 +294,11 @@ public final class MessageHandlers implements MessageDispatcher {
     add(DrainNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::drainNode);
     add(RemoveNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::removeNode);
     add(AcceptLoss.class, Needs.to(ALTER, CLUSTER), TopicHandlers::acceptLoss);
-    addRestore(RestoreCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreCluster);
-    addRestore(ForceRestore.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::forceRestore);
-    addRestore(ClaimStore.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::claimStore);
-    addRestore(RestoreTopic.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreTopic);
-    addRestore(RestoreRecords.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreRecords);
+    add(RestoreCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreCluster);
+    add(ForceRestore.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::forceRestore);
+    add(ClaimStore.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::claimStore);
+    add(RestoreTopic.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreTopic);
+    add(RestoreRecords.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreRecords);
     add(RebalanceCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::rebalanceCluster);
     add(PreviewDeletion.class, Needs.to(DELETE, TOPIC), PreviewHandlers::deletion);
     add(
@@ -354,17 +354,6 @@ public final class MessageHandlers implements MessageDispatcher {
             handler
                 .translate(session.loop(), message, access)
                 .answer(Request.begin(session, message, frame.readableBytes())));
-  }
-
-  private <T extends SpecificRecord> void addRestore(
-      Class<T> type, Needs needs, AdminHandler<T> handler) {
-    add(
-        type,
-        needs,
-        (session, message, frame, access) ->
-            handler
-                .translate(session.loop(), message, access)
-                .answer(Request.beginRestore(session, message, frame.readableBytes())));
   }
 
   /** The rights that each message of clients needs. */
