@@ -233,7 +233,7 @@ final class ConsoleKeysIT {
     command("acl add guest read public");
 
     // when
-    console.click("Log out");
+    page.reloadBy(() -> console.click("Log out"));
     console.logIn("guest", "a secret of guest");
     console.visit("#/");
 

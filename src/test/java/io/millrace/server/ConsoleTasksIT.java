@@ -744,24 +744,12 @@ class ConsoleTasksIT {
     assertThat(stored("taxes", "?waitMs=20000")).singleElement().asString().contains("behind it");
   }
 
-  /** Waits until an action has loaded the page again. */
-  private static void reloadBy(Runnable action) {
-    String before = document();
-    action.run();
-    TestLoop.until(() -> !document().equals(before));
-  }
-
-  private static String document() {
-    JsonObject tree = page.send("Page.getFrameTree", new JsonObject()).getJsonObject("frameTree");
-    return tree.getJsonObject("frame").getString("loaderId");
-  }
-
   @Test
   @Order(Order.DEFAULT + 2)
   void shouldStayLoggedInUntilTheLogOutAndNameMissingRights() throws Exception {
     // given
     console.visit("#/users");
-    reloadBy(() -> page.send("Page.reload", new JsonObject()));
+    page.reloadBy(() -> page.send("Page.reload", new JsonObject()));
     console.click("Create a user");
     console.fill("dialog input", "guest");
     console.fill("dialog [type=password]", "a secret of guest");
@@ -774,7 +762,7 @@ class ConsoleTasksIT {
 
     // when
     page.eval("[...document.querySelectorAll('.top button')].at(-1).focus()");
-    reloadBy(() -> page.press("Enter"));
+    page.reloadBy(() -> page.press("Enter"));
 
     // then
     assertThat(page.eval(kept)).isEqualTo("[{},{},\"\"]");

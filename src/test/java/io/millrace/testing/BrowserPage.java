@@ -37,6 +37,7 @@ public final class BrowserPage implements AutoCloseable {
   private final AtomicInteger ids = new AtomicInteger();
   private final Map<Integer, CompletableFuture<JsonObject>> replies = new ConcurrentHashMap<>();
   private final List<String> errors = new CopyOnWriteArrayList<>();
+  private volatile CompletableFuture<Void> nextDocument = new CompletableFuture<>();
 
   private BrowserPage(Process browser, URI devTools) throws Exception {
     this.browser = browser;
@@ -131,6 +132,11 @@ public final class BrowserPage implements AutoCloseable {
     switch (message.getString("method")) {
       case "Runtime.exceptionThrown" ->
           errors.add(event.getJsonObject("exceptionDetails").encode());
+      case "Page.frameNavigated" -> {
+        if (!event.getJsonObject("frame").containsKey("parentId")) {
+          nextDocument.complete(null);
+        }
+      }
       case "Log.entryAdded" -> {
         JsonObject entry = event.getJsonObject("entry");
         if (entry.getString("level").equals("error")) {
@@ -160,6 +166,16 @@ public final class BrowserPage implements AutoCloseable {
     } catch (Exception e) {
       throw new AssertionError(method, e);
     }
+  }
+
+  /**
+   * Runs an action that reloads the page, and waits for the new document. An expression that is
+   * sent earlier can run in the old document, and fails when that is replaced.
+   */
+  public void reloadBy(Runnable action) {
+    nextDocument = new CompletableFuture<>();
+    action.run();
+    nextDocument.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
   }
 
   /** The value of an expression in the page; of a promise what it becomes. */
