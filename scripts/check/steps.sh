@@ -4,7 +4,7 @@
 #   scripts/check/steps.sh release|full
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-readonly LAST_RELEASE=c0a246d
+readonly LAST_RELEASE=0352e0b
 
 # step NAME LIMIT-IN-MINUTES COMMAND...
 step() { echo "$1 $(($2 * 60)) scripts/check/maven.sh build && ${*:3}"; }

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.TerminalRun;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.Http;
 import io.millrace.testing.Released;
 import io.millrace.testing.SettingPairs;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -17,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The write-ahead log, the trash and the key history of a released node that was killed open whole.
+ * The write-ahead log, the trash, key indexes, erasures and message ids of a released node that was
+ * killed open whole.
  */
 class ReleasedUndoIT {
   private static final List<Integer> NUMBERS = IntStream.rangeClosed(1, 3_000).boxed().toList();
@@ -47,7 +51,7 @@ class ReleasedUndoIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"6782901", "c0a246d"})
+  @ValueSource(strings = {"6782901", "c0a246d", "0352e0b"})
   void shouldHaveEveryAcknowledgedRecordAndRestoreADeletedTopic(String release) {
     // given
     start(release);
@@ -60,10 +64,11 @@ class ReleasedUndoIT {
     assertThat(numbersOf("durable")).isEqualTo(NUMBERS);
   }
 
-  @Test
-  void shouldHaveTheHistoryOfAKey() {
+  @ParameterizedTest
+  @ValueSource(strings = {"c0a246d", "0352e0b"})
+  void shouldHaveTheHistoryOfAKey(String release) {
     // given
-    start("c0a246d");
+    start(release);
 
     // when
     String history =
@@ -72,6 +77,49 @@ class ReleasedUndoIT {
 
     // then
     assertThat(history.lines()).hasSize(100).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void shouldKeepErasuresKeysMessageIdsAndPresence() throws Exception {
+    // given
+    start("0352e0b");
+    Http http = Http.at(server.port(Listener.HTTP));
+    // The sample's window ends after a week, so its digests are compared with those of a new write.
+    http.post("/v1/topics/retries", "{\"settings\":{\"message.id.window.ms\":60000}}");
+
+    // when
+    Http.send(
+        http.request("POST", "/v1/topics/retries/records", "{\"key\":\"k\",\"value\":\"1250\"}")
+            .header("Idempotency-Key", "payment-17"));
+
+    // then
+    assertThat(digestsOf("payments")).hasSize(1).isEqualTo(digestsOf("retries"));
+    assertThat(numbersOf("payments")).containsExactly(1250);
+    assertThat(keysWithValues("people"))
+        .doesNotContain("p-7", "p-8")
+        .filteredOn("p-9"::equals)
+        .hasSize(10);
+    assertThat(http.text("GET", "/v1/topics/accounts/keys/a-1234")).contains("\"value\":\"1234\"");
+    assertThat(TerminalRun.run("topic", "describe", "online", "-b", address()))
+        .containsPattern("presence.enable\\W+true");
+  }
+
+  /** The stamps of a topic's message ids, without their times. */
+  private List<String> digestsOf(String topic) {
+    return Pattern.compile("millrace\\.message\\.id.*?\"([\\w-]{33})")
+        .matcher(TerminalRun.run("consume", topic, "--format", "json", "-b", address()))
+        .results()
+        .map(stamp -> stamp.group(1))
+        .toList();
+  }
+
+  private List<String> keysWithValues(String topic) {
+    return TerminalRun.run("consume", topic, "--format", "json", "-b", address())
+        .lines()
+        .map(JsonObject::new)
+        .filter(record -> record.getValue("value") != null)
+        .map(record -> record.getString("key"))
+        .toList();
   }
 
   private List<Integer> numbersOf(String topic) {
