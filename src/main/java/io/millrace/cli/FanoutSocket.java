@@ -40,6 +40,7 @@ final class FanoutSocket {
   private final long[] next;
 
   private byte[] rest = {};
+  private boolean hasRead;
 
   private FanoutSocket(
       SocketChannel channel,
@@ -146,13 +147,21 @@ final class FanoutSocket {
    * @throws IOException if the connection ended, or a frame is invalid
    */
   void read(byte[] bytes) throws IOException {
+    if (!hasRead) {
+      // Frames that came with the upgrade's response count even if the next read fails.
+      hasRead = true;
+      handleFrames(bytes, ByteBuffer.wrap(bytes).put(rest).position());
+    }
     ByteBuffer buffer = ByteBuffer.wrap(bytes).put(rest);
     int count = wire.read(buffer);
     if (count < 0) {
       throw new EOFException("the server closed a consumer's connection");
     }
+    handleFrames(bytes, buffer.position());
+  }
+
+  private void handleFrames(byte[] bytes, int size) throws IOException {
     long nowNanos = System.nanoTime();
-    int size = buffer.position();
     int at = 0;
     for (int end = frame(bytes, at, size, nowNanos);
         end > 0;

@@ -11,9 +11,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +33,9 @@ final class FanoutReadersIT {
   private final FanoutMarker marker = new FanoutMarker(7);
   private ServerSocket server;
 
+  /** The garbage collector would close a socket that nothing refers to. */
+  private final List<Socket> accepted = new CopyOnWriteArrayList<>();
+
   /** What the server does with its one connection once the request has been read. */
   private interface Script {
     void run(Socket socket) throws IOException;
@@ -43,6 +49,9 @@ final class FanoutReadersIT {
   @AfterEach
   void close() throws IOException {
     server.close();
+    for (Socket socket : accepted) {
+      socket.close();
+    }
   }
 
   private FanoutReaders connect(Script script) throws IOException {
@@ -50,10 +59,15 @@ final class FanoutReadersIT {
   }
 
   private FanoutReaders connect(FanoutLanes lanes, Script script) throws IOException {
+    return FanoutReaders.open(1, 1, serve(lanes, script), marker);
+  }
+
+  private FanoutTarget serve(FanoutLanes lanes, Script script) {
     CompletableFuture.runAsync(
         () -> {
           try {
             Socket socket = server.accept();
+            accepted.add(socket);
             DataInputStream in = new DataInputStream(socket.getInputStream());
             StringBuilder request = new StringBuilder();
             while (!request.toString().endsWith("\r\n\r\n")) {
@@ -66,9 +80,7 @@ final class FanoutReadersIT {
         });
     InetSocketAddress address =
         new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
-    FanoutTarget target =
-        FanoutTarget.topic(address, "t", "millrace.json.v1", lanes, Optional.empty());
-    return FanoutReaders.open(1, 1, target, marker);
+    return FanoutTarget.topic(address, "t", "millrace.json.v1", lanes, Optional.empty());
   }
 
   private byte[] message(long sequence) {
@@ -233,5 +245,29 @@ final class FanoutReadersIT {
                     }))
         .isInstanceOf(StreamException.class)
         .hasMessageContaining("404 Not Found");
+  }
+
+  @Test
+  void shouldHandleTheFramesThatCameWithTheUpgradeBeforeTheEndOfTheStream() throws Exception {
+    // given
+    ByteArrayOutputStream response = new ByteArrayOutputStream();
+    response.writeBytes(ascii(SWITCHING));
+    response.writeBytes(frame(0x88, ascii("..too slow")));
+    FanoutTarget target =
+        serve(
+            new FanoutLanes(1, 0),
+            socket -> {
+              response.writeTo(socket.getOutputStream());
+              socket.close();
+            });
+    FanoutSocket socket = FanoutSocket.open(target, 0, marker, new FanoutCounters());
+
+    // when
+    try (SocketChannel channel = socket.channel()) {
+      channel.configureBlocking(true); // A read waits for the end.
+
+      // then
+      assertThatThrownBy(() -> socket.read(new byte[1_024])).hasMessageContaining("too slow");
+    }
   }
 }
