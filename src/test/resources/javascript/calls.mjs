@@ -1,5 +1,6 @@
 // The limits and the order of calls, with sockets and a clock that are in the test's hand: node calls.mjs MODULE. Run by JavaScriptPackageIT.
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { setImmediate as turn } from 'node:timers/promises';
 
 const { Millrace } = await import(process.argv[2]);
@@ -426,3 +427,24 @@ await should('tell of the end of a worker whose topics are deleted', async (test
   assert.deepEqual(ended, ['UNKNOWN_TOPIC_OR_PARTITION']);
   for (const options of [{ concurrency: 0 }, { creditRecords: 2 }, { jobTimeoutMs: 2 ** 31 }, { concurency: 2 }]) assert.throws(() => handling(test.client, options), TypeError);
 });
+
+// An option without an effect gets one warning, without its value.
+{
+  const warnings = [];
+  console.warn = (text) => warnings.push(text);
+  for (const extra of [{ user: 'ann', other: undefined }, { subject: 'ann' }, { subject: 'bob', pasword: 'secret' }]) {
+    new Millrace('http://node.test', { lazyConnect: true, ...extra }).close();
+  }
+  assert.equal(warnings.length, 2);
+  assert.match(warnings[0], /"subject"; give it to enter/);
+  assert.match(warnings[1], /"pasword"; expected one of .*password/);
+  assert.doesNotMatch(warnings[1], /secret/);
+}
+
+// A missing global is named, with the remedy.
+for (const name of ['TextEncoder', 'EventTarget', 'crypto']) {
+  const program = `delete globalThis.${name}; const { Millrace } = await import(${JSON.stringify(process.argv[2])});
+    await new Millrace('http://node.test', { lazyConnect: true }).enter('t', 'lobby');`;
+  const { stderr } = spawnSync(process.execPath, ['--input-type=module'], { input: program, encoding: 'utf8' });
+  assert.match(stderr, new RegExp(`lacks: ${name}; load polyfills`));
+}

@@ -114,8 +114,29 @@ export function refuseIgnored(members, known, misplaced) {
 /** @type {(paths?: string | string[]) => string | undefined} */
 const joined = (paths) => (Array.isArray(paths) ? paths.join(',') : paths);
 
+const OF_CLIENTS = 'lazyConnect ticket token user password clientId onDisconnected maxBlockMs timeoutMs bufferBytes WebSocket'.split(' ');
+const MAX_WARNINGS = 100;
+
+/** @type {Set<string>} */
+const givenWarnings = new Set();
+
 /**
- * The options of a client, with their defaults. Extras pass, since applications hand over their whole configuration.
+ * Warns once about each option that a call accepts and ignores. Values are left out, since they may be secrets.
+ * @type {(call: string, options: Members, known: string[]) => void}
+ */
+export function warnIgnored(call, options, known) {
+  for (const name of Object.keys(options)) {
+    if (options[name] == null || known.includes(name)) continue;
+    const advice = name === 'subject' ? 'give it to enter or usePresence, or put it into the ticket' : `expected one of ${known.join(', ')}`;
+    const warning = `millrace: ${call} ignores the option ${toJson(name)}; ${advice}`;
+    if (givenWarnings.has(warning) || givenWarnings.size >= MAX_WARNINGS) continue;
+    givenWarnings.add(warning);
+    console.warn(warning);
+  }
+}
+
+/**
+ * The options of a client, with their defaults. Extras pass with a warning, since applications hand over their whole configuration.
  * @type {(options: Members) => Members}
  */
 export function clientOptions(options) {
@@ -123,6 +144,7 @@ export function clientOptions(options) {
   check({ clientId, bufferBytes, maxBlockMs, timeoutMs }, { clientId: TEXT, ...allOf(AMOUNT, 'bufferBytes maxBlockMs timeoutMs') });
   const ofCalls = ['encode', 'decode', 'where', 'select', 'offsets'].find((name) => options[name] != null);
   if (ofCalls) throw new TypeError(`${ofCalls} has no effect on a client; give it to each call`);
+  warnIgnored('new Millrace', options, OF_CLIENTS);
   const blockMs = Number(maxBlockMs ?? MAX_BLOCK_MS);
   return {
     ...options,
@@ -194,6 +216,7 @@ const withoutNulls = (members) => Object.fromEntries(Object.entries(members).fil
 export function lookupOptions(given) {
   requireKind('the options', given, OBJECT);
   refuseIgnored(given, Object.keys(OF_LOOKUPS), ['where', 'filter', 'fields', 'encode', 'encoding', ...Object.keys(CONDITIONS)]);
+  warnIgnored('latest', given, Object.keys(OF_LOOKUPS));
   const options = { partition: given.partition, select: joined(given.select), decode: given.decode };
   check(options, OF_LOOKUPS);
   return options;

@@ -27,3 +27,12 @@ const FEATURES = {
 
 /** @type {(feature: keyof typeof FEATURES) => MillraceError} */
 export const unsupported = (feature) => new MillraceError('UNSUPPORTED_VERSION', `the broker runs a release without ${FEATURES[feature]}; upgrade it`);
+
+/**
+ * Throws if the runtime lacks any of these globals, with the remedy.
+ * @param {string[]} names
+ */
+export function requireGlobals(...names) {
+  const missing = names.filter((name) => Reflect.get(globalThis, name) === undefined);
+  if (missing.length) throw new ReferenceError(`millrace needs globals that this runtime lacks: ${missing.join(', ')}; load polyfills before you import millrace`);
+}

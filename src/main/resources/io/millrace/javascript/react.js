@@ -1,5 +1,6 @@
 /** The hooks of millrace/react. Their types and how to use them: react.d.ts. */
 import { useCallback, useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
+import { warnIgnored } from './arguments.js';
 import { roomView, stayIn, toPeople } from './rooms.js';
 import { streamView, tableView } from './views.js';
 
@@ -34,7 +35,9 @@ export function useConnection(client) {
 }
 
 /** @type {(client: Millrace, options: import('./react.js').PresenceOptions<unknown>) => object} */
-export function usePresence(client, { topic, room, subject, data }) {
+export function usePresence(client, options) {
+  warnIgnored('usePresence', options, ['topic', 'room', 'subject', 'data']);
+  const { topic, room, subject, data } = options;
   const { rows, isLoading, error } = useView(roomView, client, { topic, room });
   const [ownError, setOwnError] = useState(/** @type {Error | null} */ (null));
   const stay = useRef(/** @type {ReturnType<typeof stayIn> | null} */ (null));

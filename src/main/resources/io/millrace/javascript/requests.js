@@ -1,6 +1,6 @@
 /** The requests of a client that wait for a connection or a reply, with their limits on memory and time. */
 import { toJson } from './arguments.js';
-import { MillraceError, unsupported } from './errors.js';
+import { MillraceError, requireGlobals, unsupported } from './errors.js';
 
 const RESEND_MS = 100;
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -57,6 +57,9 @@ const REQUESTS = {
  * @property {(reply: Message) => void} resolve
  * @property {(error: Error) => void} reject
  */
+
+// The first module to use a global checks all those without which no client works.
+requireGlobals('TextEncoder', 'EventTarget', 'Event', 'URL', 'performance');
 
 const utf8 = new TextEncoder();
 

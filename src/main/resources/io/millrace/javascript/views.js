@@ -1,4 +1,5 @@
 /** Streams and tables as immutable snapshots, for a user interface. A view reads from the broker only while it is subscribed. */
+import { warnIgnored } from './arguments.js';
 import { MillraceError } from './errors.js';
 import { recoveryOf } from './recovery.js';
 
@@ -181,6 +182,7 @@ function followKey(client, { topic, key, start = 'last', pageSize = 50, decode =
 
 /** @type {(client: Millrace, options: import('./react.js').StreamOptions) => View} */
 export const streamView = (client, options) => toView({ records: [], hasOlder: false, isLoading: true, error: null, loadOlder: async () => {} }, (publish) => {
+  warnIgnored('useStream', options, ['topic', 'key', 'start', 'pageSize', 'decode', 'select']);
   let stop = () => {};
   /** @type {Erasure[]} */
   const erased = [];

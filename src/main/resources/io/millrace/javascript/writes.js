@@ -3,7 +3,7 @@
  * bytes. Later sends wait for that, to keep their order.
  */
 import { OBJECT, encodesTransaction, requireKind, sendOptions } from './arguments.js';
-import { MillraceError } from './errors.js';
+import { MillraceError, requireGlobals } from './errors.js';
 import { toTopicRecords } from './records.js';
 import { Sender } from './sender.js';
 
@@ -13,6 +13,7 @@ import { Sender } from './sender.js';
  */
 
 export function randomId() {
+  requireGlobals('crypto');
   return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
