@@ -194,6 +194,27 @@ for (const [change, next, stored] of [[{ evicted: 1 }, 'done', 'ab'], [{ feature
   });
 }
 
+const tokenOf = (header, claims) => [header, claims].map((part) => `${Buffer.from(JSON.stringify(part)).toString('base64url')}.`).join('');
+const oauthOf = (sub, exp) => tokenOf({ alg: 'RS256' }, { iss: 'login', sub, exp });
+
+for (const [change, first, next, ends] of [
+  ['its issuer', ticketOf('ann'), tokenOf({ alg: 'HS256' }, { sub: 'forum', subject: 'ann' }), true],
+  ["its token's user", oauthOf('ann', 1), oauthOf('bob', 1), true],
+  ["its token's expiry", oauthOf('ann', 1), oauthOf('ann', 2), false],
+]) {
+  await should(`${ends ? 'end' : 'keep'} a person's rows and sends after a change of ${change}`, async ({ client, broker, send }) => {
+    Object.assign(broker, { ticket: () => first, features: [...broker.features, 'presence'], setPresence: () => ({ type: 'presenceSet' }) });
+    broker.cut();
+    await pass(100);
+    await client.enter('online', 'lobby', {}, { onError: () => {} });
+    broker.ticket = () => next;
+    broker.cut();
+    const calls = outcomes([send('a')]);
+    await pass(100);
+    assert.deepEqual([await calls, broker.count('setPresence')], ends ? [['AUTHENTICATION_FAILED'], 1] : [['done'], 2]);
+  });
+}
+
 await should('follow the network of the browser', async ({ client }) => {
   const states = [];
   client.addEventListener('connectionstatechange', () => states.push(client.connectionState));

@@ -13,7 +13,7 @@ import { QueueStream } from './queue.js';
 import { parseExactly, toLookup, toRecord } from './records.js';
 import { Requests, backoffDelayMs, sizeOf, tooLarge } from './requests.js';
 import { readRows } from './rows.js';
-import { Tickets, describeTicket } from './tickets.js';
+import { Tickets, describeTicket, personOf } from './tickets.js';
 import { JobWorker, QueueWorker } from './workers.js';
 import { Writes, randomId } from './writes.js';
 
@@ -315,12 +315,13 @@ export class Millrace extends EventTarget {
   /** Makes a ticket the present one, and returns how it differs from the last. */
   #useTicket(ticket) {
     const [last, next] = [this.#ticket ?? ticket, ticket].map(describeTicket);
+    const lastPerson = personOf(this.#ticket ?? ticket);
     this.#ticket = ticket;
     const isOtherPerson = last.issuer !== next.issuer || last.subject !== next.subject;
     const isChanged = isOtherPerson || last.permissions !== next.permissions;
     // One person's unsent message must not be written in the name of the next.
-    if (last.subject && last.subject !== next.subject) {
-      const reason = new MillraceError('AUTHENTICATION_FAILED', 'the new ticket is for another subject');
+    if (lastPerson && lastPerson !== personOf(ticket)) {
+      const reason = new MillraceError('AUTHENTICATION_FAILED', 'the new ticket is for another subject, or from another issuer');
       this.#presence.endAll(reason);
       this.#writes.cancel(reason);
     }

@@ -9,6 +9,9 @@ const PERMISSION_CLAIMS = ['topics', 'operations', 'keys', 'where', 'select', 'w
 
 /** @typedef {{resolve: (nothing?: undefined) => void, reject: (error: unknown) => void}} Caller */
 
+/** @type {(ticket: string) => Record<string, any>} */
+const claimsOf = (ticket) => JSON.parse(atob(ticket.split('.')[1].replaceAll('-', '+').replaceAll('_', '/')));
+
 /**
  * The issuer, subject and permissions of a ticket, as texts to compare. They are empty for the token of an OAuth server.
  * @type {(ticket: string) => {issuer: string, subject: string, permissions: string}}
@@ -17,11 +20,25 @@ export function describeTicket(ticket) {
   const opaque = { issuer: '', subject: '', permissions: '' };
   if (!ticket.startsWith(TICKET_HEADER)) return opaque;
   try {
-    const claims = JSON.parse(atob(ticket.split('.')[1].replaceAll('-', '+').replaceAll('_', '/')));
+    const claims = claimsOf(ticket);
     const permissions = PERMISSION_CLAIMS.map((name) => (Array.isArray(claims[name]) && name !== 'prefixes' ? claims[name].sort() : claims[name]));
     return { issuer: claims.sub, subject: claims.subject ?? '', permissions: JSON.stringify(permissions) };
   } catch {
     return opaque; // The broker refuses it, with the reason.
+  }
+}
+
+/**
+ * The person whom a ticket or token names, with its issuer, as a text to compare. It is empty if there is none, or the token is opaque.
+ * @type {(ticket: string) => string}
+ */
+export function personOf(ticket) {
+  try {
+    const claims = claimsOf(ticket);
+    const [issuer, subject] = ticket.startsWith(TICKET_HEADER) ? [claims.sub, claims.subject] : [claims.iss, claims.sub];
+    return subject ? JSON.stringify([issuer, subject]) : '';
+  } catch {
+    return ''; // Only the broker can judge it.
   }
 }
 
