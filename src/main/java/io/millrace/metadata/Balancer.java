@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -244,7 +245,8 @@ final class Balancer {
     long bytes = copyBytes(topic, partition);
     Comparator<NodeId> byRoom =
         Comparator.<NodeId>comparingLong(node -> disks.missingBytes(node, bytes))
-            .thenComparing(node -> disks.isNearlyFull(node, bytes));
+            .thenComparing(node -> disks.isNearlyFull(node, bytes))
+            .thenComparing(disks.sizes()::isSilent);
     return ReplicaPlacement.another(image, byRoom.thenComparing(byLoad(topic, present)), present)
         .filter(node -> disks.fits(node, bytes));
   }
@@ -273,7 +275,11 @@ final class Balancer {
 
   private Optional<List<NodeId>> inMoreRacks(TopicImage topic, PartitionImage partition) {
     List<NodeId> replicas = partition.replicas();
+    if (replicas.stream().allMatch(disks.sizes()::isSilent)) {
+      return Optional.empty();
+    }
     return withRoom(topic, partition, replicas)
+        .filter(to -> !disks.sizes().isSilent(to))
         .flatMap(
             to ->
                 replicas.stream()
@@ -483,6 +489,27 @@ final class Balancer {
     return !topic.placedByHand()
         && isHealthy(partition)
         && !moved.contains(topic.partitionId(partition.partition()));
+  }
+
+  /** The staying brokers that keep a plan from being complete: down, silent or out of sync. */
+  static Set<NodeId> unavailable(ClusterImage image, DiskSizes sizes) {
+    Set<NodeId> behind = new HashSet<>();
+    for (TopicImage topic : image.topics()) {
+      for (PartitionImage partition : topic.partitions()) {
+        for (NodeId node : partition.replicas()) {
+          if (partition.leader().isEmpty()
+              || !(partition.inSyncReplicas().contains(node)
+                  || partition.addingReplicas().contains(node))) {
+            behind.add(node);
+          }
+        }
+      }
+    }
+    return image.brokers().stream()
+        .filter(BrokerImage::isStaying)
+        .filter(each -> each.fenced() || sizes.isSilent(each.id()) || behind.contains(each.id()))
+        .map(BrokerImage::id)
+        .collect(Collectors.toSet());
   }
 
   static boolean isHealthy(PartitionImage partition) {

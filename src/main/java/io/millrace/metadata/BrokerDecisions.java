@@ -68,7 +68,7 @@ public final class BrokerDecisions {
   void onElected() {
     recovery.forget();
     heard.onElected();
-    moves.onElected();
+    moves.onElected(controller.latest().balancing());
     retention.forget();
   }
 
@@ -222,7 +222,7 @@ public final class BrokerDecisions {
         isOpen -> {
           Map<PartitionId, Optional<List<NodeId>>> open = new LinkedHashMap<>(targets);
           open.keySet().removeIf(isOpen.negate());
-          return MoveRules.reassign(controller.latest(), open);
+          return withIntent(MoveRules.reassign(controller.latest(), open));
         });
   }
 
@@ -265,17 +265,28 @@ public final class BrokerDecisions {
    * move.
    */
   public Decision<Integer> rebalance() {
-    return parts().counting(() -> MoveRules.rebalance(latest(), moves::rebalanceByCount));
+    return beginRebalance(moves::rebalanceByCount);
   }
 
   /** Follows the plan of a rebalance, and returns the number of all its moves. */
   public Decision<Integer> followPlan(MovePlanner.Result plan) {
     int count = moves.follow(plan);
-    Decision<Integer> first = parts().counting(() -> MoveRules.rebalance(latest(), moves::next));
+    return beginRebalance(moves::next).map(begun -> count);
+  }
+
+  private Decision<Integer> beginRebalance(Function<ClusterImage, List<Balancer.Move>> next) {
+    Decision<Integer> first =
+        parts().counting(() -> withIntent(MoveRules.rebalance(latest(), next)));
     if (first instanceof Decision.Refused) {
       moves.cancel();
     }
-    return first.map(begun -> count);
+    return first;
+  }
+
+  private <T> RuleResult<T> withIntent(RuleResult<T> result) {
+    return result instanceof Grant<T> granted
+        ? moves.withIntent(controller.latest(), granted)
+        : result;
   }
 
   /** Lets partitions continue without the records that they have lost; see {@link LossRules}. */

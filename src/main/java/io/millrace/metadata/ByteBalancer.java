@@ -3,6 +3,7 @@ package io.millrace.metadata;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
+import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -63,7 +64,7 @@ final class ByteBalancer {
   private final List<NodeId> candidates;
   private final Map<NodeId, Set<Placed>> held = new LinkedHashMap<>();
   private final Set<Placed> changed = new LinkedHashSet<>();
-  private final Set<NodeId> growing = new HashSet<>();
+  private final Set<NodeId> growing;
   private final Balancer.Goal goal;
   private final double price;
   private long visits;
@@ -110,6 +111,7 @@ final class ByteBalancer {
   /**
    * @param start the placement today
    * @param planned the placement to improve
+   * @param unfinished the balancing that an earlier plan has begun
    * @param tolerance the gap between two disks that is not worth a copy, as a share of the mean use
    */
   ByteBalancer(
@@ -117,6 +119,7 @@ final class ByteBalancer {
       ClusterImage planned,
       DiskSizes sizes,
       Balancer.Goal goal,
+      BalanceIntent unfinished,
       double tolerance) {
     this.planned = planned;
     this.sizes = sizes;
@@ -130,15 +133,26 @@ final class ByteBalancer {
     for (TopicImage topic : planned.topics()) {
       topic.partitions().forEach(partition -> hold(new Placed(topic, partition, start)));
     }
-    BrokerLoad before = BrokerLoad.of(start);
-    candidates.stream()
-        .filter(node -> load.replicas(node) >= GROWTH * before.replicas(node) + 1)
-        .forEach(growing::add);
+    this.growing = Set.copyOf(growing(start, planned, unfinished));
     this.price =
         2
             * tolerance
             * held.keySet().stream().mapToDouble(disks::usedBytes).sum()
             / held.keySet().stream().mapToDouble(disks::capacityBytes).sum();
+  }
+
+  /** The brokers that count as new, in this plan or in the unfinished one. */
+  static List<NodeId> growing(ClusterImage start, ClusterImage planned, BalanceIntent unfinished) {
+    BrokerLoad before = BrokerLoad.of(start);
+    BrokerLoad after = BrokerLoad.of(planned);
+    return planned.brokers().stream()
+        .filter(BrokerImage::isStaying)
+        .map(BrokerImage::id)
+        .filter(
+            node ->
+                unfinished.growing().contains(node)
+                    || after.replicas(node) >= GROWTH * before.replicas(node) + 1)
+        .toList();
   }
 
   private void hold(Placed placed) {

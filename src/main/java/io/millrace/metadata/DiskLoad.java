@@ -146,7 +146,9 @@ final class DiskLoad {
 
   /** Whether the broker can take a replica that moves only for balance. */
   boolean fitsForBalance(NodeId from, NodeId to, long bytes) {
-    return fits(to, bytes)
+    return !sizes.isSilent(from)
+        && !sizes.isSilent(to)
+        && fits(to, bytes)
         && allows(
             Objects.equals(volumes.get(from), volumes.get(to))
                 || !(isNearlyFull(to, bytes) || isMuchFuller(to, from, bytes)));

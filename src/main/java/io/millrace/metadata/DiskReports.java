@@ -11,6 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The controller's newest disk report of each broker. They are only in memory, and brokers send
@@ -20,15 +22,19 @@ final class DiskReports {
   /** The gap in use below which two disks count as equally full. */
   private static final double CLEAR_GAP = 0.05;
 
+  private static final Logger LOG = LoggerFactory.getLogger(DiskReports.class);
+
   private final Map<NodeId, DiskReport> reports = new HashMap<>();
   private final Set<NodeId> nearlyFull = new HashSet<>();
+  private final Map<NodeId, Long> missingSinceNanos = new HashMap<>();
+  private final Set<NodeId> overdue = new HashSet<>();
   private boolean areExpected;
 
   void expect() {
     areExpected = true;
   }
 
-  /** Adds a report, and returns whether the broker's capacity is news. */
+  /** Adds a report, and returns whether the broker's registration or capacity is news. */
   boolean add(DiskReport report) {
     DiskReport former = reports.put(report.nodeId(), report);
     if (DiskLoad.isNearlyFull(report)) {
@@ -36,12 +42,16 @@ final class DiskReports {
     } else {
       nearlyFull.remove(report.nodeId());
     }
-    return former == null || DiskSizes.weight(former) != DiskSizes.weight(report);
+    return former == null
+        || former.incarnation() != report.incarnation()
+        || DiskSizes.weight(former) != DiskSizes.weight(report);
   }
 
   void clear() {
     reports.clear();
     nearlyFull.clear();
+    missingSinceNanos.clear();
+    overdue.clear();
   }
 
   /**
@@ -62,8 +72,26 @@ final class DiskReports {
         : (double) report.usedBytes() / report.capacityBytes();
   }
 
+  /** Ends the wait for each report that has been missing for this long. */
+  void expire(ClusterImage image, long nowNanos, long waitNanos) {
+    List<NodeId> missing = missing(image);
+    missingSinceNanos.keySet().retainAll(missing);
+    overdue.retainAll(missing);
+    for (NodeId node : missing) {
+      long sinceNanos = missingSinceNanos.computeIfAbsent(node, first -> nowNanos);
+      if (nowNanos - sinceNanos >= waitNanos && overdue.add(node)) {
+        LOG.warn("balancing skips a node until it reports its disk use: nodeId={}", node);
+      }
+    }
+  }
+
+  /** The brokers whose reports plans still wait for. */
+  List<NodeId> awaited(ClusterImage image) {
+    return missing(image).stream().filter(node -> !overdue.contains(node)).toList();
+  }
+
   /** The running brokers whose report has yet to arrive. */
-  List<NodeId> missing(ClusterImage image) {
+  private List<NodeId> missing(ClusterImage image) {
     if (!areExpected || !image.supports(Feature.DISK_REPORTS)) {
       return List.of();
     }
@@ -80,6 +108,6 @@ final class DiskReports {
 
   DiskSizes sizes(ClusterImage image) {
     reports.keySet().removeIf(node -> image.broker(node).isEmpty());
-    return new DiskSizes(image, reports.values());
+    return new DiskSizes(image, reports.values(), missing(image));
   }
 }

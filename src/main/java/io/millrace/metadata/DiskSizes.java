@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +20,10 @@ final class DiskSizes {
   private final Map<NodeId, DiskReport> reports = new HashMap<>();
   private final Map<PartitionId, Long> largest = new HashMap<>();
   private final Map<NodeId, Double> weights = new HashMap<>();
+  private final Set<NodeId> silent;
 
-  DiskSizes(ClusterImage image, Collection<DiskReport> all) {
+  DiskSizes(ClusterImage image, Collection<DiskReport> all, Collection<NodeId> silent) {
+    this.silent = Set.copyOf(silent);
     Map<String, Long> users =
         all.stream()
             .filter(report -> image.broker(report.nodeId()).isPresent())
@@ -48,6 +51,11 @@ final class DiskSizes {
 
   Collection<DiskReport> reports() {
     return reports.values();
+  }
+
+  /** Whether a running broker's report is missing, so that its room and its sizes are unknown. */
+  boolean isSilent(NodeId node) {
+    return silent.contains(node);
   }
 
   Optional<DiskReport> report(NodeId node) {

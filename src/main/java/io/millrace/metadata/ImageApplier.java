@@ -42,7 +42,8 @@ public final class ImageApplier {
           state.cluster().withVersion(index),
           state.controllerTerm(),
           state.lastProposal(),
-          state.nextProducerId());
+          state.nextProducerId(),
+          state.balancing());
     }
     MetadataRecordApplier application = new MetadataRecordApplier(state);
     proposal.records().forEach(record -> record.accept(application));

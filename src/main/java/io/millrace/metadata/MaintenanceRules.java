@@ -74,7 +74,7 @@ final class MaintenanceRules {
             () -> access.makeKeys(image),
             () -> of(recovery.elections(image)),
             () -> changeVoters(image),
-            () -> plan(new PlanInput(image, isCalm))));
+            () -> moves.withIntent(state, plan(new PlanInput(image, isCalm)))));
   }
 
   /**

@@ -53,6 +53,8 @@ public sealed interface MetadataRecord {
 
     R on(DeletedEpochsNoted record);
 
+    R on(BalanceIntentChanged record);
+
     R on(RetentionDeclared record);
 
     R on(TopicReplicationChanged record);
@@ -341,6 +343,14 @@ public sealed interface MetadataRecord {
 
   /** A link was created, or changed as a whole. */
   record LinkChanged(LinkImage link) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** A rebalance or a growth has begun, changed or ended. */
+  record BalanceIntentChanged(BalanceIntent intent) implements MetadataRecord {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.on(this);

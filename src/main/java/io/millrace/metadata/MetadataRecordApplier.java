@@ -62,10 +62,12 @@ import java.util.Set;
 final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   private ClusterImage cluster;
   private long nextProducerId;
+  private BalanceIntent balancing;
 
   MetadataRecordApplier(MetadataState state) {
     this.cluster = state.cluster();
     this.nextProducerId = state.nextProducerId();
+    this.balancing = state.balancing();
   }
 
   /** Starts a snapshot with the values of its first record. */
@@ -79,7 +81,7 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   /** The state after all records. */
   MetadataState state(long index, long controllerTerm, long lastProposal) {
     return new MetadataState(
-        cluster.withVersion(index), controllerTerm, lastProposal, nextProducerId);
+        cluster.withVersion(index), controllerTerm, lastProposal, nextProducerId, balancing);
   }
 
   @Override
@@ -207,6 +209,12 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
           topic.partitions().stream().mapToInt(PartitionImage::leaderEpoch).max().orElseThrow();
       on(new DeletedEpochsNoted(last + 1));
     }
+    return true;
+  }
+
+  @Override
+  public Boolean on(MetadataRecord.BalanceIntentChanged record) {
+    balancing = record.intent();
     return true;
   }
 

@@ -41,11 +41,22 @@ import java.util.Optional;
  * @param controllerTerm the current term, which proposals must have; 0 before the first
  * @param lastProposal the number of the last accepted proposal
  * @param nextProducerId the first producer id that was never allocated
+ * @param balancing the unfinished balancing
  */
 public record MetadataState(
-    ClusterImage cluster, long controllerTerm, long lastProposal, long nextProducerId) {
+    ClusterImage cluster,
+    long controllerTerm,
+    long lastProposal,
+    long nextProducerId,
+    BalanceIntent balancing) {
   /** The latest metadata version that this build supports; a log of a later one is refused. */
   public static final int SUPPORTED_VERSION = Feature.latestVersion();
+
+  /** A state without unfinished balancing. */
+  public MetadataState(
+      ClusterImage cluster, long controllerTerm, long lastProposal, long nextProducerId) {
+    this(cluster, controllerTerm, lastProposal, nextProducerId, BalanceIntent.NONE);
+  }
 
   /** The version of the records that the log may contain, 0 before the cluster is created. */
   public int metadataVersion() {
@@ -129,6 +140,9 @@ public record MetadataState(
     }
     if (!cluster.quotas().isEmpty()) {
       records.add(new QuotasChanged(cluster.quotas().quotas()));
+    }
+    if (balancing.isPending()) {
+      records.add(new MetadataRecord.BalanceIntentChanged(balancing));
     }
     return records;
   }

@@ -31,6 +31,7 @@ public final class MovePlanner {
   private final ClusterImage image;
   private final DiskSizes sizes;
   private final Balancer.Goal goal;
+  private final BalanceIntent unfinished;
   private final List<Balancer.Move> queued;
   private final boolean balances;
 
@@ -39,12 +40,17 @@ public final class MovePlanner {
     final ClusterImage image;
     final Balancer.Goal goal;
     final List<Balancer.Move> moves;
+    final BalanceIntent intent;
+    final Set<NodeId> leftOut;
     private final MovePlan summary;
 
-    private Result(MovePlanner planner, List<Balancer.Move> moves, MovePlan summary) {
+    private Result(
+        MovePlanner planner, List<Balancer.Move> moves, BalanceIntent intent, MovePlan summary) {
       this.image = planner.image;
       this.goal = planner.goal;
       this.moves = moves;
+      this.intent = intent;
+      this.leftOut = Balancer.unavailable(planner.image, planner.sizes);
       this.summary = summary;
     }
 
@@ -54,6 +60,7 @@ public final class MovePlanner {
   }
 
   /**
+   * @param unfinished the balancing that this plan continues
    * @param queued the moves that are decided, but have not begun
    * @param balances whether an empty broker is expected to get replicas
    */
@@ -61,11 +68,13 @@ public final class MovePlanner {
       ClusterImage image,
       DiskSizes sizes,
       Balancer.Goal goal,
+      BalanceIntent unfinished,
       List<Balancer.Move> queued,
       boolean balances) {
     this.image = image;
     this.sizes = sizes;
     this.goal = goal;
+    this.unfinished = unfinished;
     this.queued = List.copyOf(queued);
     this.balances = balances;
   }
@@ -74,7 +83,7 @@ public final class MovePlanner {
   public Result plan() {
     ClusterImage start = completed(completed(image, inProgress()), queued);
     ClusterImage planned = byCount(start);
-    if (sizes.balancesBytes() && needsBytes(start, planned)) {
+    if (sizes.balancesBytes() && (unfinished.isPending() || needsBytes(start, planned))) {
       planned = byBytes(start, planned);
     }
     List<Balancer.Move> moves = differences(image, planned);
@@ -85,7 +94,14 @@ public final class MovePlanner {
                 Balancer.mustMove(image, move.topic(), move.partition())
                     ? Long.MIN_VALUE + sizes.copyBytes(move.id())
                     : -sizes.copyBytes(move.id())));
-    return new Result(this, moves, new PlanSummary(image, planned, sizes).of(balances));
+    BalanceIntent intent =
+        switch (goal) {
+          case NECESSARY -> BalanceIntent.NONE;
+          case EVEN_BROKERS ->
+              BalanceIntent.ofGrowth(ByteBalancer.growing(start, planned, unfinished));
+          case EVEN_TOPICS -> unfinished.isRequested() ? unfinished : BalanceIntent.REQUESTED;
+        };
+    return new Result(this, moves, intent, new PlanSummary(image, planned, sizes).of(balances));
   }
 
   /** The moves in progress that can complete. */
@@ -108,7 +124,9 @@ public final class MovePlanner {
   private boolean needsBytes(ClusterImage start, ClusterImage planned) {
     return differences(start, planned).stream().anyMatch(Balancer.Move::copies)
         || (goal == Balancer.Goal.EVEN_TOPICS
-            && !new ByteBalancer(start, planned, sizes, goal, 2 * TOLERANCE).improve().isEmpty());
+            && !new ByteBalancer(start, planned, sizes, goal, unfinished, 2 * TOLERANCE)
+                .improve()
+                .isEmpty());
   }
 
   private ClusterImage byCount(ClusterImage from) {
@@ -119,7 +137,9 @@ public final class MovePlanner {
     ClusterImage planned = counted;
     for (int turn = 0; turn < MAX_TURNS; turn++) {
       ClusterImage improved =
-          completed(planned, new ByteBalancer(start, planned, sizes, goal, TOLERANCE).improve());
+          completed(
+              planned,
+              new ByteBalancer(start, planned, sizes, goal, unfinished, TOLERANCE).improve());
       planned = byCount(improved);
       if (differences(improved, planned).stream().noneMatch(Balancer.Move::copies)) {
         break;

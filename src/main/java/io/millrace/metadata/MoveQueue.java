@@ -29,7 +29,6 @@ final class MoveQueue {
   /** The wait for replicas and brokers while nothing moves. It outlasts a restart. */
   private static final long HEALTH_WAIT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  private final Balancer.Goal goal;
   private final Set<NodeId> plannedFor;
   private final Map<NodeId, Optional<String>> staying;
   private final List<Balancer.Move> moves;
@@ -37,7 +36,7 @@ final class MoveQueue {
   private boolean lacksOnlySpace;
 
   MoveQueue(MovePlanner.Result plan, long nowNanos) {
-    this.goal = plan.goal;
+
     this.plannedFor = Set.copyOf(ReplicaPlacement.candidates(plan.image));
     this.staying = staying(plan.image);
     this.moves = new ArrayList<>(plan.moves);
@@ -48,10 +47,6 @@ final class MoveQueue {
     return image.brokers().stream()
         .filter(BrokerImage::isStaying)
         .collect(Collectors.toMap(BrokerImage::id, BrokerImage::rack));
-  }
-
-  Balancer.Goal goal() {
-    return goal;
   }
 
   /** Whether a broker has joined, is leaving or has another rack. A restart changes nothing. */
@@ -96,6 +91,7 @@ final class MoveQueue {
           Balancer.mustMove(image, topic, now)
               ? now.leader().isPresent()
               : Balancer.isHealthy(now)
+                  && added(now, move.target()).noneMatch(disks.sizes()::isSilent)
                   && added(now, move.target()).allMatch(node -> isUsable(image, node));
       lacksOnlySpace &= isReady;
       if (isReady

@@ -1,6 +1,8 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -10,6 +12,7 @@ import io.millrace.model.control.DiskReport;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
+import io.millrace.model.image.PartitionImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,12 +30,16 @@ import java.util.stream.Collectors;
  * <pre>
  * Idle --the count wants a copy--> Wanted --plan--> Following --all have begun--> Idle
  * Idle, Following --no room--> Blocked --other brokers, capacities or counts--> Idle
- * any --an operator's plan--> Following --other brokers--> Idle, or Wanted for that plan
+ * any --an operator's plan--> Following --other brokers--> Idle
+ * Idle, Blocked --an intent needs a plan--> Wanted
  * </pre>
  *
  * <p>Drains and missing replicas advance in every state. They wait at most {@link #WAIT_NANOS} for
- * reports, for a plan, or behind a plan that stands still. Nothing here is stored: a new controller
- * plans again.
+ * reports, for a plan, or behind a plan that stands still.
+ *
+ * <p>Only the {@link BalanceIntent} is stored, and a new controller plans again from it. The former
+ * controller is often down at that time, so that its partitions cannot move and the plan is short
+ * or empty. An intent therefore ends only with a plan that has left out no broker.
  *
  * <p>Threading: the controller's.
  */
@@ -43,6 +50,11 @@ public final class MoveSchedule {
   private final Supplier<ClusterImage> latest;
   private final DiskReports reports = new DiskReports();
   private State state = new Idle();
+  private BalanceIntent intent = BalanceIntent.NONE;
+
+  /** The brokers that the intent's last plan could not include; empty if it has no plan. */
+  private Optional<Set<NodeId>> leftOut = Optional.empty();
+
   private long nowNanos;
   private OptionalLong waitingSinceNanos = OptionalLong.empty();
   private boolean isDue;
@@ -74,7 +86,7 @@ public final class MoveSchedule {
     this.latest = latest;
   }
 
-  /** Makes plans wait for the reports of all running brokers. */
+  /** Makes plans wait a while for the reports of all running brokers. */
   public void expectReports() {
     reports.expect();
   }
@@ -90,9 +102,9 @@ public final class MoveSchedule {
     }
   }
 
-  /** The running brokers whose report has yet to arrive. */
+  /** The running brokers whose report has yet to arrive, and is not overdue. */
   public List<NodeId> missingReports() {
-    return reports.missing(latest.get());
+    return reports.awaited(latest.get());
   }
 
   /** Whether plans consider bytes. */
@@ -104,20 +116,36 @@ public final class MoveSchedule {
     return reports.toAvoid(candidates);
   }
 
-  void onElected() {
+  void onElected(BalanceIntent stored) {
     reports.clear();
     waitingSinceNanos = OptionalLong.empty();
     cancel();
+    intent = stored;
   }
 
-  /** Gives up the plan. */
+  /** Gives up the plan and its intent. */
   void cancel() {
+    intent = BalanceIntent.NONE;
+    leftOut = Optional.empty();
     state = new Idle();
     isDue = true;
   }
 
   void onTime(long monotonicNanos) {
     nowNanos = monotonicNanos;
+    reports.expire(latest.get(), nowNanos, WAIT_NANOS);
+  }
+
+  /** Puts a changed intent before the records of a decision, once all brokers can read it. */
+  <T> Grant<T> withIntent(MetadataState stored, Grant<T> decision) {
+    followSetting();
+    if (intent.equals(stored.balancing()) || !stored.cluster().supports(Feature.BALANCE_INTENT)) {
+      return decision;
+    }
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(new MetadataRecord.BalanceIntentChanged(intent));
+    records.addAll(decision.records());
+    return new Grant<>(records, decision.result());
   }
 
   /** Whether {@link #next} may have moves although the image is the same. */
@@ -128,7 +156,7 @@ public final class MoveSchedule {
   /** The computation whose result {@link #onPlanned} waits for. */
   public Optional<MovePlanner> wantedPlan() {
     return state instanceof Wanted wanted && missingReports().isEmpty()
-        ? Optional.of(planner(latest.get(), wanted.goal(), List.of()))
+        ? Optional.of(planner(latest.get(), wanted.goal(), intent, List.of()))
         : Optional.empty();
   }
 
@@ -144,6 +172,8 @@ public final class MoveSchedule {
     state =
         new Following(
             new MoveQueue(plan, nowNanos), plan.goal == Balancer.Goal.EVEN_BROKERS || isEnabled());
+    intent = plan.intent.under(isEnabled());
+    leftOut = Optional.of(plan.leftOut);
     return plan.moves.size();
   }
 
@@ -160,7 +190,8 @@ public final class MoveSchedule {
           planner(
               MoveRules.withoutManualPlacement(image),
               Balancer.Goal.EVEN_TOPICS,
-              isRequested() ? queued(image) : List.of());
+              BalanceIntent.NONE,
+              intent.isRequested() ? queued(image) : List.of());
       case DRAIN -> {
         NodeId node =
             question
@@ -174,17 +205,19 @@ public final class MoveSchedule {
         yield broker.draining()
             ? current(image)
             : planner(
-                image.withBroker(broker.marked(broker.fenced(), true)), automaticGoal(), List.of());
+                image.withBroker(broker.marked(broker.fenced(), true)), goal(), intent, List.of());
       }
     };
   }
 
   private MovePlanner current(ClusterImage image) {
-    Balancer.Goal goal =
-        state instanceof Wanted wanted
-            ? wanted.goal()
-            : state instanceof Idle ? automaticGoal() : Balancer.Goal.NECESSARY;
-    return planner(image, goal, queued(image));
+    if (state instanceof Wanted wanted) {
+      return planner(image, wanted.goal(), intent, List.of());
+    } else if (state instanceof Idle && intent.isPending() && leftOut.isEmpty()) {
+      return planner(image, goal(), intent, List.of());
+    }
+    Balancer.Goal goal = state instanceof Idle ? automaticGoal() : Balancer.Goal.NECESSARY;
+    return planner(image, goal, BalanceIntent.NONE, queued(image));
   }
 
   private List<Balancer.Move> queued(ClusterImage image) {
@@ -193,33 +226,45 @@ public final class MoveSchedule {
         : List.of();
   }
 
-  private boolean isRequested() {
-    return state instanceof Following following
-        && following.queue().goal() == Balancer.Goal.EVEN_TOPICS;
-  }
-
-  private MovePlanner planner(ClusterImage image, Balancer.Goal goal, List<Balancer.Move> queued) {
+  private MovePlanner planner(
+      ClusterImage image,
+      Balancer.Goal goal,
+      BalanceIntent unfinished,
+      List<Balancer.Move> queued) {
     return new MovePlanner(
         image,
         reports.sizes(image),
         goal,
+        unfinished,
         queued,
         isEnabled() || goal == Balancer.Goal.EVEN_TOPICS);
   }
 
-  /** The first moves of a rebalance by count. */
+  /** Begins a rebalance by count, and returns its first moves. */
   List<Balancer.Move> rebalanceByCount(ClusterImage image) {
-    return Balancer.plan(
-        image,
-        new DiskLoad(image, reports.sizes(image)),
-        freeSlots(image),
-        Balancer.Goal.EVEN_TOPICS);
+    cancel();
+    intent = BalanceIntent.REQUESTED.under(isEnabled());
+    return byCount(image, new DiskLoad(image, reports.sizes(image)));
+  }
+
+  private List<Balancer.Move> byCount(ClusterImage image, DiskLoad disks) {
+    List<Balancer.Move> moves = Balancer.plan(image, disks, freeSlots(image), goal());
+    if (intent.isPending()
+        && moves.isEmpty()
+        && image.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .noneMatch(PartitionImage::isMoving)
+        && Balancer.unavailable(image, disks.sizes()).isEmpty()) {
+      intent = BalanceIntent.NONE;
+    }
+    return moves;
   }
 
   /** The moves to begin now. */
   List<Balancer.Move> next(ClusterImage image) {
+    followSetting();
     DiskLoad disks = new DiskLoad(image, reports.sizes(image));
-    if (!reports.missing(image).isEmpty()) {
+    if (!reports.awaited(image).isEmpty()) {
       isDue = true;
       return afterWaiting(image, disks);
     }
@@ -233,6 +278,9 @@ public final class MoveSchedule {
     if (state instanceof Following following) {
       review(image, following);
     }
+    if (intent.isPending() && disks.sizes().balancesBytes() && needsPlan(image, disks.sizes())) {
+      state = new Wanted(goal());
+    }
     if (state instanceof Wanted) {
       return afterWaiting(image, disks);
     }
@@ -241,14 +289,14 @@ public final class MoveSchedule {
     if (state instanceof Following following) {
       return fromQueue(image, disks, following.queue(), slots);
     } else if (!disks.sizes().balancesBytes()) {
-      return Balancer.plan(image, disks, slots, automaticGoal());
+      return byCount(image, disks);
     }
     Blocked blocked = Blocked.at(image, disks.sizes());
     if (!state.equals(blocked)) {
       DiskLoad trial = new DiskLoad(image, disks.sizes());
       if (Balancer.plan(image, trial, Math.max(1, slots), automaticGoal()).stream()
           .anyMatch(Balancer.Move::copies)) {
-        state = new Wanted(automaticGoal());
+        state = new Wanted(goal());
         return List.of();
       }
       // Moves in progress may yet free the room.
@@ -260,12 +308,35 @@ public final class MoveSchedule {
         : moves;
   }
 
+  private void followSetting() {
+    if (intent.wasEnabled() && !isEnabled()) {
+      cancel();
+    }
+    intent = intent.under(isEnabled());
+  }
+
+  /** Whether the intent has no plan, or one that left out a broker that is available now. */
+  private boolean needsPlan(ClusterImage image, DiskSizes sizes) {
+    return leftOut
+        .map(nodes -> !nodes.isEmpty() && !Balancer.unavailable(image, sizes).containsAll(nodes))
+        .orElse(true);
+  }
+
+  /** Ends a plan. Its intent stays for the brokers that it has left out. */
+  private void finish(State next) {
+    state = next;
+    if (leftOut.filter(Set::isEmpty).isPresent()) {
+      intent = BalanceIntent.NONE;
+    }
+  }
+
   private void review(ClusterImage image, Following following) {
     MoveQueue queue = following.queue();
     if (queue.remaining(image).isEmpty() || (following.wasEnabled() && !isEnabled())) {
-      state = new Idle();
+      finish(new Idle());
     } else if (queue.isOutdated(image)) {
-      state = isRequested() ? new Wanted(queue.goal()) : new Idle();
+      state = new Idle();
+      leftOut = Optional.empty();
     }
   }
 
@@ -285,7 +356,8 @@ public final class MoveSchedule {
       moves.addAll(Balancer.plan(image, disks, slots, Balancer.Goal.NECESSARY));
     }
     if (moves.isEmpty() && queue.isStalled(nowNanos)) {
-      state = queue.lacksOnlySpace() ? Blocked.at(image, disks.sizes()) : new Idle();
+      leftOut = Optional.of(Balancer.unavailable(image, disks.sizes()));
+      finish(queue.lacksOnlySpace() ? Blocked.at(image, disks.sizes()) : new Idle());
       isDue = true;
     }
     return moves;
@@ -304,6 +376,10 @@ public final class MoveSchedule {
 
   private boolean isEnabled() {
     return settings.get(ControllerSettings.CLUSTER_BALANCE_ENABLE);
+  }
+
+  private Balancer.Goal goal() {
+    return intent.isRequested() ? Balancer.Goal.EVEN_TOPICS : automaticGoal();
   }
 
   private Balancer.Goal automaticGoal() {

@@ -108,7 +108,10 @@ public enum Feature {
    */
   WHOLE_LOG_BACKUPS(10),
   /** Topics may have a window for message ids, and leaders check those. */
-  MESSAGE_IDS(10);
+  MESSAGE_IDS(10),
+
+  /** The metadata log has the unfinished balancing, which a new controller continues. */
+  BALANCE_INTENT(11);
 
   private final int version;
 

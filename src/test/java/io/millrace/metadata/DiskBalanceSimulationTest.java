@@ -4,6 +4,7 @@ import static io.millrace.metadata.DiskCluster.GB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.MovePlan;
+import io.millrace.model.NodeId;
 import io.millrace.testing.Seeds;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,52 @@ class DiskBalanceSimulationTest {
     assertThat(cluster.copiedBytes - copiedBefore).isEqualTo(preview.bytesToCopy());
     assertThat(cluster.replicas(drained)).isEqualTo(preview.blocked());
     assertThat(cluster.rebalance()).as("moves of a second plan").isZero();
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void shouldFinishWhileControllersChangeAndANodeIsSilent(long seed) {
+    // given
+    DiskCluster cluster = new DiskCluster(seed, Map.of("cluster.balance.moves.max", "4"));
+    int nodes = cluster.random.nextInt(4, 8);
+    fill(cluster.join(100 * GB, IntStream.rangeClosed(1, nodes).toArray()));
+    cluster.join(200 * GB, nodes + 1);
+    MovePlan undisturbed = cluster.preview(MovePlan.Action.CURRENT);
+    long share = undisturbed.nodes().get(nodes).usedBytesAfter();
+
+    // when
+    settleUnderFaults(cluster, nodes);
+    long received = cluster.logBytes(nodes + 1);
+    long copied = cluster.copiedBytes;
+    cluster.sizes.replaceAll(
+        (id, size) ->
+            cluster.image().partition(id).orElseThrow().replicas().contains(new NodeId(1))
+                ? size
+                : size / 4);
+    assertThat(cluster.rebalance()).isPositive();
+    settleUnderFaults(cluster, nodes);
+
+    // then
+    System.out.printf(
+        "seed %d: %.2f of the share received, %.2f of the plan copied%n",
+        seed, (double) received / share, (double) copied / undisturbed.bytesToCopy());
+    assertThat(received).isGreaterThan(share * 9 / 10);
+    assertThat(cluster.rebalance()).as("moves of a second plan").isZero();
+  }
+
+  private static void settleUnderFaults(DiskCluster cluster, int nodes) {
+    cluster.silent.add(cluster.random.nextInt(1, nodes + 1));
+    for (int term = 0; term < 12; term++) {
+      if (term == 3) {
+        cluster.silent.clear();
+      }
+      cluster.electAnotherController();
+      for (int steps = cluster.random.nextInt(1, 8); steps > 0; steps--) {
+        cluster.advance();
+      }
+    }
+    settleOnce(cluster);
+    assertThat(cluster.rules.state().balancing()).isEqualTo(BalanceIntent.NONE);
   }
 
   /** Creates partitions that differ a hundredfold, until the fullest disk is at 70 to 98 %. */

@@ -218,12 +218,12 @@ class DiskBalanceTest {
   }
 
   @Test
-  void shouldDrainButNotBalanceWhileAReportIsMissing() {
+  void shouldDrainANodeWhoseReportIsMissing() {
     // given
     cluster.join(100 * GB, 1, 2).create("t", 12, 1, any -> GB);
     cluster.silent.add(2);
     cluster.electAnotherController();
-    assertThat(cluster.join(100 * GB, 3).settle().copies).isZero();
+    assertThat(cluster.join(100 * GB, 3).settle().replicas(2)).isEqualTo(6);
 
     // when
     cluster.drain(2);

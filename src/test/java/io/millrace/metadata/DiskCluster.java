@@ -9,6 +9,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.DiskReport;
 import io.millrace.model.control.IsrChange;
+import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ImageChanges;
 import io.millrace.model.image.PartitionImage;
@@ -24,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A controller with brokers that have disks, and replicas that are copied in a random order. */
@@ -45,8 +47,12 @@ final class DiskCluster {
   private int plans;
 
   DiskCluster(long seed, Map<String, String> settings) {
+    this(seed, settings, MetadataState.SUPPORTED_VERSION);
+  }
+
+  DiskCluster(long seed, Map<String, String> settings, int metadataVersion) {
     random = new SplittableRandom(seed);
-    rules = new RulesFixture(settings);
+    rules = new RulesFixture(settings, metadataVersion);
     schedule = rules.controller.brokers().moves();
     schedule.expectReports();
     checked = image();
@@ -87,6 +93,10 @@ final class DiskCluster {
   }
 
   int rebalance() {
+    report();
+    if (!schedule.balancesBytes()) {
+      return rules.decide(BrokerDecisions::rebalance);
+    }
     MovePlanner.Result plan = plan(MovePlan.Action.REBALANCE, Optional.empty());
     return rules.decide(brokers -> brokers.followPlan(plan));
   }
@@ -105,16 +115,51 @@ final class DiskCluster {
     for (int step = 0, idle = 0; idle < 12; step++) {
       assertThat(step).as("steps until nothing moves").isLessThan(5_000);
       long before = rules.state().index();
-      maintain(1);
-      forEach(
-          (id, partition) -> {
-            if (!partition.addingReplicas().isEmpty() && random.nextInt(3) > 0) {
-              catchUp(id, partition);
-            }
-          });
+      advance();
       idle = rules.state().index() == before && Balancer.copying(image()) == 0 ? idle + 1 : 0;
     }
     return this;
+  }
+
+  /** Lets five seconds pass, in which most copies complete. */
+  void advance() {
+    maintain(1);
+    forEach(
+        (id, partition) -> {
+          if (partition.leader().isPresent()
+              && !partition.addingReplicas().isEmpty()
+              && partition.addingReplicas().stream().allMatch(node -> rules.broker(node).isUsable())
+              && random.nextInt(3) > 0) {
+            catchUp(id, partition);
+          }
+        });
+  }
+
+  /** Runs until so many copies have begun. */
+  void awaitCopies(int count) {
+    for (int step = 0; copies < count; step++) {
+      assertThat(step).as("steps until %s copies", count).isLessThan(500);
+      advance();
+    }
+  }
+
+  /** Lets a fenced broker return and catch up. */
+  void revive(int id) {
+    NodeId node = new NodeId(id);
+    rules.unfence(node);
+    BrokerDecisions brokers = rules.controller.brokers();
+    brokers.onPositions(
+        rules.broker(node),
+        rules.positionsWanted(node).stream()
+            .collect(Collectors.toMap(each -> each, any -> new ReplicaPosition(0, 10))));
+    rules.elect();
+    maintain(3);
+    forEach(
+        (each, partition) -> {
+          if (partition.replicas().contains(node) && !partition.inSyncReplicas().contains(node)) {
+            catchUp(each, partition);
+          }
+        });
   }
 
   /** Lets five seconds pass so many times, while no copy advances. */
@@ -142,7 +187,7 @@ final class DiskCluster {
   }
 
   void electAnotherController() {
-    schedule.onElected();
+    rules.commit(rules.controller.onElected(new NodeId(1), rules.state().controllerTerm() + 1));
   }
 
   private void catchUp(PartitionId id, PartitionImage partition) {

@@ -87,6 +87,7 @@ class RowsTest {
               Feature.LIVE_ID_EXPIRY,
               Feature.ROW_LISTS,
               Feature.DISK_REPORTS,
+              Feature.BALANCE_INTENT,
               Listener.SCHEMA_REGISTRY));
 
   @Test

@@ -1,9 +1,11 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.BalanceIntent;
 import io.millrace.metadata.MetadataRecord;
 import io.millrace.metadata.record.AclState;
 import io.millrace.metadata.record.AclsAdded;
 import io.millrace.metadata.record.AclsDeleted;
+import io.millrace.metadata.record.BalanceIntentChanged;
 import io.millrace.metadata.record.BrokerChanged;
 import io.millrace.metadata.record.BrokerForgotten;
 import io.millrace.metadata.record.BrokerRegistered;
@@ -96,6 +98,7 @@ final class RecordDecoding {
               new Kind<>(
                   DeletedEpochsNoted::new,
                   record -> new MetadataRecord.DeletedEpochsNoted(record.getNextLeaderEpoch())),
+              new Kind<>(BalanceIntentChanged::new, RecordDecoding::balanceIntentChanged),
               new Kind<>(TopicReplicationChanged::new, RecordDecoding::topicReplicationChanged),
               new Kind<>(TopicSettingsChanged::new, RecordDecoding::topicSettingsChanged),
               new Kind<>(GroupSettingsChanged::new, RecordDecoding::groupSettingsChanged),
@@ -205,6 +208,12 @@ final class RecordDecoding {
 
   private static MetadataRecord brokerForgotten(BrokerForgotten record) {
     return new MetadataRecord.BrokerForgotten(new NodeId(record.getNodeId()));
+  }
+
+  private static MetadataRecord balanceIntentChanged(BalanceIntentChanged record) {
+    return new MetadataRecord.BalanceIntentChanged(
+        new BalanceIntent(
+            record.getRequested(), nodes(record.getGrowing()), record.getWasEnabled()));
   }
 
   private static MetadataRecord votersChanged(VotersChanged record) {

@@ -1,9 +1,11 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.BalanceIntent;
 import io.millrace.metadata.MetadataRecord;
 import io.millrace.metadata.record.AclState;
 import io.millrace.metadata.record.AclsAdded;
 import io.millrace.metadata.record.AclsDeleted;
+import io.millrace.metadata.record.BalanceIntentChanged;
 import io.millrace.metadata.record.BrokerChanged;
 import io.millrace.metadata.record.BrokerForgotten;
 import io.millrace.metadata.record.BrokerRegistered;
@@ -271,6 +273,13 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
   @Override
   public SpecificRecordBase on(MetadataRecord.DeletedEpochsNoted record) {
     return new DeletedEpochsNoted(record.nextLeaderEpoch());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.BalanceIntentChanged record) {
+    BalanceIntent intent = record.intent();
+    return new BalanceIntentChanged(
+        intent.isRequested(), numbers(intent.growing()), intent.wasEnabled());
   }
 
   @Override

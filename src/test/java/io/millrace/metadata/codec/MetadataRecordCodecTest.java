@@ -5,6 +5,7 @@ import static io.millrace.model.quota.QuotaKey.REQUEST_PERCENTAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.metadata.BalanceIntent;
 import io.millrace.metadata.MetadataRecord;
 import io.millrace.metadata.MetadataState;
 import io.millrace.model.NodeId;
@@ -92,6 +93,8 @@ class MetadataRecordCodecTest {
         new MetadataRecord.LinkChanged(TestLinks.LINK),
         new MetadataRecord.EpochsSkipped(1_000),
         new MetadataRecord.DeletedEpochsNoted(71),
+        new MetadataRecord.BalanceIntentChanged(
+            new BalanceIntent(false, List.of(new NodeId(4)), true)),
         new MetadataRecord.LinkDeleted("east"),
         new MetadataRecord.LinkFileBound("east.properties", List.of("east:9092")),
         new MetadataRecord.TierCommitted(
