@@ -2,18 +2,20 @@ package io.millrace.cli.input;
 
 import com.github.luben.zstd.ZstdInputStream;
 import io.millrace.input.BinaryFile;
+import io.millrace.input.GzipInput;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.zip.GZIPInputStream;
 
 /** Decompression of gzip and zstd files, which are recognized by their first bytes. */
 final class Decompression {
   private static final byte[] GZIP = {0x1f, (byte) 0x8b, 8};
   private static final byte[] ZSTD = {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd};
+  private static final int ZSTD_SKIPPABLE = 0x184d2a50;
   private static final int SHORTEST_SIGNATURE_BYTES = 4;
 
   private Decompression() {}
@@ -26,9 +28,9 @@ final class Decompression {
       throws IOException {
     if (startsWith(input, GZIP)) {
       noteUnless(name.endsWith(".gz"), name + " is compressed (gzip); reading its content", notes);
-      return new GZIPInputStream(input);
+      return GzipInput.ofFile(input);
     }
-    if (startsWith(input, ZSTD)) {
+    if (startsWith(input, ZSTD) || startsWithSkippableFrame(input)) {
       noteUnless(name.endsWith(".zst"), name + " is compressed (zstd); reading its content", notes);
       return new ZstdInputStream(input);
     }
@@ -68,5 +70,12 @@ final class Decompression {
 
   private static boolean startsWith(BufferedInputStream input, byte[] magic) throws IOException {
     return Arrays.equals(peek(input, magic.length), magic);
+  }
+
+  /** A zstd file of {@code pzstd} begins with a frame that has no content (RFC 8878, 3.1.2). */
+  private static boolean startsWithSkippableFrame(BufferedInputStream input) throws IOException {
+    byte[] first = peek(input, Integer.BYTES);
+    return first.length == Integer.BYTES
+        && (Integer.reverseBytes(ByteBuffer.wrap(first).getInt()) & ~0xf) == ZSTD_SKIPPABLE;
   }
 }
