@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.client.Admin;
 import io.millrace.client.BlockingConsumer;
 import io.millrace.client.Consumer;
+import io.millrace.client.ConsumerGap;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.ConsumerSettings;
 import io.millrace.client.OffsetAnswer;
@@ -298,18 +299,18 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
     PrintWriter err = err();
     return Consumer.create(vertx, settings)
         .caughtUpHandler(end -> caughtUp.set(true))
-        .gapHandler(
-            gap -> {
-              if (gap.cause().equals("incomplete")) {
-                err.printf(
-                    "millrace: %s-%d may have more matches before offset %d; the search for the last ones ended early%n",
-                    gap.topic(), gap.partition(), gap.toOffset());
-                return;
-              }
-              err.printf(
-                  "millrace: %s-%d has no records from offset %d to %d any more (%s)%n",
-                  gap.topic(), gap.partition(), gap.fromOffset(), gap.toOffset(), gap.cause());
-            });
+        .gapHandler(gap -> err.printf("millrace: %s%n", describe(gap)));
+  }
+
+  static String describe(ConsumerGap gap) {
+    if (gap.cause().equals("incomplete")) {
+      return "%s-%d may have more matches before offset %d; the search for the last ones ended early"
+          .formatted(gap.topic(), gap.partition(), gap.toOffset());
+    }
+    // The server says "compaction" for any offsets that a log lacks, also for erased ones.
+    String cause = gap.cause().equals("compaction") ? "" : " (" + gap.cause() + ")";
+    return "%s-%d has no records from offset %d to %d any more%s"
+        .formatted(gap.topic(), gap.partition(), gap.fromOffset(), gap.toOffset(), cause);
   }
 
   private void copy(Consumer reader, BlockingConsumer consumer, OutputStream out)
