@@ -57,5 +57,9 @@ jobs:
           distribution: temurin
           java-version: 21
           cache: maven
+      - uses: actions/cache@v4
+        with:
+          path: ~/.m2/wrapper
+          key: wrapper-${{ matrix.runner }}-${{ hashFiles('.mvn/wrapper/maven-wrapper.properties') }}
       - run: ./mvnw${{ runner.os == 'Windows' && '.cmd' || '' }} -B -q -Pquick package
       - run: java -cp target/millrace.jar src/test/java/io/millrace/process/Smoke.java

@@ -22,8 +22,11 @@ import java.util.zip.ZipInputStream;
 /** The download of Maven for mvnw and mvnw.cmd. Arguments: URL, SHA-256, target directory. */
 final class InstallMaven {
   private static final int TIMEOUT_MS = 60_000;
+  private static final int CONNECT_TIMEOUT_MS = 15_000;
+  private static final int ATTEMPTS = 3;
+  private static final long PAUSE_MS = 2_000;
 
-  public static void main(String[] arguments) throws NoSuchAlgorithmException {
+  public static void main(String[] arguments) throws NoSuchAlgorithmException, InterruptedException {
     String url = arguments[0];
     String mirror = System.getenv().getOrDefault("MVNW_REPOURL", "");
     if (!mirror.isEmpty()) {
@@ -34,18 +37,32 @@ final class InstallMaven {
     }
     System.err.println("Downloading Maven to " + arguments[2]);
     try {
-      byte[] zip = download(URI.create(url).toURL());
+      byte[] zip = downloadWithRetries(URI.create(url).toURL());
       String sum = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(zip));
       if (!sum.equals(arguments[1])) {
         throw new IOException("its SHA-256 is " + sum + ", expected " + arguments[1]);
       }
       install(zip, Path.of(arguments[2]).toAbsolutePath());
     } catch (IOException e) {
-      System.err.println(
-          "mvnw: cannot install Maven: " + e.toString().replaceAll("//[^/ ]*@", "//"));
-      System.err.println("Set HTTPS_PROXY, name a mirror in MVNW_REPOURL, or install Maven.");
+      System.err.println("mvnw: cannot install Maven: " + withoutPassword(e));
       System.exit(1);
     }
+  }
+
+  private static String withoutPassword(IOException failure) {
+    return failure.toString().replaceAll("//[^/ ]*@", "//");
+  }
+
+  private static byte[] downloadWithRetries(URL url) throws IOException, InterruptedException {
+    for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
+      try {
+        return download(url);
+      } catch (IOException e) {
+        System.err.println("mvnw: will retry: " + withoutPassword(e));
+        Thread.sleep(attempt * PAUSE_MS);
+      }
+    }
+    return download(url);
   }
 
   private static byte[] download(URL url) throws IOException {
@@ -60,10 +77,14 @@ final class InstallMaven {
             ? url.openConnection()
             : url.openConnection(proxy(named));
     Authenticator.setDefault(new Credentials(named, url.toString()));
-    connection.setConnectTimeout(TIMEOUT_MS);
+    connection.setConnectTimeout(CONNECT_TIMEOUT_MS);
     connection.setReadTimeout(TIMEOUT_MS);
     try (InputStream in = connection.getInputStream()) {
-      return in.readAllBytes();
+      byte[] bytes = in.readAllBytes();
+      if (bytes.length < connection.getContentLengthLong()) {
+        throw new IOException("the download ended after " + bytes.length + " bytes");
+      }
+      return bytes;
     }
   }
 
