@@ -64,7 +64,8 @@ import org.apache.avro.specific.SpecificRecord;
  *
  * <p>One class has all requests, since programs call them there; {@link AdminRequests} sends them.
  *
- * <p>Threading: safe from any thread. Futures are completed on the client's event loop.
+ * <p>Threading: safe from any thread. Futures complete as {@link MillraceClient} says, or after
+ * {@link #create} on the client's event loop.
  */
 public final class Admin {
   /**
@@ -87,13 +88,23 @@ public final class Admin {
   }
 
   /**
-   * A client with these settings ({@link ClientSettings}); it connects in the background.
+   * A client with these settings ({@link ClientSettings}); it connects in the background. It calls
+   * the application on its own event loop; in a verticle, use {@link MillraceClient#admin(Map)}.
    *
    * @throws StreamException INVALID_CONFIG
    */
   public static Admin create(Vertx vertx, Map<String, String> settings) {
-    SettingValues values = ClientSettings.of(settings);
-    return new Admin(values, VertxEventLoop.of(vertx), Wire.Opener.of(vertx, values), new Random());
+    return on(VertxEventLoop.of(vertx), ClientSettings.of(settings));
+  }
+
+  static Admin on(VertxEventLoop loop, SettingValues settings) {
+    Admin admin = new Admin(settings, loop, loop.opener(settings), new Random());
+    loop.closeWithOwner(new ClientOwner.Member(false, admin::close, admin.closed()));
+    return admin;
+  }
+
+  Future<Void> closed() {
+    return requests.closed();
   }
 
   /**

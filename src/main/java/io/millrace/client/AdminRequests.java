@@ -25,7 +25,7 @@ import org.apache.avro.specific.SpecificRecord;
  * sent on as many connections as it takes until the broker has answered or {@code
  * request.timeout.ms} is over.
  *
- * <p>Threading: any; the futures are completed on the loop.
+ * <p>Threading: any; {@link Callbacks} says where the futures complete.
  */
 final class AdminRequests {
   private static final long LOOK_MS = 100;
@@ -34,6 +34,7 @@ final class AdminRequests {
   private final Connection connection;
   private final int requestTimeoutMs;
   private final Promise<Void> greeted = Promise.promise();
+  private final Promise<Void> closed = Promise.promise();
   private volatile List<String> features = List.of();
 
   AdminRequests(
@@ -94,10 +95,10 @@ final class AdminRequests {
 
   /** Waits for the first connection; completes and fails as {@link Admin#connected} says. */
   Future<Void> connected(long timeoutMs) {
-    Promise<Void> connected = Promise.promise();
+    Promise<Void> connected = loop.callbacks().promise();
     long leftMs = Math.max(0, requestTimeoutMs - timeoutMs);
     loop.schedule(timeoutMs, () -> giveUpIfAllFailed(connected, leftMs));
-    greeted.future().onSuccess(nothing -> connected.tryComplete());
+    greeted.future().onComplete(nothing -> connected.tryComplete(), connected::tryFail);
     return connected.future();
   }
 
@@ -123,7 +124,7 @@ final class AdminRequests {
       boolean repeatable,
       Class<A> expected,
       Function<A, T> read) {
-    Promise<A> promise = Promise.promise();
+    Promise<A> promise = loop.callbacks().promise();
     Future<T> result = promise.future().map(read);
     long deadlineNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(requestTimeoutMs);
     Request<A> request = new Request<>(message, repeatable, expected, deadlineNanos, promise);
@@ -170,13 +171,19 @@ final class AdminRequests {
 
   /** Closes the connection; requests that are not answered fail with CLOSED. */
   Future<Void> close() {
-    Promise<Void> done = Promise.promise();
-    loop.execute(
-        () -> {
-          connection.close();
-          done.complete();
-        });
-    return done.future();
+    if (!closed().isComplete()) {
+      loop.execute(
+          () -> {
+            connection.close();
+            greeted.tryFail(ClientExceptions.closed("admin client"));
+            closed.tryComplete();
+          });
+    }
+    return loop.callbacks().forCaller(closed());
+  }
+
+  Future<Void> closed() {
+    return closed.future();
   }
 
   Future<List<BlockingTransaction>> blockingTransactions(TopicName topic) {

@@ -17,14 +17,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A {@link Consumer} for code that may block: {@link #poll} returns the records that have arrived,
- * or waits for some. At most twice {@code max.poll.records} are taken from the reactive consumer
- * ahead of the polls.
+ * or waits for some. Records are prefetched, up to {@code fetch.max.bytes}.
  *
  * <p>Threading: one thread polls, seeks and closes; {@link #wakeup()} may be called from any. Never
  * on the consumer's own event loop.
@@ -32,25 +32,11 @@ import org.slf4j.LoggerFactory;
 public final class BlockingConsumer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BlockingConsumer.class);
 
-  /** The errors that a restart causes, and that the broker retries by itself. */
-  private static final Set<ErrorCode> OF_RESTARTS =
-      Set.of(
-          ErrorCode.COORDINATOR_NOT_AVAILABLE,
-          ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-          ErrorCode.NOT_COORDINATOR,
-          ErrorCode.NOT_LEADER_OR_FOLLOWER,
-          ErrorCode.LEADER_NOT_AVAILABLE,
-          ErrorCode.FENCED_LEADER_EPOCH,
-          ErrorCode.UNKNOWN_LEADER_EPOCH,
-          ErrorCode.OFFSET_NOT_AVAILABLE,
-          ErrorCode.UNSTABLE_OFFSET_COMMIT,
-          ErrorCode.REQUEST_TIMED_OUT,
-          ErrorCode.SHUTTING_DOWN);
-
   private final Consumer consumer;
   private final @Nullable Vertx owned;
   private final int maxPollRecords;
   private final PollQueue<ConsumerRecord> queue;
+  private final PollBuffer buffer;
   private volatile java.util.function.@Nullable Consumer<ConsumerGap> gapListener;
 
   // The polling thread's.
@@ -75,39 +61,23 @@ public final class BlockingConsumer implements AutoCloseable {
     this.queue =
         new PollQueue<>(
             ConsumerRecord::sizeBytes, consumer.settings().get(ConsumerSettings.MAX_POLL_BYTES));
-    consumer.pause();
+    this.buffer = new PollBuffer(queue, consumer);
+    consumer.callbacks().moveToLoop();
     consumer.run(() -> consumer.stream().delivery().handlers().buffer(this::onGap));
-    consumer.handler(this::onRecord);
-    consumer.exceptionHandler(this::onFailure);
+    consumer.exceptionHandler(queue::fail);
+    consumer.waitThroughRestarts();
     consumer.endHandler(nothing -> queue.end());
     consumer.processed(progress);
     if (consumer.isInGroup()) {
       consumer.rebalanceListener(new Rebalancing());
     }
-    consumer.fetch(2L * maxPollRecords);
-  }
-
-  private void onRecord(ConsumerRecord record) {
-    if (!queue.add(record)) {
-      consumer.fetch(1); // Paused partitions must not use up the demand of the others.
-    }
+    consumer.run(() -> consumer.stream().delivery().onPolls(buffer));
   }
 
   private void onGap(ConsumerGap gap) {
     java.util.function.Consumer<ConsumerGap> told = gapListener;
     if (told != null) {
       queue.call(() -> told.accept(gap));
-    }
-  }
-
-  /** A member that waits for brokers without a limit also waits for leaders and coordinators. */
-  private void onFailure(Throwable failure) {
-    if (consumer.isInGroup()
-        && consumer.settings().get(ConsumerSettings.RECONNECT_TIMEOUT_MS) == 0
-        && OF_RESTARTS.contains(ClientExceptions.of(failure).code())) {
-      LOG.warn("The consumer waits for the cluster: {}", failure.getMessage());
-    } else {
-      queue.fail(failure);
     }
   }
 
@@ -148,15 +118,22 @@ public final class BlockingConsumer implements AutoCloseable {
     isTable = subscription.isTable();
     // Asked for where nothing has been delivered yet: on the loop, as soon as it is open.
     positions.putAll(
-        BlockingCalls.await(
-            consumer.subscribe(subscription).compose(opened -> consumer.positions())));
+        awaitOnLoop(
+            () -> consumer.subscribe(subscription).compose(opened -> consumer.positions())));
+  }
+
+  /** Makes a call on the loop, so that its stages run there even if the broker answers at once. */
+  private <T> T awaitOnLoop(Supplier<Future<T>> call) throws InterruptedException {
+    Promise<T> done = Promise.promise();
+    consumer.run(() -> call.get().onComplete(done));
+    return BlockingCalls.await(done.future());
   }
 
   /** Drops records that have arrived and were not polled, and asks for as many again. */
   private void drop(Predicate<TopicPartition> partitions) {
-    List<ConsumerRecord> dropped =
-        queue.drop(each -> partitions.test(TopicPartition.of(each.topic(), each.partition())));
-    consumer.fetch(dropped.size());
+
+    queue.drop(each -> partitions.test(TopicPartition.of(each.topic(), each.partition())));
+    buffer.refill();
   }
 
   /**
@@ -187,20 +164,31 @@ public final class BlockingConsumer implements AutoCloseable {
       progress.onPolled();
     }
     if (!polled.isEmpty()) {
-      consumer.fetch(polled.size());
+      buffer.onPolled();
     }
     if (!forTransactions.isEmpty()) {
       polled = polled.stream().filter(record -> !isInTransaction(record)).toList();
     }
-    for (ConsumerRecord record : polled) {
-      positions.put(TopicPartition.of(record.topic(), record.partition()), record.offset() + 1);
-    }
+    notePositions(polled);
     consumer.stream().connection().metrics().handled.addAndGet(polled.size());
     if (consumer.isInGroup() && consumer.settings().get(ConsumerSettings.ENABLE_AUTO_COMMIT)) {
       unconfirmed = new PolledRecords(polled);
       return unconfirmed;
     }
     return polled;
+  }
+
+  /** Only the last record of each series from one partition moves a position. */
+  private void notePositions(List<ConsumerRecord> polled) {
+    for (int at = 0; at < polled.size(); at++) {
+      ConsumerRecord record = polled.get(at);
+      ConsumerRecord next = at + 1 < polled.size() ? polled.get(at + 1) : null;
+      if (next == null
+          || next.partition() != record.partition()
+          || !next.topic().equals(record.topic())) {
+        positions.put(TopicPartition.of(record.topic(), record.partition()), record.offset() + 1);
+      }
+    }
   }
 
   /**
@@ -250,14 +238,13 @@ public final class BlockingConsumer implements AutoCloseable {
 
   private void onPausesChanged() {
     Set<TopicPartition> now = paused();
-    int moreHeld =
-        queue.hold(
-            each ->
-                !now.isEmpty() && now.contains(TopicPartition.of(each.topic(), each.partition())));
+
+    queue.hold(
+        each -> !now.isEmpty() && now.contains(TopicPartition.of(each.topic(), each.partition())));
     consumer.run(
         () -> {
-          consumer.stream().pauses().set(now);
-          consumer.stream().delivery().fetch(moreHeld);
+          consumer.stream().delivery().queue().pause(now, consumer.stream().pauses()::set);
+          consumer.stream().delivery().proceed();
         });
   }
 
@@ -512,7 +499,7 @@ public final class BlockingConsumer implements AutoCloseable {
   /** Moves to another position; the next poll returns records from there. */
   public void seek(StartPosition position) throws InterruptedException {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
-    StartPosition target = position;
+    StartPosition target;
     Predicate<TopicPartition> moved = partition -> true;
     if (position instanceof StartPosition.Offsets given) {
       // The others are to stay where they were polled to, not where their records have arrived.
@@ -520,21 +507,24 @@ public final class BlockingConsumer implements AutoCloseable {
       all.putAll(given.offsets());
       target = StartPosition.offsets(all);
       moved = all::containsKey;
+    } else {
+      target = position;
     }
     unconfirmed = null;
     Predicate<TopicPartition> dropped = moved;
     forTransactions.clear();
     // On the loop, before the first record from there is delivered.
     positions.putAll(
-        BlockingCalls.await(
-            consumer
-                .seek(target)
-                .compose(
-                    sought -> {
-                      queue.reopen();
-                      drop(dropped);
-                      return consumer.positions().onSuccess(progress::begin);
-                    })));
+        awaitOnLoop(
+            () ->
+                consumer
+                    .seek(target)
+                    .compose(
+                        sought -> {
+                          queue.reopen();
+                          drop(dropped);
+                          return consumer.positions().onSuccess(progress::begin);
+                        })));
   }
 
   /**

@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Producer} for code that may block: {@link #send} waits while {@code buffer.memory} is
  * used up, for {@code max.block.ms} at most; {@code send(...).get()} waits for the acknowledgement.
+ * Unless {@code linger.ms} is set, a thread that waits so has its batch sent at once.
  *
  * <p>Threading: any thread but an event loop. Futures are completed on the producer's event loop,
  * where {@link #send} works unless it would have to wait.
@@ -22,10 +24,12 @@ import org.jspecify.annotations.Nullable;
 public final class BlockingProducer implements AutoCloseable {
   private final Producer producer;
   private final @Nullable Vertx owned;
+  private final boolean mayHurry;
 
   private BlockingProducer(Producer producer, @Nullable Vertx owned) {
     this.producer = producer;
     this.owned = owned;
+    this.mayHurry = !producer.settings().given().containsKey(ProducerSettings.LINGER_MS.name());
   }
 
   /**
@@ -68,7 +72,7 @@ public final class BlockingProducer implements AutoCloseable {
    * @throws InterruptedException if the thread is interrupted while it waits for room
    */
   public CompletableFuture<RecordMetadata> send(ProducerRecord record) throws InterruptedException {
-    Acknowledgement acknowledgement = new Acknowledgement();
+    SendFuture.Acknowledgement acknowledgement = new SendFuture.Acknowledgement(mayHurry);
     send(record, acknowledgement);
     return acknowledgement;
   }
@@ -118,8 +122,7 @@ public final class BlockingProducer implements AutoCloseable {
    * @throws StreamException as {@link Producer#sendTransaction} fails
    */
   public List<RecordMetadata> sendTransaction(Transaction transaction) throws InterruptedException {
-    BlockingCalls.requireMayBlock(producer.isOnLoop());
-    return BlockingCalls.await(producer.sendTransaction(transaction));
+    return await(() -> producer.sendTransaction(transaction));
   }
 
   /**
@@ -129,8 +132,7 @@ public final class BlockingProducer implements AutoCloseable {
    */
   public SendOutcome sendIf(SendCondition condition, List<ProducerRecord> records)
       throws InterruptedException {
-    BlockingCalls.requireMayBlock(producer.isOnLoop());
-    return BlockingCalls.await(producer.sendIf(condition, records));
+    return await(() -> producer.sendIf(condition, records));
   }
 
   /**
@@ -140,16 +142,14 @@ public final class BlockingProducer implements AutoCloseable {
    */
   public SentMessage sendOnce(String messageId, List<ProducerRecord> records)
       throws InterruptedException {
-    BlockingCalls.requireMayBlock(producer.isOnLoop());
-    return BlockingCalls.await(producer.sendOnce(messageId, records));
+    return await(() -> producer.sendOnce(messageId, records));
   }
 
   /** Waits for {@link Producer#sendOnceIf}. */
   public SendOutcome sendOnceIf(
       String messageId, SendCondition condition, List<ProducerRecord> records)
       throws InterruptedException {
-    BlockingCalls.requireMayBlock(producer.isOnLoop());
-    return BlockingCalls.await(producer.sendOnceIf(messageId, condition, records));
+    return await(() -> producer.sendOnceIf(messageId, condition, records));
   }
 
   /** Waits for {@link Producer#latest(String, String)}. */
@@ -159,14 +159,12 @@ public final class BlockingProducer implements AutoCloseable {
 
   /** Waits for {@link Producer#latest(LatestQuery)}. */
   public Optional<ConsumerRecord> latest(LatestQuery query) throws InterruptedException {
-    BlockingCalls.requireMayBlock(producer.isOnLoop());
-    return BlockingCalls.await(producer.latest(query));
+    return await(() -> producer.latest(query));
   }
 
   /** Waits until every record that was sent before is acknowledged or failed. */
   public void flush() throws InterruptedException {
-    BlockingCalls.requireMayBlock(producer.isOnLoop());
-    BlockingCalls.await(producer.flush());
+    await(() -> producer.flush());
   }
 
   /** As {@link Producer#close()}. */
@@ -182,23 +180,12 @@ public final class BlockingProducer implements AutoCloseable {
    */
   public void close(Duration patience) {
     BlockingCalls.requireMayBlock(producer.isOnLoop());
-    Future<Void> closed = producer.close(patience);
+    Future<Void> closed = producer.loop().callbacks().forBlocking(() -> producer.close(patience));
     BlockingCalls.awaitAndClose(closed, owned);
   }
 
-  /**
-   * The future that a send returns. The producer completes it directly, so that there is one object
-   * for each record.
-   */
-  private static final class Acknowledgement extends CompletableFuture<RecordMetadata>
-      implements Completable<RecordMetadata> {
-    @Override
-    public void complete(RecordMetadata metadata, @Nullable Throwable failure) {
-      if (failure == null) {
-        complete(metadata);
-      } else {
-        completeExceptionally(failure);
-      }
-    }
+  private <T> T await(Supplier<Future<T>> call) throws InterruptedException {
+    BlockingCalls.requireMayBlock(producer.isOnLoop());
+    return BlockingCalls.await(producer.loop().callbacks().forBlocking(call));
   }
 }

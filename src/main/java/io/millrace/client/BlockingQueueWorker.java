@@ -32,6 +32,7 @@ public final class BlockingQueueWorker implements AutoCloseable {
   private BlockingQueueWorker(QueueWorker worker, @Nullable Vertx owned) {
     this.worker = worker;
     this.loop = worker.loop();
+    loop.callbacks().moveToLoop();
     this.owned = owned;
     this.maxPollRecords = worker.settings().get(QueueWorkerSettings.MAX_POLL_RECORDS);
   }

@@ -44,6 +44,9 @@ final class BrokerChannel {
 
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  /** The most silence that is counted between two ticks. */
+  private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private final SettingValues settings;
   private final EventLoop loop;
   private final Wire.Opener opener;
@@ -56,7 +59,8 @@ final class BrokerChannel {
   private int addressIndex;
   private int failures;
   private long lastHeardNanos;
-  private boolean pinged;
+  private long lastTickNanos;
+  private long lastSignNanos; // Of the last ping or pong that this side has sent.
   private long earliestReopenNanos;
   private long nextWarningNanos;
   private boolean wasAccepted;
@@ -90,6 +94,7 @@ final class BrokerChannel {
   void start() {
     MessageFrames.prepare(hello());
     earliestReopenNanos = loop.nanoTime();
+    lastTickNanos = loop.nanoTime();
     nextWarningNanos = loop.nanoTime() + FIRST_WARNING_NANOS;
     toOpening();
   }
@@ -167,7 +172,7 @@ final class BrokerChannel {
     login = ClientLogin.of(settings);
     state = new Greeting(wire, setupDeadlineNanos());
     lastHeardNanos = loop.nanoTime();
-    pinged = false;
+    lastSignNanos = lastHeardNanos;
     wire.send(hello());
   }
 
@@ -186,10 +191,11 @@ final class BrokerChannel {
 
   private void onMessage(SpecificRecord message) {
     lastHeardNanos = loop.nanoTime();
-    pinged = false;
+
     if (message instanceof Ping ping) {
       Wire wire = openWire();
       if (wire != null) {
+        lastSignNanos = lastHeardNanos;
         wire.send(new Pong(ping.getNonce()));
       }
     } else if (message instanceof Authentication step) {
@@ -318,6 +324,11 @@ final class BrokerChannel {
   /** Checks whether the peer takes too long; to be called now and then. */
   void tick() {
     long now = loop.nanoTime();
+    if (now - lastTickNanos > STALL_NANOS) {
+      // A handler has kept the loop from asking and listening, which is not the broker's silence.
+      lastHeardNanos += Math.min(now - lastTickNanos - STALL_NANOS, now - lastHeardNanos);
+    }
+    lastTickNanos = now;
     if (state instanceof Opening opening && now - opening.deadlineNanos() >= 0) {
       onClosed(generation, "the broker could not be reached in time");
     } else if (state instanceof Greeting greeting && now - greeting.deadlineNanos() >= 0) {
@@ -334,8 +345,10 @@ final class BrokerChannel {
   private void checkSilence(Wire wire, long silentMs) {
     if (silentMs >= settings.get(ClientSettings.PING_TIMEOUT_MS)) {
       reset("the broker was silent for " + silentMs + " ms");
-    } else if (silentMs >= settings.get(ClientSettings.PING_INTERVAL_MS) && !pinged) {
-      pinged = true;
+    } else if (TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - lastSignNanos)
+        >= settings.get(ClientSettings.PING_INTERVAL_MS)) {
+      // Also while records arrive, since the broker's ping may wait behind megabytes of them.
+      lastSignNanos = loop.nanoTime();
       wire.send(new Ping((long) generation));
     }
   }

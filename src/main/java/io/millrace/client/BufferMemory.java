@@ -1,5 +1,7 @@
 package io.millrace.client;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,7 +27,7 @@ final class BufferMemory {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition room = lock.newCondition();
   private final AtomicInteger waiters = new AtomicInteger();
-  private volatile Runnable onRelease = () -> {};
+  private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
   /**
    * @param arrayBytes size of the arrays that are kept
@@ -36,9 +38,13 @@ final class BufferMemory {
     this.maxPooled = (int) Math.min(1 << 16, totalBytes / Math.max(1, arrayBytes));
   }
 
-  /** Called after every release, on the thread that releases. */
-  void onRelease(Runnable listener) {
-    onRelease = listener;
+  /** Adds a listener that is called after every release, on the thread that releases. */
+  void addListener(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  void removeListener(Runnable listener) {
+    listeners.remove(listener);
   }
 
   long totalBytes() {
@@ -74,7 +80,7 @@ final class BufferMemory {
     if (waiters.get() > 0) {
       signalAll();
     }
-    onRelease.run();
+    listeners.forEach(Runnable::run);
   }
 
   private void signalAll() {

@@ -38,7 +38,7 @@ public final class ClientSettings {
           .doc("Maximum backoff between connection attempts.");
   public static final Setting<Integer> PING_INTERVAL_MS =
       Setting.integer("connection.ping.ms", 2_000, 10, Integer.MAX_VALUE / 4)
-          .doc("The client pings a broker after receiving nothing from it for this long.");
+          .doc("The client pings a broker if neither has pinged the other for this long.");
   public static final Setting<Integer> PING_TIMEOUT_MS =
       Setting.integer("connection.ping.timeout.ms", 5_000, 20, Integer.MAX_VALUE / 4)
           .doc("The client reconnects after receiving nothing from a broker for this long.");
@@ -53,11 +53,11 @@ public final class ClientSettings {
               "Maximum number of requests, other than produce, that wait for a connection"
                   + " or a response.");
   public static final Setting<Integer> SEND_BUFFER_BYTES =
-      Setting.integer("send.buffer.bytes", 131_072, -1, Integer.MAX_VALUE)
-          .doc("The socket's send buffer; -1 for the operating system's default.");
+      Setting.integer("send.buffer.bytes", -1, -1, Integer.MAX_VALUE)
+          .doc("The socket's send buffer; -1 lets the operating system size it.");
   public static final Setting<Integer> RECEIVE_BUFFER_BYTES =
-      Setting.integer("receive.buffer.bytes", 65_536, -1, Integer.MAX_VALUE)
-          .doc("The socket's receive buffer; -1 for the operating system's default.");
+      Setting.integer("receive.buffer.bytes", -1, -1, Integer.MAX_VALUE)
+          .doc("The socket's receive buffer; -1 lets the operating system size it.");
   public static final Setting<Integer> FRAME_MAX_BYTES =
       Setting.integer("receive.frame.max.bytes", 67_108_864, 65_536, Integer.MAX_VALUE)
           .doc("Largest frame accepted from a broker.");

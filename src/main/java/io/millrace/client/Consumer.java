@@ -8,8 +8,11 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.streams.Pipe;
 import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
@@ -17,10 +20,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reactive consumer: reads the records of topics as they are written. The broker sends only what
- * this client has room for and the application has asked for: {@link #pause()}, {@link #resume()}
- * and {@link #fetch} determine the credit that the broker gets. A lost connection is replaced, and
- * reading goes on with the record after the last one, without loss or repeat.
+ * A reactive consumer: reads the records of topics as they are written. It prefetches up to {@code
+ * fetch.max.bytes}; {@link #pause()}, {@link #resume()} and {@link #fetch} determine what is
+ * delivered. A lost connection is replaced, and reading goes on with the record after the last one,
+ * without loss or repeat.
  *
  * <p>With {@code group.id} it is a member of a consumer group: it reads the partitions that it is
  * assigned ({@link #rebalanceListener}), from the group's committed offsets on, and commits its
@@ -28,10 +31,12 @@ import org.jspecify.annotations.Nullable;
  * are delivered again.
  *
  * <p>Records come to {@link #handler} one by one, or to {@link #chunkHandler}, which is faster. The
- * broker sends no records before one of them is set.
+ * broker sends no records before one of them is set. A record counts as handled when that handler
+ * returns or throws. For work that finishes later, use {@link #process} or {@link #pipeTo}.
  *
- * <p>Threading: safe from any thread. Handlers and futures are called on the consumer's event loop:
- * the one it was made on, if it was made on one. They must not block.
+ * <p>Threading: safe from any thread. Handlers and futures are called as {@link MillraceClient}
+ * says. After {@link #create}, they are called on the consumer's event loop: the one it was made
+ * on, if it was made on one. They must not block.
  */
 public final class Consumer implements ReadStream<ConsumerRecord> {
   private final EventLoop loop;
@@ -39,10 +44,18 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   private final ConsumerStream stream;
   private final KeyRequests keys;
   private final SettingValues settings;
+  private final RandomGenerator random;
+  private final Promise<Void> closed = Promise.promise();
+  private volatile @Nullable GroupRunner runner; // Set by process.
+  private volatile boolean hadHandler;
+  private volatile boolean isPiped;
+  private volatile boolean isPaused;
+  private boolean isClosing; // The loop's.
 
   Consumer(SettingValues settings, EventLoop loop, Wire.Opener opener, RandomGenerator random) {
     this.settings = settings;
     this.loop = loop;
+    this.random = random;
     this.stream = new ConsumerStream(settings, loop, opener, random);
     this.delivery = stream.delivery();
     this.keys = new KeyRequests(settings, loop, stream.connection());
@@ -50,14 +63,109 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   }
 
   /**
-   * A consumer with these settings ({@link ConsumerSettings}); it connects in the background.
+   * A consumer with these settings ({@link ConsumerSettings}); it connects in the background. It
+   * calls the application on its own event loop; in a verticle, use {@link
+   * MillraceClient#consumer(Map)}.
    *
    * @throws StreamException INVALID_CONFIG
    */
   public static Consumer create(Vertx vertx, Map<String, String> settings) {
-    SettingValues values = ConsumerSettings.of(settings);
-    return new Consumer(
-        values, VertxEventLoop.of(vertx), Wire.Opener.of(vertx, values), new Random());
+    return on(VertxEventLoop.of(vertx), ConsumerSettings.of(settings));
+  }
+
+  static Consumer on(VertxEventLoop loop, SettingValues settings) {
+    Consumer consumer = new Consumer(settings, loop, loop.opener(settings), new Random());
+    loop.closeWithOwner(new ClientOwner.Member(true, consumer::closeWithOwner, consumer.closed()));
+    return consumer;
+  }
+
+  /** As {@link #process(ProcessOptions, Function)}, one record at a time and without skipping. */
+  public Future<Void> process(Function<ConsumerRecord, ? extends Future<?>> handler) {
+    return process(new ProcessOptions(), handler);
+  }
+
+  /**
+   * Sets a handler whose record is finished when the future that it returns has succeeded. The
+   * rules are those of a {@link GroupWorker}. The next record of a partition waits for the one
+   * before. Only finished records are committed, by default every second. A failure is logged and
+   * retried with backoff, while other partitions continue. A rebalance and {@link #close} wait for
+   * running work, so that work must not wait for the close.
+   *
+   * <p>{@link #fetch} then has no effect, and {@link #caughtUpHandler} is told when all records are
+   * received.
+   *
+   * @return completes when the consumer is closed; fails if an error has closed it, such as a lost
+   *     permission
+   * @throws StreamException INVALID_REQUEST without {@code group.id}
+   * @throws IllegalStateException if the consumer has had a handler or a pipe
+   */
+  public synchronized Future<Void> process(
+      ProcessOptions options, Function<ConsumerRecord, ? extends Future<?>> handler) {
+    Objects.requireNonNull(handler, "handler");
+    if (!isInGroup()) {
+      throw noGroup();
+    } else if (hadHandler || runner != null) {
+      throw secondHandler();
+    } else if (closed().isComplete()) {
+      return Future.failedFuture(ClientExceptions.closed("consumer"));
+    }
+    GroupRunner made =
+        new GroupRunner(
+            settings,
+            loop,
+            stream,
+            random,
+            callbacks().executor(loop),
+            options.handling(handler, delivery.handlers(), loop));
+    made.pause(isPaused);
+    made.ended()
+        .onFailure(failure -> delivery.handlers().tellEnd())
+        .onComplete(ended -> closed.tryComplete());
+    runner = made;
+    run(made::attach);
+    return callbacks().forCaller(made.ended());
+  }
+
+  private static IllegalStateException secondHandler() {
+    return new IllegalStateException(
+        "process must be the only handler of a consumer's records; create another consumer");
+  }
+
+  private synchronized void noteHandler(@Nullable Handler<?> handler) {
+    if (handler != null && runner != null) {
+      throw secondHandler();
+    }
+    hadHandler |= handler != null;
+  }
+
+  /** As {@link #pipeTo}, with options. */
+  @Override
+  public Pipe<ConsumerRecord> pipe() {
+    if (runner != null) {
+      throw secondHandler();
+    }
+    isPiped = true;
+    Pipe<ConsumerRecord> pipe = ReadStream.super.pipe();
+    waitThroughRestarts();
+    return isInGroup() ? new ConsumerPipe(this, pipe) : pipe;
+  }
+
+  /**
+   * Writes the records to a stream. A member of a group commits a record only when its write, and
+   * those before it, have succeeded.
+   *
+   * @return fails with the first write that fails; a member then moves back to that record
+   */
+  @Override
+  public Future<Void> pipeTo(WriteStream<ConsumerRecord> target) {
+    return callbacks().forCaller(pipe().to(target));
+  }
+
+  /** A member that waits for brokers without a limit also waits for leaders and coordinators. */
+  void waitThroughRestarts() {
+    if (isInGroup() && settings.get(ConsumerSettings.RECONNECT_TIMEOUT_MS) == 0) {
+      run(delivery.handlers()::waitThroughRestarts);
+    }
   }
 
   /**
@@ -68,13 +176,25 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    *     waits, as {@code reconnect.timeout.ms} says
    */
   public Future<Void> subscribe(Subscription subscription) {
-    return onLoop((Promise<Void> done) -> stream.subscribe(subscription, done));
+    GroupRunner processing = runner;
+    return onLoop(
+        (Promise<Void> done) -> {
+          if (processing == null) {
+            stream.subscribe(subscription, done);
+          } else {
+            processing.subscribe(subscription).onComplete(done);
+          }
+        });
   }
 
   /** Ends the subscription; records that were received and not handled are dropped. */
   public Future<Void> unsubscribe() {
+    GroupRunner processing = runner;
     return onLoop(
         (Promise<Void> done) -> {
+          if (processing != null) {
+            processing.unsubscribe();
+          }
           stream.unsubscribe();
           done.complete();
         });
@@ -87,7 +207,17 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    *     StreamException, and reading goes on as before
    */
   public Future<Void> seek(StartPosition position) {
-    return onLoop((Promise<Void> done) -> stream.seek(position, done));
+    return onLoop(
+        (Promise<Void> done) ->
+            stream.seek(
+                position,
+                (sought, failure) -> {
+                  GroupRunner processing = runner;
+                  if (processing != null && failure == null) {
+                    processing.onSought(position);
+                  }
+                  done.complete(null, failure);
+                }));
   }
 
   /**
@@ -95,8 +225,12 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    * that was handled.
    */
   public Future<Map<TopicPartition, Long>> positions() {
-    return onLoop(
-        (Promise<Map<TopicPartition, Long>> done) -> done.complete(delivery.delivered().offsets()));
+    return onLoop((Promise<Map<TopicPartition, Long>> done) -> done.complete(handled().offsets()));
+  }
+
+  private ConsumerPositions handled() {
+    GroupRunner processing = runner;
+    return processing == null ? delivery.delivered() : delivery.delivered().asProcessed(processing);
   }
 
   /**
@@ -108,7 +242,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     return onLoop(
         (Promise<String> done) -> {
           if (stream.isEstablished()) {
-            done.complete(stream.resumeToken());
+            done.complete(stream.resumeToken(handled()));
           } else {
             done.fail(ClientExceptions.closed("subscription"));
           }
@@ -188,19 +322,57 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   /**
    * Closes the connection; records that were received and not handled are dropped. A member of a
    * group first commits what was handled, if {@code enable.auto.commit} is on, and leaves the
-   * group.
+   * group. Running handlers get {@code max.poll.interval.ms} to finish, and the writes of a pipe
+   * {@code request.timeout.ms}.
    */
   public Future<Void> close() {
-    return onLoop(
-        (Promise<Void> done) -> {
-          GroupMembership group = stream.group();
-          Future<Void> committed = group == null ? Future.succeededFuture() : group.leave();
-          committed.onComplete(
-              ended -> {
-                stream.close();
-                done.complete();
-              });
-        });
+    delivery.finishOwnCall();
+    return closeWithin(
+        settings.get(
+            isPiped ? ClientSettings.REQUEST_TIMEOUT_MS : ConsumerSettings.MAX_POLL_INTERVAL_MS));
+  }
+
+  private void closeWithOwner() {
+    if (!callbacks().followsContexts() && !isPiped && runner == null) {
+      // Such an application expects a last commit only from its own close.
+      run(
+          () -> {
+            if (!isClosing) {
+              stream.connection().close();
+            }
+          });
+    }
+    closeWithin(ClientOwner.GRACE_MS);
+  }
+
+  private Future<Void> closeWithin(long patienceMs) {
+    GroupRunner processing = runner;
+    if (closed().isComplete()) {
+      return Future.succeededFuture();
+    } else if (processing != null) {
+      processing.stop();
+      run(() -> processing.giveUpAfter(patienceMs));
+    } else {
+      run(
+          () -> {
+            delivery.stop();
+            delivery.whenIdle(delivery.delivered().offsets().keySet(), patienceMs, this::leave);
+          });
+    }
+    return callbacks().forCaller(closed());
+  }
+
+  private void leave() {
+    if (!isClosing) {
+      isClosing = true;
+      GroupMembership group = stream.group();
+      Future<Void> committed = group == null ? Future.succeededFuture() : group.leave();
+      committed.onComplete(ended -> stream.leaveAndClose(closed::tryComplete));
+    }
+  }
+
+  Future<Void> closed() {
+    return closed.future();
   }
 
   /**
@@ -215,7 +387,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     if (group == null) {
       throw noGroup();
     }
-    run(() -> group.listener(listener));
+    run(() -> group.listener(listener == null ? null : callbacks().ordering(listener)));
     return this;
   }
 
@@ -230,6 +402,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    *     {@code max.poll.interval.ms}, or with the reason why the first offset was refused
    */
   public Future<Map<TopicPartition, CommittedOffset>> commit() {
+    delivery.finishOwnCall();
     return inGroup(GroupMembership::commit);
   }
 
@@ -285,6 +458,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   /** Sets the handler that takes the records one by one. */
   @Override
   public Consumer handler(@Nullable Handler<ConsumerRecord> handler) {
+    noteHandler(handler);
     run(() -> delivery.onRecord(handler));
     return this;
   }
@@ -294,6 +468,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    * together. Demand is counted in records and may be exceeded by one chunk.
    */
   public Consumer chunkHandler(@Nullable Handler<RecordChunk> handler) {
+    noteHandler(handler);
     run(() -> delivery.onChunk(handler));
     return this;
   }
@@ -315,7 +490,8 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
 
   /**
    * Sets the handler that is told of errors of the subscription; if one ends it, the end handler is
-   * called next.
+   * called next. With a {@link MillraceClient}, it also gets what {@link #handler} or {@link
+   * #chunkHandler} throws.
    */
   @Override
   public Consumer exceptionHandler(@Nullable Handler<Throwable> handler) {
@@ -335,13 +511,22 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
 
   @Override
   public Consumer pause() {
-    run(delivery::pause);
-    return this;
+    return setPaused(true);
   }
 
   @Override
   public Consumer resume() {
-    run(delivery::resume);
+    return setPaused(false);
+  }
+
+  private Consumer setPaused(boolean isOn) {
+    isPaused = isOn;
+    GroupRunner processing = runner;
+    if (processing == null) {
+      run(isOn ? delivery::pause : delivery::resume);
+    } else {
+      processing.pause(isOn);
+    }
     return this;
   }
 
@@ -354,7 +539,10 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     return this;
   }
 
-  /** Sets the interceptor that surrounds each call of {@link #handler}. */
+  /**
+   * Sets the interceptor that surrounds each call of the handler of {@link #handler} or {@link
+   * #process}.
+   */
   public Consumer interceptor(ClientInterceptor interceptor) {
     delivery.handlers().interception().set(interceptor);
     return this;
@@ -378,16 +566,20 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     return settings;
   }
 
+  EventLoop loop() {
+    return loop;
+  }
+
+  Callbacks callbacks() {
+    return loop.callbacks();
+  }
+
   void run(Runnable task) {
-    if (loop.isCurrent()) {
-      task.run();
-    } else {
-      loop.execute(task);
-    }
+    delivery.submit(task);
   }
 
   private <T> Future<T> onLoop(java.util.function.Consumer<Promise<T>> task) {
-    Promise<T> promise = Promise.promise();
+    Promise<T> promise = callbacks().promise();
     run(() -> task.accept(promise));
     return promise.future();
   }

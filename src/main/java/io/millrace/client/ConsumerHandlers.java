@@ -1,7 +1,11 @@
 package io.millrace.client;
 
+import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.vertx.core.Handler;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,25 +14,44 @@ import org.slf4j.LoggerFactory;
  * The handlers that the application has set for the events of a consumer. One that throws is
  * reported; its event counts as delivered.
  *
- * <p>Threading: the loop.
+ * <p>Threading: the loop; the handlers run where {@link Callbacks} says.
  */
 final class ConsumerHandlers {
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerHandlers.class);
 
+  /** The errors that a restart causes, and that the broker retries by itself. */
+  private static final Set<ErrorCode> OF_RESTARTS =
+      Set.of(
+          ErrorCode.COORDINATOR_NOT_AVAILABLE,
+          ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+          ErrorCode.NOT_COORDINATOR,
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          ErrorCode.LEADER_NOT_AVAILABLE,
+          ErrorCode.FENCED_LEADER_EPOCH,
+          ErrorCode.UNKNOWN_LEADER_EPOCH,
+          ErrorCode.OFFSET_NOT_AVAILABLE,
+          ErrorCode.UNSTABLE_OFFSET_COMMIT,
+          ErrorCode.REQUEST_TIMED_OUT,
+          ErrorCode.SHUTTING_DOWN);
+
   private final EventLoop loop;
   private final ClientMetrics metrics;
+  private final PipeWrites writes;
   private final Interception interception = new Interception();
   private @Nullable Handler<ConsumerGap> onBufferedGap; // Null unless the handlers only buffer.
   private @Nullable Handler<ConsumerRecord> onRecord;
   private @Nullable Handler<RecordChunk> onChunk;
-  private @Nullable Handler<ConsumerGap> onGap;
+  private volatile @Nullable Handler<ConsumerGap> onGap;
   private @Nullable Handler<ConsumerCaughtUp> onCaughtUp;
   private @Nullable Handler<Void> onEnd;
-  private @Nullable Handler<Throwable> onException;
+  private volatile @Nullable Handler<Throwable> onException;
+  private @Nullable Handler<ConsumerEvent> runner;
+  private boolean waitsThroughRestarts;
   private @Nullable TableListener table;
   private boolean isTableLoading;
 
-  ConsumerHandlers(EventLoop loop, ClientMetrics metrics) {
+  ConsumerHandlers(EventLoop loop, ClientMetrics metrics, PipeWrites writes) {
+    this.writes = writes;
     this.loop = loop;
     this.metrics = metrics;
   }
@@ -43,6 +66,27 @@ final class ConsumerHandlers {
    */
   void buffer(Handler<ConsumerGap> gaps) {
     onBufferedGap = gaps;
+  }
+
+  /**
+   * Passes chunks, gaps, errors and the end to a {@link GroupRunner}, which calls the application.
+   */
+  void divert(Handler<ConsumerEvent> events) {
+    runner = events;
+  }
+
+  boolean isDiverted() {
+    return runner != null;
+  }
+
+  /** True if records go to a handler on another thread. */
+  boolean areOffLoop() {
+    return runner == null && loop.callbacks().isOffLoop();
+  }
+
+  /** Keeps the errors of restarts from the present exception handler, which would stop at them. */
+  void waitThroughRestarts() {
+    waitsThroughRestarts = true;
   }
 
   void onRecord(@Nullable Handler<ConsumerRecord> handler) {
@@ -67,6 +111,7 @@ final class ConsumerHandlers {
 
   void onException(@Nullable Handler<Throwable> handler) {
     onException = handler;
+    waitsThroughRestarts = false;
   }
 
   void onTable(@Nullable TableListener listener) {
@@ -98,29 +143,72 @@ final class ConsumerHandlers {
 
   /** Whether there is a handler for chunks, which comes before that for records. */
   boolean takesChunks() {
-    return onChunk != null;
+    return onChunk != null || runner != null;
+  }
+
+  /** The calls of the present handler, by their index in a run; for the handler's thread. */
+  IntConsumer callsOf(HandlerRun run) {
+    Handler<ConsumerRecord> records = onRecord;
+    Handler<RecordChunk> chunks = onChunk;
+    return run.records.isEmpty()
+        ? at -> handle(chunks, run.chunk)
+        : at -> handle(records, run.records.get(at));
   }
 
   void deliver(ConsumerRecord record) {
-    Handler<ConsumerRecord> handler = onRecord;
-    if (handler == null || onBufferedGap != null) {
-      call(handler, record);
-      return;
-    }
-    try {
-      interception.handle(record, handler, record);
-      metrics.handled.incrementAndGet();
-    } catch (Exception e) {
-      metrics.errors.incrementAndGet();
-      loop.report(e);
-    }
+    handle(onRecord, record);
   }
 
   void deliver(RecordChunk chunk) {
-    call(onChunk, chunk);
-    if (onBufferedGap == null) {
-      metrics.handled.addAndGet(chunk.recordCountBound());
+    if (runner == null) {
+      handle(onChunk, chunk);
+    } else {
+      runner.handle(chunk);
     }
+  }
+
+  private void handle(@Nullable Handler<ConsumerRecord> handler, ConsumerRecord record) {
+    try {
+      interception.handle(record, Objects.requireNonNull(handler), record);
+      metrics.handled.incrementAndGet();
+    } catch (Exception e) {
+      onThrown(e, record.topic(), record.partition(), record.offset());
+    }
+  }
+
+  private void handle(@Nullable Handler<RecordChunk> handler, RecordChunk chunk) {
+    try {
+      Objects.requireNonNull(handler).handle(chunk);
+    } catch (Exception e) {
+      onThrown(e, chunk.topic(), chunk.partition(), chunk.firstOffset());
+    }
+    metrics.handled.addAndGet(chunk.recordCountBound());
+  }
+
+  private void onThrown(Exception failure, String topic, int partition, long offset) {
+    if (loop.isOwnerClosing()) {
+      // Vert.x has closed what the handler was using, so the record is left to the next member.
+      writes.fail(topic, partition, offset);
+    }
+    metrics.errors.incrementAndGet();
+    Handler<Throwable> handler = onException;
+    if (handler != null && loop.callbacks().followsContexts()) {
+      loop.runReporting(() -> handler.handle(failure));
+    } else {
+      loop.report(failure);
+    }
+  }
+
+  /** Calls the gap handler on this thread, and throws what it throws. */
+  void handleGap(ConsumerGap gap) {
+    Handler<ConsumerGap> handler = onGap;
+    if (handler != null) {
+      handler.handle(gap);
+    }
+  }
+
+  void tellEnd() {
+    call(onEnd, null);
   }
 
   /** Tells the application of an event that is not a record. */
@@ -130,8 +218,12 @@ final class ConsumerHandlers {
       if (onGap == null) {
         gap.log();
       }
-      call(onBufferedGap, gap);
-      call(onGap, gap);
+      if (runner == null) {
+        call(onBufferedGap, gap);
+        call(onGap, gap);
+      } else {
+        runner.handle(gap);
+      }
     } else if (event instanceof ConsumerCaughtUp caughtUp) {
       TableListener listener = isTableLoading ? table : null;
       isTableLoading = false;
@@ -139,15 +231,24 @@ final class ConsumerHandlers {
         call(nothing -> listener.onComplete(), null);
       }
       call(onCaughtUp, caughtUp);
-    } else if (event instanceof StreamEnd) {
-      call(onEnd, null);
+    } else if (event instanceof StreamFailure failure) {
+      tell(failure.cause());
+    } else if (runner != null) {
+      runner.handle(event);
+    } else {
+      tellEnd();
     }
   }
 
   /** Tells the application of an error; it is logged if there is no handler. */
   void tell(StreamException failure) {
     metrics.errors.incrementAndGet();
-    if (onException == null) {
+    if (runner != null) {
+      runner.handle(new StreamFailure(failure));
+      call(onException, failure);
+    } else if (waitsThroughRestarts && OF_RESTARTS.contains(failure.code())) {
+      LOG.warn("The consumer waits for the cluster: {}", failure.getMessage());
+    } else if (onException == null) {
       LOG.warn("A subscription met an error: {}", failure.getMessage());
     } else {
       call(onException, failure);
@@ -155,13 +256,8 @@ final class ConsumerHandlers {
   }
 
   private <T> void call(@Nullable Handler<T> handler, @Nullable T value) {
-    if (handler == null) {
-      return;
-    }
-    try {
-      handler.handle(value);
-    } catch (RuntimeException e) {
-      loop.report(e);
+    if (handler != null) {
+      loop.callbacks().inOrder(() -> loop.runReporting(() -> handler.handle(value)));
     }
   }
 }

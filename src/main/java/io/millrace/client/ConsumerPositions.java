@@ -95,6 +95,18 @@ final class ConsumerPositions {
     places.putAll(others.places);
   }
 
+  /** A copy with the positions up to which these are processed. */
+  ConsumerPositions asProcessed(OffsetCommitter.Processed processed) {
+    ConsumerPositions copy = new ConsumerPositions();
+    places.forEach(
+        (partition, place) -> {
+          long offset = processed.position(partition, place);
+          copy.places.put(
+              partition, offset == place.nextOffset() ? place : place.passedTo(offset, -1));
+        });
+    return copy;
+  }
+
   Map<TopicPartition, Long> offsets() {
     Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
     places.forEach((partition, place) -> offsets.put(partition, place.nextOffset()));

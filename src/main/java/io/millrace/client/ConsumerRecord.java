@@ -132,7 +132,7 @@ public record ConsumerRecord(
       return null;
     }
     byte[] copy = new byte[bytes.capacity()];
-    bytes.duplicate().clear().get(copy);
+    (bytes.limit() == copy.length ? bytes : bytes.duplicate().clear()).get(0, copy);
     return copy;
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.client.ConsumerSettings.OffsetReset;
+import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
@@ -9,6 +10,8 @@ import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Gap;
+import io.millrace.protocol.stream.message.ListOffsets;
+import io.millrace.protocol.stream.message.OffsetsListed;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.Subscribed;
@@ -16,6 +19,7 @@ import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Completable;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsumerStream implements Connection.Listener {
   private static final int NEW_TOPIC_RETRIES = 3;
+  private static final int LEAVE_TIMEOUT_MS = 2_000;
 
   private enum Phase {
     /** No stream; if there is a subscription, one is opened as soon as it can be. */
@@ -53,6 +58,7 @@ final class ConsumerStream implements Connection.Listener {
   private Phase phase = Phase.NONE;
   private int streamId;
   private int failures;
+  private boolean isClosed;
   private String clusterId = "";
   private final ConsumerPositions startPositions = new ConsumerPositions();
   private boolean established; // The received positions are known.
@@ -109,6 +115,10 @@ final class ConsumerStream implements Connection.Listener {
     return wanted != null;
   }
 
+  @Nullable Subscription subscription() {
+    return wanted;
+  }
+
   int streamId() {
     return streamId;
   }
@@ -125,12 +135,16 @@ final class ConsumerStream implements Connection.Listener {
     return startPositions.resumeToken(clusterId);
   }
 
-  String resumeToken() {
-    return delivery.delivered().resumeToken(clusterId);
+  String resumeToken(ConsumerPositions positions) {
+    return positions.resumeToken(clusterId);
   }
 
   /** Begins a subscription, in place of the one before. */
   void subscribe(Subscription subscription, Completable<Void> whenOpen) {
+    if (isClosed) {
+      whenOpen.fail(ClientExceptions.closed("consumer"));
+      return;
+    }
     StartPosition start = subscription.start() == null ? reset.start() : subscription.start();
     if (start == null) {
       whenOpen.fail(
@@ -142,7 +156,7 @@ final class ConsumerStream implements Connection.Listener {
     unsubscribe();
     wanted = subscription.from(start);
     opening = whenOpen;
-    delivery.handlers().begin(wanted.isTable());
+    delivery.begin(wanted);
     if (group != null) {
       group.begin();
     }
@@ -173,6 +187,7 @@ final class ConsumerStream implements Connection.Listener {
     established = false;
     receiver.rewind();
     receiver.positions().clear();
+    delivery.queue().dropEnd();
     Completable<Void> whoWaits = opening;
     opening = null;
     seeks.fail(cause);
@@ -412,7 +427,30 @@ final class ConsumerStream implements Connection.Listener {
     delivery.onEvent(new StreamEnd(reason));
   }
 
-  void close() {
+  /**
+   * Closes; a member first leaves its group, and waits for any answer. A socket that is closed
+   * while records arrive is reset, and the broker may then miss the last message.
+   */
+  void leaveAndClose(Runnable whenClosed) {
+    Runnable end =
+        () -> {
+          close();
+          whenClosed.run();
+        };
+    if (group == null || !isOpen()) {
+      end.run();
+      return;
+    }
+    isClosed = true;
+    unsubscribe();
+    connection.request(
+        id -> new ListOffsets(id, List.of(), Admin.LATEST),
+        LEAVE_TIMEOUT_MS,
+        Reply.of(OffsetsListed.class, answer -> loop.execute(end), failure -> loop.execute(end)));
+  }
+
+  private void close() {
+    isClosed = true;
     leave(ClientExceptions.closed("subscription"));
     lag.close();
     connection.close();

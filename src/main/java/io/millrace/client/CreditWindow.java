@@ -2,12 +2,15 @@ package io.millrace.client;
 
 /**
  * The flow-control window of a consumer, which limits how much the broker may send: what is under
- * way and what waits in the client are together at most the window, and no more records than the
- * application has asked for. One batch may exceed it; the excess is deducted from the next grant.
+ * way and what waits in the client are together at most the window. One batch may exceed it; the
+ * excess is deducted from the next grant.
  *
  * <p>Threading: one thread.
  */
 final class CreditWindow {
+  /** Paused partitions leave the others at least one in so many parts of the window. */
+  private static final int PARTS = 8;
+
   private final long windowRecords;
   private final long windowBytes;
   private long grantedRecords; // Not used by the broker yet; below 0 if it has overdrawn.
@@ -18,6 +21,10 @@ final class CreditWindow {
   /** An amount of credit; both 0 for none. */
   record Grant(long records, long bytes) {
     static final Grant NONE = new Grant(0, 0);
+
+    Grant plus(long moreRecords, long moreBytes) {
+      return new Grant(records + moreRecords, bytes + moreBytes);
+    }
 
     boolean isNone() {
       return records == 0 && bytes == 0;
@@ -56,16 +63,27 @@ final class CreditWindow {
    * The credit to grant now; none while it is less than half of the largest possible grant, so that
    * not every record costs a message.
    *
-   * @param demand records that the application has asked for, 0 or more
+   * @param demand the most records that may be under way or held, 0 or more
    */
   Grant next(long demand) {
+    return next(demand, Grant.NONE, Grant.NONE);
+  }
+
+  /**
+   * As {@link #next(long)}, for a client that has records beside those that are held here.
+   *
+   * @param buffered those that wait for a poll
+   * @param paused those of paused partitions
+   */
+  Grant next(long demand, Grant buffered, Grant paused) {
     if (demand <= 0) {
       return Grant.NONE;
     }
-    long wantedRecords = Math.min(windowRecords, demand);
-    long records = wantedRecords - grantedRecords - heldRecords;
-    long bytes = windowBytes - grantedBytes - heldBytes;
-    boolean worthwhile = 2 * records >= wantedRecords || 2 * bytes >= windowBytes;
+    long wantedRecords = Math.min(left(windowRecords, paused.records()), demand);
+    long wantedBytes = left(windowBytes, paused.bytes());
+    long records = wantedRecords - grantedRecords - heldRecords - buffered.records();
+    long bytes = wantedBytes - grantedBytes - heldBytes - buffered.bytes();
+    boolean worthwhile = 2 * records >= wantedRecords || 2 * bytes >= wantedBytes;
     if (!worthwhile || (records <= 0 && bytes <= 0)) {
       return Grant.NONE;
     }
@@ -73,6 +91,15 @@ final class CreditWindow {
     grantedRecords += grant.records();
     grantedBytes += grant.bytes();
     return grant;
+  }
+
+  private static long left(long window, long paused) {
+    return Math.max(window - paused, Math.max(1, window / PARTS));
+  }
+
+  /** Undoes {@link #onGone}. */
+  void onBack(Grant amount) {
+    onGone(-amount.records(), -amount.bytes());
   }
 
   long heldBytes() {

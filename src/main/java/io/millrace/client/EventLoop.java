@@ -8,8 +8,26 @@ package io.millrace.client;
  * <p>Threading: every method may be called from any thread.
  */
 interface EventLoop {
+  /** The time for which handlers may keep a thread before its other tasks get their turn. */
+  long SLICE_NANOS = 10_000_000;
+
   /** Runs a task soon, never before this call returns. */
   void execute(Runnable task);
+
+  /** Runs a task once the loop has served its sockets and timers. */
+  default void executeAfterIo(Runnable task) {
+    execute(task);
+  }
+
+  /** The place where the client of this loop calls its application. */
+  default Callbacks callbacks() {
+    return Callbacks.ON_LOOP;
+  }
+
+  /** True once the verticle or the Vert.x instance that owns the client has begun to close. */
+  default boolean isOwnerClosing() {
+    return false;
+  }
 
   /** Runs a task after a delay of 0 ms or more. */
   Timer schedule(long delayMs, Runnable task);

@@ -44,6 +44,7 @@ final class GroupMembership {
   private final WaitingCommits commits;
   private final Set<TopicPartition> assigned = new LinkedHashSet<>();
   private RebalanceListener listener = NOBODY;
+  private RebalanceListener runner = NOBODY;
   private String memberId = "";
   private int memberEpoch;
   private int life; // Callbacks of an earlier life are ignored.
@@ -71,6 +72,11 @@ final class GroupMembership {
     listener = told == null ? NOBODY : told;
   }
 
+  /** Sets the {@link GroupRunner}, which is told before the application's listener. */
+  void runner(RebalanceListener told) {
+    runner = told;
+  }
+
   /** Begins a new membership. */
   void begin() {
     life++;
@@ -89,8 +95,8 @@ final class GroupMembership {
 
   /**
    * Adds the member's fields to a subscription, so that it joins the group or continues as the same
-   * member. The broker is not to commit by itself, since credit follows what the application asks
-   * for, not what it has processed.
+   * member. The broker is not to commit by itself, since credit does not tell what the application
+   * has processed.
    */
   Subscribe join(Subscribe message) {
     message.put("group", settings.get(ConsumerSettings.GROUP_ID));
@@ -131,6 +137,7 @@ final class GroupMembership {
       stream.pauses().onBegun(partition);
     }
     if (!positions.isEmpty()) {
+      runner.onAssigned(positions);
       loop.runReporting(() -> listener.onAssigned(positions));
       commits.proceed();
     }
@@ -147,6 +154,23 @@ final class GroupMembership {
       return;
     }
     int mine = life;
+    Runnable tell = () -> tellRevoked(gone, mine);
+    if (runner != NOBODY) {
+      runner.onRevoked(gone).onComplete(done -> loop.execute(tell));
+    } else {
+      // A write that stalls must not cost the membership; its record is delivered again.
+      int patienceMs =
+          Math.min(
+              settings.get(ClientSettings.REQUEST_TIMEOUT_MS),
+              settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS) / 2);
+      stream.delivery().whenIdle(gone, patienceMs, tell);
+    }
+  }
+
+  private void tellRevoked(Set<TopicPartition> gone, int mine) {
+    if (mine != life) {
+      return;
+    }
     settled(gone)
         .onComplete(
             done ->
@@ -195,6 +219,7 @@ final class GroupMembership {
     life++;
     drop(gone);
     if (!gone.isEmpty()) {
+      runner.onLost(gone);
       loop.runReporting(() -> listener.onLost(Set.copyOf(gone)));
     }
   }
@@ -202,6 +227,7 @@ final class GroupMembership {
   private void drop(Set<TopicPartition> gone) {
     assigned.removeAll(gone);
     offsets.drop(gone);
+    gone.forEach(stream.delivery().writes()::forget);
     stream.delivery().delivered().removeAll(gone);
   }
 

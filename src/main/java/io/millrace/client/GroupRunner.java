@@ -1,13 +1,11 @@
 package io.millrace.client;
 
-import io.millrace.client.PendingRequests.Reply;
 import io.millrace.client.WorkerPartition.Turn;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
-import io.millrace.protocol.stream.message.ListOffsets;
-import io.millrace.protocol.stream.message.OffsetsListed;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.HashMap;
@@ -26,16 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logic of a {@link GroupWorker}: it gives its partitions turns on the handler's threads,
- * limits what waits for them, and commits. A turn takes all that has arrived and ends with the
- * first call that returns after a tick, so quick handlers cost few changes of thread.
+ * The logic of a {@link GroupWorker} and of {@link Consumer#process}: it gives its partitions turns
+ * on the handler's threads, limits what waits for them, and commits. A turn takes all that has
+ * arrived and ends with the first call that returns after a tick, so quick handlers cost few
+ * changes of thread.
  *
  * <p>Threading: the loop; only the turns run on the executor.
  */
 final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed {
   private static final Logger LOG = LoggerFactory.getLogger(GroupWorker.class);
   private static final int TICK_MS = 100;
-  private static final int LEAVE_TIMEOUT_MS = 2_000;
+  private static final int COMMIT_INTERVAL_MS = 1_000;
 
   /** The records of paused partitions may take this multiple of {@code fetch.max.bytes}. */
   private static final int PAUSED_WINDOWS = 4;
@@ -48,7 +47,8 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
   private final EventLoop loop;
   private final ConsumerStream stream;
   private final GroupMembership group;
-  private final Subscription subscription;
+  private final boolean commits;
+  private final int commitIntervalMs;
   private final Executor threads;
   private final GroupHandling handling;
   private final JitteredBackoff backoff;
@@ -69,6 +69,9 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
   private boolean awaitsPartitions;
   private boolean isClosing;
   private volatile boolean isStopping;
+  private volatile boolean isPaused;
+  private boolean isOutOfPatience;
+  private @Nullable Subscription subscription; // To join with again.
 
   GroupRunner(
       SettingValues settings,
@@ -78,11 +81,33 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
       Subscription subscription,
       Executor threads,
       GroupHandling handling) {
+    this(
+        settings,
+        loop,
+        new ConsumerStream(settings, loop, opener, random),
+        random,
+        threads,
+        handling);
+    this.subscription = subscription;
+  }
+
+  /** A runner for the stream of a {@link Consumer}; {@link #attach} follows. */
+  GroupRunner(
+      SettingValues settings,
+      EventLoop loop,
+      ConsumerStream stream,
+      RandomGenerator random,
+      Executor threads,
+      GroupHandling handling) {
     this.settings = settings;
     this.loop = loop;
-    this.stream = new ConsumerStream(settings, loop, opener, random);
+    this.stream = stream;
     this.group = Objects.requireNonNull(stream.group());
-    this.subscription = subscription;
+    this.commits = settings.get(ConsumerSettings.ENABLE_AUTO_COMMIT);
+    this.commitIntervalMs =
+        settings.given().containsKey(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS.name())
+            ? settings.get(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS)
+            : COMMIT_INTERVAL_MS;
     this.threads = threads;
     this.handling = handling;
     this.windowBytes = settings.get(ConsumerSettings.FETCH_MAX_BYTES);
@@ -97,23 +122,76 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
 
   /** Connects; completes when the worker has joined its group. */
   Future<Void> start() {
-    ConsumerHandlers handlers = stream.delivery().handlers();
-    handlers.buffer(gap -> onEvent(gap.topicPartition(), gap));
-    handlers.onChunk(chunk -> onEvent(chunk.topicPartition(), chunk));
-    handlers.onException(failure -> onFailure(ClientExceptions.of(failure)));
-    handlers.onEnd(nothing -> onEnd());
-    group.listener(this);
-    stream.lag().processed(this);
+    Subscription first = Objects.requireNonNull(subscription);
+    attach();
     stream.connection().start();
-    tick = loop.repeat(TICK_MS, this::onTick);
-    return join();
+    return subscribe(first).onFailure(this::fail);
   }
 
-  private Future<Void> join() {
+  /** Takes over the stream's records and commits, and any subscription that it has. */
+  void attach() {
+    subscription = stream.subscription();
+    stream.delivery().handlers().divert(this::onEvent);
+    group.runner(this);
+    group.offsets().handOver(this);
+    stream.lag().processed(this);
+    tick = loop.repeat(TICK_MS, this::onTick);
+    Map<TopicPartition, Long> assigned = stream.delivery().delivered().offsets();
+    if (!assigned.isEmpty()) {
+      onAssigned(assigned);
+    }
+    stream.delivery().resume();
+  }
+
+  /** Joins the group, in place of any subscription before. */
+  Future<Void> subscribe(Subscription wanted) {
+    unsubscribe();
     lastFailure = null;
     Promise<Void> joined = Promise.promise();
-    stream.subscribe(subscription, joined);
-    return joined.future().onFailure(this::fail);
+    stream.subscribe(wanted, joined);
+    return joined.future().onSuccess(done -> subscription = wanted);
+  }
+
+  void unsubscribe() {
+    subscription = null;
+    if (stream.isWanted()) {
+      leaveGroup();
+    }
+  }
+
+  private void leaveGroup() {
+    if (stream.isOpen()) {
+      commit(uncommitted());
+    }
+    stream.unsubscribe();
+    onLost(partitions.keySet());
+  }
+
+  /** Drops what waits for the partitions that a seek has moved. */
+  void onSought(StartPosition target) {
+    partitions.forEach(
+        (name, partition) -> {
+          ConsumerPositions.Place start = stream.delivery().delivered().place(name);
+          if (start != null
+              && (!(target instanceof StartPosition.Offsets given)
+                  || given.offsets().containsKey(name))) {
+            partition.onSought(start);
+          }
+        });
+  }
+
+  /** Lets no further handler call begin, or lets them begin again. Any thread. */
+  void pause(boolean isOn) {
+    isPaused = isOn;
+    if (!isOn) {
+      loop.execute(() -> List.copyOf(partitions.values()).forEach(this::offer));
+    }
+  }
+
+  /** Makes a runner that is stopping give up on the calls that still run after this time. */
+  void giveUpAfter(long timeoutMs) {
+    EventLoop.Timer limit = loop.schedule(timeoutMs, () -> isOutOfPatience = true);
+    ended().onComplete(done -> limit.cancel());
   }
 
   /** Lets no further handler call begin, and ends the worker. Any thread. */
@@ -165,6 +243,18 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
     names.forEach(name -> partition(name).toLost());
   }
 
+  private void onEvent(ConsumerEvent event) {
+    if (event instanceof RecordChunk chunk) {
+      onEvent(chunk.topicPartition(), chunk);
+    } else if (event instanceof ConsumerGap gap) {
+      onEvent(gap.topicPartition(), gap);
+    } else if (event instanceof StreamFailure failure) {
+      onFailure(failure.cause());
+    } else {
+      onEnd();
+    }
+  }
+
   private void onEvent(TopicPartition name, ConsumerEvent event) {
     WorkerPartition partition = partition(name);
     long beforeBytes = partition.sizeBytes();
@@ -180,7 +270,10 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
     if (offered.isReady()) {
       ready.add(offered);
     }
-    while (!isStopping && running.size() < handling.concurrency() && !ready.isEmpty()) {
+    while (!isStopping
+        && !isPaused
+        && running.size() < handling.concurrency()
+        && !ready.isEmpty()) {
       WorkerPartition next = ready.iterator().next();
       ready.remove(next);
       if (next.isReady()) {
@@ -193,10 +286,36 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
 
   private void run(WorkerPartition partition, Turn turn) {
     turn.thread = Thread.currentThread();
-    try {
-      turn.backlog.run(() -> turn.mayContinue && !isStopping);
-    } catch (Throwable e) {
-      loop.execute(() -> fail(e));
+    long startNanos = loop.nanoTime();
+    Future<Boolean> call = Future.succeededFuture(true);
+    while (isSuccess(call) && turn.mayContinue && !isStopping && !isPaused) {
+      if (loop.nanoTime() - startNanos >= EventLoop.SLICE_NANOS) {
+        threads.execute(() -> run(partition, turn)); // The thread may be a verticle's.
+        return;
+      }
+      call = GroupHandling.outcome(turn.backlog::callNext);
+      if (!call.isComplete()) {
+        call.onComplete(
+            done -> {
+              if (isSuccess(done)) {
+                run(partition, turn);
+              } else {
+                endTurn(partition, turn, done.cause());
+              }
+            });
+        return;
+      }
+    }
+    endTurn(partition, turn, call.cause());
+  }
+
+  private static boolean isSuccess(AsyncResult<Boolean> call) {
+    return call.succeeded() && call.result();
+  }
+
+  private void endTurn(WorkerPartition partition, Turn turn, @Nullable Throwable unreadable) {
+    if (unreadable != null) {
+      loop.execute(() -> fail(unreadable));
     }
     if (!ended.future().isComplete()) {
       loop.execute(() -> onTurnEnded(partition, turn));
@@ -281,11 +400,9 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
       LOG.error(
           "A handler has run for max.poll.interval.ms. The worker leaves its group until the handler returns, and other members handle its records again.");
       stream.connection().metrics().errors.incrementAndGet();
-      commit(uncommitted());
-      stream.unsubscribe();
-      onLost(partitions.keySet());
-    } else if (!isStopping && !hangs && !stream.isWanted()) {
-      join();
+      leaveGroup();
+    } else if (!isStopping && !hangs && !stream.isWanted() && subscription != null) {
+      subscribe(subscription).onFailure(this::fail);
     }
     settle();
   }
@@ -310,13 +427,18 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
     // A handler in System.exit waits for the shutdown hook, which waits for this worker.
     if (!isStopping
         || !running.values().stream()
-            .allMatch(turn -> isOverdue(turn) || BlockingCalls.isEndingTheProcess(turn.thread))) {
+            .allMatch(
+                turn ->
+                    isOutOfPatience
+                        || isOverdue(turn)
+                        || BlockingCalls.isEndingTheProcess(turn.thread))) {
       busyNanos = loop.nanoTime();
       return;
     }
     boolean isCommitted =
         offsets.isEmpty()
-            && !(awaitsPartitions
+            && !(commits
+                && awaitsPartitions
                 && partitions.values().stream().anyMatch(WorkerPartition::isAhead));
     if (isCommitted
         || !stream.isWanted()
@@ -332,7 +454,7 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
           ConsumerPositions.Place delivered = stream.delivery().delivered().place(name);
           if (partition.isAssigned() && delivered != null) {
             CommittedOffset handled = partition.advance(delivered);
-            if (partition.needsCommit()) {
+            if (commits && partition.needsCommit()) {
               offsets.put(name, handled);
             }
           }
@@ -342,9 +464,7 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
 
   private void commit(Map<TopicPartition, CommittedOffset> offsets) {
     isCommitting = true;
-    commitDueNanos =
-        loop.nanoTime()
-            + TimeUnit.MILLISECONDS.toNanos(settings.get(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS));
+    commitDueNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(commitIntervalMs);
     group
         .offsets()
         .commit(offsets)
@@ -398,32 +518,6 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
     isClosing = true;
     tick.cancel();
     partitions.values().forEach(WorkerPartition::toLost);
-    loop.execute(this::leave);
-  }
-
-  /**
-   * Leaves the group, and waits for any answer. A socket that is closed while records arrive is
-   * reset, and the broker may then miss the last message.
-   */
-  private void leave() {
-    boolean wasOpen = stream.isOpen();
-    stream.unsubscribe();
-    Runnable end =
-        () ->
-            loop.execute(
-                () -> {
-                  stream.close();
-                  ended.complete(null, fatal);
-                });
-    if (wasOpen) {
-      stream
-          .connection()
-          .request(
-              id -> new ListOffsets(id, List.of(), Admin.LATEST),
-              LEAVE_TIMEOUT_MS,
-              Reply.of(OffsetsListed.class, answer -> end.run(), failure -> end.run()));
-    } else {
-      end.run();
-    }
+    loop.execute(() -> stream.leaveAndClose(() -> ended.complete(null, fatal)));
   }
 }

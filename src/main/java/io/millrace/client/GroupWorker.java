@@ -105,8 +105,8 @@ public final class GroupWorker implements AutoCloseable {
    */
   public static Builder builder(Map<String, String> settings, Subscription subscription) {
     Map<String, String> own = new HashMap<>(settings);
-    own.put(ConsumerSettings.ENABLE_AUTO_COMMIT.name(), "false");
-    own.putIfAbsent(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS.name(), "1000");
+    own.put(ConsumerSettings.ENABLE_AUTO_COMMIT.name(), "true");
+
     SettingValues values = ConsumerSettings.of(own);
     if (values.get(ConsumerSettings.GROUP_ID).isBlank()) {
       throw ClientSettings.contradiction("a worker needs group.id, the name of its group");
@@ -229,7 +229,7 @@ public final class GroupWorker implements AutoCloseable {
               ? handler
               : records -> around.onHandle(records, () -> handler.handle(records));
       GroupHandling handling =
-          new GroupHandling(
+          GroupHandling.blocking(
               call,
               concurrency,
               maxRecords,

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +24,16 @@ final class Interception {
   record Send(ProducerRecord record, CompletableFuture<RecordMetadata> outcome) {
     /** A callback that tells the interceptor first. */
     Completable<RecordMetadata> before(Completable<RecordMetadata> callback) {
-      return (metadata, failure) -> {
-        if (failure == null) {
-          outcome.complete(metadata);
-        } else {
-          outcome.completeExceptionally(failure);
-        }
-        callback.complete(metadata, failure);
-      };
+      return AwaitedSend.around(
+          callback,
+          (metadata, failure) -> {
+            if (failure == null) {
+              outcome.complete(metadata);
+            } else {
+              outcome.completeExceptionally(failure);
+            }
+            callback.complete(metadata, failure);
+          });
     }
   }
 
@@ -89,6 +92,21 @@ final class Interception {
             }
           }
         });
+  }
+
+  /**
+   * Calls a handler that returns a future. The interceptor surrounds the call, not the future.
+   *
+   * @return fails also if the handler throws or returns null
+   */
+  <T> Future<?> process(ConsumerRecord record, Function<T, ? extends Future<?>> handler, T value) {
+    AtomicReference<Future<?>> work = new AtomicReference<>(Future.succeededFuture());
+    try {
+      handle(record, given -> work.set(handler.apply(given)), value);
+      return Objects.requireNonNull(work.get(), "the handler has returned null, expected a future");
+    } catch (Throwable e) {
+      return Future.failedFuture(e);
+    }
   }
 
   /** Calls a reactive handler with the value that stands for a record. */

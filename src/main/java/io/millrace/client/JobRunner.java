@@ -12,15 +12,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logic of a {@link JobWorker}: it passes records to the handler's threads, keeps their locks,
- * and answers for them. A handler that runs on without a lock still takes up its thread, so the
- * worker's credit is lower meanwhile.
+ * The logic of a {@link JobWorker} and of {@link QueueWorker#process}: it passes records to the
+ * handler's threads, keeps their locks, and answers for them. A handler that runs on without a lock
+ * still takes up its thread, so the worker's credit is lower meanwhile.
  *
  * <p>Threading: the loop; only the handler runs on the executor.
  */
@@ -29,9 +30,9 @@ final class JobRunner implements WorkerStream.Taker {
 
   private final EventLoop loop;
   private final WorkerStream stream;
-  private final int concurrency;
+  private final WorkerStream.@Nullable Taker observer;
   private final Executor threads;
-  private final JobHandler handler;
+  private final Function<QueueRecord, Future<?>> handler;
   private final int timeoutMs;
   private final JitteredBackoff backoff;
   private final ArrayDeque<QueueRecord> waiting = new ArrayDeque<>();
@@ -39,6 +40,7 @@ final class JobRunner implements WorkerStream.Taker {
   private final Promise<Void> idle = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
   private @Nullable StreamException lastFailure;
+  private int concurrency;
   private int withoutLock;
   private long lastBegunNanos;
   private boolean isFinishing;
@@ -52,9 +54,39 @@ final class JobRunner implements WorkerStream.Taker {
       int concurrency,
       Executor threads,
       JobHandler handler) {
+    this(
+        settings,
+        loop,
+        new WorkerStream(settings, loop, opener, random, true),
+        random,
+        threads,
+        job ->
+            GroupHandling.outcome(
+                () -> {
+                  handler.handle(job);
+                  return Future.succeededFuture();
+                }),
+        null);
+    limit(concurrency);
+  }
+
+  /**
+   * @param handler does not throw
+   * @param observer gets the events other than records for a {@link QueueWorker}, whose threads are
+   *     not interrupted; else null
+   */
+  JobRunner(
+      SettingValues settings,
+      EventLoop loop,
+      WorkerStream stream,
+      RandomGenerator random,
+      Executor threads,
+      Function<QueueRecord, Future<?>> handler,
+      WorkerStream.@Nullable Taker observer) {
     this.loop = loop;
-    this.stream = new WorkerStream(settings, loop, opener, random, true);
-    this.concurrency = concurrency;
+    this.stream = stream;
+    this.observer = observer;
+    this.concurrency = stream.maxRecords();
     this.threads = threads;
     this.handler = handler;
     this.timeoutMs = settings.get(QueueWorkerSettings.JOB_TIMEOUT_MS);
@@ -68,8 +100,18 @@ final class JobRunner implements WorkerStream.Taker {
   /** Connects; completes when the worker has joined its queue. */
   Future<Void> start(List<String> topics) {
     stream.connection().start();
-    stream.limit(concurrency);
     return stream.subscribe(topics, this).onFailure(this::end);
+  }
+
+  /** Sets the number of jobs that run at once. */
+  void limit(int jobs) {
+    concurrency = jobs;
+    beginWaiting();
+    updateLimit();
+  }
+
+  private void updateLimit() {
+    stream.limit(Math.max(0, concurrency - withoutLock));
   }
 
   ClientMetrics metrics() {
@@ -118,7 +160,7 @@ final class JobRunner implements WorkerStream.Taker {
       answer(job, failure);
     }
     beginWaiting();
-    stream.limit(concurrency - withoutLock);
+    updateLimit();
   }
 
   /** A handler that returns after its interrupt may have left the job unfinished. */
@@ -154,7 +196,7 @@ final class JobRunner implements WorkerStream.Taker {
         withoutLock++;
       }
     }
-    stream.limit(concurrency - withoutLock);
+    updateLimit();
     if (isFinishing
         && running.keySet().stream().noneMatch(each -> each.lock().isNeeded(nowNanos))) {
       idle.tryComplete();
@@ -185,7 +227,7 @@ final class JobRunner implements WorkerStream.Taker {
 
   @Override
   public long creditBytes(int fetchMaxBytes) {
-    return (long) fetchMaxBytes * concurrency;
+    return (long) fetchMaxBytes * Math.max(1, concurrency);
   }
 
   @Override
@@ -198,18 +240,28 @@ final class JobRunner implements WorkerStream.Taker {
   @Override
   public void onCaughtUp() {
     lastFailure = null;
+    if (observer != null) {
+      observer.onCaughtUp();
+    }
   }
 
   @Override
   public void onFailure(StreamException failure) {
     lastFailure = failure;
-    LOG.warn("A worker met an error: {}", failure.getMessage());
+    if (observer == null) {
+      LOG.warn("A worker met an error: {}", failure.getMessage());
+    } else {
+      observer.onFailure(failure);
+    }
   }
 
   @Override
   public void onEnd() {
     waiting.clear();
     running.values().forEach(job -> job.cancel("the worker has ended"));
+    if (observer != null) {
+      observer.onEnd();
+    }
     if (isStopped) {
       end(null);
       return;
@@ -242,20 +294,22 @@ final class JobRunner implements WorkerStream.Taker {
     }
 
     void run() {
-      Throwable failure = callHandler();
-      if (!ended.future().isComplete()) {
-        loop.execute(() -> onReturned(this, failure));
-      }
+      callHandler()
+          .onComplete(
+              done -> {
+                if (!ended.future().isComplete()) {
+                  loop.execute(() -> onReturned(this, done.cause()));
+                }
+              });
     }
 
     /** An error such as a stack overflow is a failure of the job too. */
-    private @Nullable Throwable callHandler() {
+    private Future<?> callHandler() {
       try {
         enter();
-        handler.handle(record);
-        return null;
+        return handler.apply(record);
       } catch (Throwable e) {
-        return e;
+        return Future.failedFuture(e);
       } finally {
         exit();
       }
@@ -265,7 +319,7 @@ final class JobRunner implements WorkerStream.Taker {
       if (cancellation != null) {
         throw new InterruptedException("the handler was not called");
       }
-      thread = Thread.currentThread();
+      thread = observer == null ? Thread.currentThread() : null;
     }
 
     private synchronized void exit() {
@@ -279,7 +333,11 @@ final class JobRunner implements WorkerStream.Taker {
     synchronized void cancel(String reason) {
       if (cancellation == null) {
         cancellation = reason;
-        LOG.warn("The handler of {} is interrupted: {}", record, reason);
+        LOG.warn(
+            "The handler of {} is {}: {}",
+            record,
+            observer == null ? "interrupted" : "given up",
+            reason);
         if (thread != null) {
           thread.interrupt();
         }

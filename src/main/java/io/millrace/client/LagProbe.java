@@ -69,7 +69,10 @@ final class LagProbe {
     for (Map.Entry<TopicPartition, OffsetAnswer> end : ends.entrySet()) {
       ConsumerPositions.Place place = stream.delivery().delivered().place(end.getKey());
       if (place != null) {
-        long position = processed.position(end.getKey(), place);
+        long position =
+            Math.min(
+                processed.position(end.getKey(), place),
+                stream.delivery().unfinishedOffset(end.getKey()));
         if (position < 0 || end.getValue().error() != ErrorCode.NONE) {
           return ClientMetrics.UNKNOWN;
         }

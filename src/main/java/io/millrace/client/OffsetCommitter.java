@@ -33,7 +33,7 @@ final class OffsetCommitter {
 
   private final ConsumerStream stream;
   private final EventLoop loop;
-  private final int autoCommitIntervalMs; // 0 if only the application commits.
+  private int autoCommitIntervalMs; // 0 if only the application commits.
   private final int requestTimeoutMs;
   private final Map<TopicPartition, Long> committed = new HashMap<>(); // Or about to be.
   private Processed processed = Processed.WHAT_IS_DELIVERED;
@@ -68,6 +68,13 @@ final class OffsetCommitter {
 
   void processed(Processed what) {
     processed = what;
+  }
+
+  /** Leaves the automatic commits to a {@link GroupRunner}. */
+  void handOver(Processed runner) {
+    processed = runner;
+    autoCommitIntervalMs = 0;
+    timer.cancel();
   }
 
   Processed processed() {
@@ -123,7 +130,9 @@ final class OffsetCommitter {
     for (TopicPartition partition : of) {
       ConsumerPositions.Place place = stream.delivery().delivered().place(partition);
       if (place != null) {
-        long offset = progress.position(partition, place);
+        long offset =
+            Math.min(
+                progress.position(partition, place), stream.delivery().unfinishedOffset(partition));
         int leaderEpoch = offset == place.nextOffset() ? place.leaderEpoch() : -1;
         if (offset >= 0) {
           positions.put(partition, new CommittedOffset(offset, leaderEpoch, ""));

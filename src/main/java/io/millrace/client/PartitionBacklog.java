@@ -2,20 +2,21 @@ package io.millrace.client;
 
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchFault;
+import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The records and gaps of one assignment of a partition that wait for the handler of a {@link
- * GroupWorker}. It decodes them and calls the handler.
+ * GroupRunner}. It decodes them and calls the handler.
  *
- * <p>Threading: a handler's thread during {@link #run}, and the loop between the runs.
+ * <p>Threading: a handler's thread during a turn, and the loop between the turns; {@link #handled}
+ * on any.
  */
 final class PartitionBacklog {
   private static final Logger LOG = LoggerFactory.getLogger(GroupWorker.class);
@@ -38,8 +39,7 @@ final class PartitionBacklog {
   private long notedBatchEnd;
   private long decodedOffset;
   private int decodedEpoch;
-  private long handledOffset;
-  private int handledEpoch;
+  private volatile CommittedOffset handled;
 
   /**
    * @param handled the position up to which an earlier assignment has handled the partition
@@ -55,7 +55,7 @@ final class PartitionBacklog {
     this.handling = handling;
     this.metrics = metrics;
     this.repeatedUntil = handled;
-    moveTo(handled);
+    this.handled = handled;
   }
 
   void add(ConsumerEvent event) {
@@ -81,82 +81,86 @@ final class PartitionBacklog {
   }
 
   CommittedOffset handled() {
-    return new CommittedOffset(handledOffset, handledEpoch, "");
+    return handled;
   }
 
   void moveTo(CommittedOffset position) {
-    handledOffset = position.offset();
-    handledEpoch = position.leaderEpoch();
+    handled = position;
   }
 
   /**
-   * Calls the handler until nothing is left, a call fails, or it is told to stop.
+   * Makes the next call of the handler or the gap listener.
    *
+   * @return false if nothing was left, or the call has failed
    * @throws StreamException if this client cannot read a batch
    */
-  void run(BooleanSupplier mayContinue) {
-    boolean hasSucceeded = true;
-    while (hasSucceeded && mayContinue.getAsBoolean()) {
-      if (batch.isEmpty()) {
-        batch = nextBatch();
-        isSplit = false;
-      }
-      ConsumerEvent next = damage == null ? events.peek() : damage;
-      if (!batch.isEmpty()) {
-        hasSucceeded = handle(isSplit ? batch.subList(0, 1) : batch);
-      } else if (next instanceof ConsumerGap gap) {
-        hasSucceeded = tell(gap);
-      } else {
-        return;
-      }
+  Future<Boolean> callNext() {
+    if (batch.isEmpty()) {
+      batch = nextBatch();
+      isSplit = false;
     }
+    if (!batch.isEmpty()) {
+      return handle(isSplit ? batch.subList(0, 1) : batch);
+    }
+    ConsumerEvent next = damage == null ? events.peek() : damage;
+    return Future.succeededFuture(next instanceof ConsumerGap gap && tell(gap));
   }
 
-  private boolean handle(List<ConsumerRecord> records) {
+  private Future<Boolean> handle(List<ConsumerRecord> records) {
     if (failures > 0) {
       metrics.retries.incrementAndGet();
       records.forEach(ConsumerRecord::rewind);
     }
-    try {
-      handling.handler().handle(records);
-      metrics.handled.addAndGet(records.size());
-    } catch (Throwable e) {
-      if (!isSkipped(records, e)) {
-        return false;
-      }
-    }
+    Future<?> work = handling.handler().apply(records);
+    return work.succeeded()
+        ? onHandled(records)
+        : work.compose(
+            done -> onHandled(records),
+            failure -> isSkipped(records, failure).map(skips -> skips && pass(records)));
+  }
+
+  private Future<Boolean> onHandled(List<ConsumerRecord> records) {
+    metrics.handled.addAndGet(records.size());
+    return Future.succeededFuture(pass(records));
+  }
+
+  private boolean pass(List<ConsumerRecord> records) {
     failures = 0;
-    handledOffset = records.get(records.size() - 1).offset() + 1;
-    handledEpoch = decodedEpoch;
+    handled = new CommittedOffset(records.get(records.size() - 1).offset() + 1, decodedEpoch, "");
     batch = records.size() == batch.size() ? List.of() : batch.subList(1, batch.size());
     return true;
   }
 
-  private boolean isSkipped(List<ConsumerRecord> records, Throwable failure) {
+  private Future<Boolean> isSkipped(List<ConsumerRecord> records, Throwable failure) {
     metrics.errors.incrementAndGet();
     failures++;
     records.forEach(ConsumerRecord::rewind);
     ConsumerRecord first = records.get(0);
     LOG.warn("The handler has failed at {} in attempt {}", first.location(), failures, failure);
-    GroupWorker.SkipPolicy policy = handling.skipPolicy();
+    ProcessOptions.SkipPolicy policy = handling.skipPolicy();
     if (policy == null) {
-      return false;
+      return Future.succeededFuture(false);
     }
     if (records.size() > 1) {
       isSplit = true;
       failures = 0;
-      return false;
+      return Future.succeededFuture(false);
     }
-    try {
-      if (policy.shouldSkip(first, RecordOrigin.forSkipPolicy(failure, first), failures)) {
-        LOG.warn("{} is skipped, as the application has decided", first.location());
-        metrics.skipped.incrementAndGet();
-        return true;
-      }
-    } catch (Throwable e) {
-      LOG.warn("The skip policy has failed, so {} is retried", first.location(), e);
-    }
-    return false;
+    return GroupHandling.outcome(
+            () -> policy.shouldSkip(first, RecordOrigin.forSkipPolicy(failure, first), failures))
+        .map(
+            skips -> {
+              if (skips) {
+                LOG.warn("{} is skipped, as the application has decided", first.location());
+                metrics.skipped.incrementAndGet();
+              }
+              return skips;
+            })
+        .otherwise(
+            cause -> {
+              LOG.warn("The skip policy has failed, so {} is retried", first.location(), cause);
+              return false;
+            });
   }
 
   private boolean tell(ConsumerGap gap) {
@@ -173,7 +177,7 @@ final class PartitionBacklog {
       events.remove();
     }
     damage = null;
-    if (gap.toOffset() < gap.fromOffset() || gap.toOffset() > handledOffset) {
+    if (gap.toOffset() < gap.fromOffset() || gap.toOffset() > handled.offset()) {
       moveTo(CommittedOffset.at(gap.toOffset()));
       repeatedUntil = CommittedOffset.NONE;
     }

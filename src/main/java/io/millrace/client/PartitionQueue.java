@@ -26,6 +26,7 @@ final class PartitionQueue {
   // Guarded by this.
   private final ArrayDeque<ProduceBatch> full = new ArrayDeque<>();
   private @Nullable ProduceBatch open;
+  private boolean isOpenAwaited;
   private boolean closed;
 
   /** The outcome of appending a record. */
@@ -98,6 +99,13 @@ final class PartitionQueue {
           dueNanos = next.createdNanos() + limits.lingerNanos();
         }
       }
+      if (whoWaits instanceof AwaitedSend send
+          && outcome == Appended.YES
+          && open != null
+          && send.onBatched(this, open)) {
+        isOpenAwaited = true;
+        filled = true;
+      }
       if (open != null && open.isFull(limits.batchBytes())) {
         closeOpen();
         filled = true;
@@ -132,11 +140,23 @@ final class PartitionQueue {
     try {
       batch.tryAppend(record, timestampMs, limits.batchBytes(), whoWaits);
       open = batch;
+      isOpenAwaited = false;
     } catch (RuntimeException e) {
       memory.giveArray(batch.memory());
       memory.release(batch.reservedBytes());
       throw e;
     }
+  }
+
+  /** Ends the lingering of a batch. It still takes records until it can be sent. */
+  void hurry(ProduceBatch batch) {
+    synchronized (this) {
+      if (batch != open || isOpenAwaited) {
+        return;
+      }
+      isOpenAwaited = true;
+    }
+    sender.onFull(this);
   }
 
   private void closeOpen() {
@@ -153,7 +173,7 @@ final class PartitionQueue {
    */
   synchronized @Nullable ProduceBatch take(long nowNanos, boolean evenIfNotDue) {
     ProduceBatch batch = full.poll();
-    if (batch == null && open != null && (evenIfNotDue || isDue(open, nowNanos))) {
+    if (batch == null && open != null && (evenIfNotDue || isOpenAwaited || isDue(open, nowNanos))) {
       batch = open;
       open = null;
     }

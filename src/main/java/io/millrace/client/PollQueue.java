@@ -1,9 +1,11 @@
 package io.millrace.client;
 
+import io.millrace.client.CreditWindow.Grant;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -36,6 +38,10 @@ final class PollQueue<T> {
   private boolean ended;
   private boolean woken;
 
+  // Written under the lock.
+  private volatile Grant waitingAmount = Grant.NONE;
+  private volatile Grant heldAmount = Grant.NONE;
+
   PollQueue() {
     this(record -> 0, Long.MAX_VALUE);
   }
@@ -56,42 +62,56 @@ final class PollQueue<T> {
     }
   }
 
+  /** The records that polls can take. */
+  Grant waiting() {
+    return waitingAmount;
+  }
+
+  /** The records that are kept from the polls. */
+  Grant held() {
+    return heldAmount;
+  }
+
+  /** Adds records, of which {@link #hold} keeps all or none. */
   void addAll(List<T> some) {
-    change(() -> records.addAll(some));
+    long bytes = amountOf(some).bytes();
+    change(
+        () -> {
+          if (!some.isEmpty() && isHeld.test(some.get(0))) {
+            held.addAll(some);
+            heldAmount = heldAmount.plus(some.size(), bytes);
+          } else {
+            records.addAll(some);
+            waitingAmount = waitingAmount.plus(some.size(), bytes);
+          }
+        });
   }
 
-  /** Adds a record; returns false if it is held back. */
-  boolean add(T record) {
-    lock.lock();
-    try {
-      boolean isFree = !isHeld.test(record);
-      (isFree ? records : held).add(record);
-      changed.signalAll();
-      return isFree;
-    } finally {
-      lock.unlock();
+  private Grant amountOf(Collection<T> some) {
+    long bytes = 0;
+    for (T record : some) {
+      bytes += sizeBytes.applyAsLong(record);
     }
+    return new Grant(some.size(), bytes);
   }
 
-  /**
-   * Keeps exactly the records that pass a test from the polls, also those that come later.
-   *
-   * @return the change in the number of held records
-   */
-  int hold(Predicate<T> test) {
-    lock.lock();
-    try {
-      int before = held.size();
-      List<T> all = new ArrayList<>(held);
-      all.addAll(records);
-      held.clear();
-      records.clear();
-      isHeld = test;
-      all.forEach(this::add);
-      return held.size() - before;
-    } finally {
-      lock.unlock();
-    }
+  private void recount() {
+    waitingAmount = amountOf(records);
+    heldAmount = amountOf(held);
+  }
+
+  /** Keeps exactly the records that pass a test from the polls, also those that come later. */
+  void hold(Predicate<T> test) {
+    change(
+        () -> {
+          List<T> all = new ArrayList<>(held);
+          all.addAll(records);
+          held.clear();
+          records.clear();
+          isHeld = test;
+          all.forEach(record -> (test.test(record) ? held : records).add(record));
+          recount();
+        });
   }
 
   void fail(Throwable cause) {
@@ -137,18 +157,15 @@ final class PollQueue<T> {
         });
   }
 
-  /** Drops the records that pass a test, and returns those that were not held. */
-  List<T> drop(Predicate<T> test) {
-    lock.lock();
-    try {
-      deferred = null;
-      List<T> dropped = new ArrayList<>(0);
-      records.removeIf(record -> test.test(record) && dropped.add(record));
-      held.removeIf(test);
-      return dropped;
-    } finally {
-      lock.unlock();
-    }
+  /** Drops the records that pass a test. */
+  void drop(Predicate<T> test) {
+    change(
+        () -> {
+          deferred = null;
+          records.removeIf(test);
+          held.removeIf(test);
+          recount();
+        });
   }
 
   /**
@@ -207,12 +224,14 @@ final class PollQueue<T> {
     List<T> taken = new ArrayList<>(count);
     long bytes = 0;
     while (taken.size() < count) {
-      bytes += sizeBytes.applyAsLong(records.element());
-      if (bytes > maxPollBytes && !taken.isEmpty()) {
+      long next = sizeBytes.applyAsLong(records.element());
+      if (bytes + next > maxPollBytes && !taken.isEmpty()) {
         break;
       }
+      bytes += next;
       taken.add(records.remove());
     }
+    waitingAmount = waitingAmount.plus(-taken.size(), -bytes);
     recordsBeforeDeferred -= deferred == null ? 0 : taken.size();
     return taken;
   }

@@ -40,8 +40,9 @@ import org.slf4j.LoggerFactory;
  * <p>One class has all methods, since programs call them there; others send batches and
  * transactions.
  *
- * <p>Threading: safe from any thread. Futures and callbacks are called on the producer's event
- * loop: the one it was made on, if it was made on one. They must not block.
+ * <p>Threading: safe from any thread. Futures and callbacks complete as {@link MillraceClient}
+ * says. After {@link #create}, they are called on the producer's event loop: the one it was made
+ * on, if it was made on one. They must not block.
  */
 public final class Producer {
   private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
@@ -94,14 +95,16 @@ public final class Producer {
     this.forgotten =
         (metadata, failure) -> {
           if (failure != null) {
-            onForgottenFailure.accept(failure);
+            loop.callbacks().inOrder(() -> onForgottenFailure.accept(failure));
           }
         };
     loop.execute(this::start);
   }
 
   /**
-   * A producer with these settings ({@link ProducerSettings}); it connects in the background.
+   * A producer with these settings ({@link ProducerSettings}); it connects in the background. It
+   * calls the application on its own event loop; in a verticle, use {@link
+   * MillraceClient#producer(Map)}.
    *
    * @throws StreamException INVALID_CONFIG, or CODEC_UNAVAILABLE for its compression.type
    */
@@ -114,10 +117,25 @@ public final class Producer {
   /** As {@link #create(Vertx, Map)}, with a partitioner instead of {@code partitioner.class}. */
   public static Producer create(
       Vertx vertx, Map<String, String> settings, Partitioner partitioner) {
-    SettingValues values = ProducerSettings.of(settings);
-    values.get(ProducerSettings.COMPRESSION_TYPE).requireCodec();
-    return new Producer(
-        values, partitioner, VertxEventLoop.of(vertx), Wire.Opener.of(vertx, values), new Random());
+    return on(VertxEventLoop.of(vertx), ProducerSettings.of(settings), partitioner);
+  }
+
+  static Producer on(VertxEventLoop loop, SettingValues settings, Partitioner partitioner) {
+    settings.get(ProducerSettings.COMPRESSION_TYPE).requireCodec();
+    Producer producer =
+        new Producer(settings, partitioner, loop, loop.opener(settings), new Random());
+    loop.closeWithOwner(new ClientOwner.Member(false, producer::closeWithOwner, producer.closed()));
+    return producer;
+  }
+
+  private void closeWithOwner() {
+    close(Duration.ofMillis(settings.get(ClientSettings.REQUEST_TIMEOUT_MS)))
+        .onFailure(
+            failure -> LOG.warn("A producer has closed with its owner: {}", failure.getMessage()));
+  }
+
+  Future<Void> closed() {
+    return closed.future();
   }
 
   private void start() {
@@ -135,8 +153,8 @@ public final class Producer {
 
   /** Sends a record; {@link Producer} says what the outcome of the future means. */
   public Future<RecordMetadata> send(ProducerRecord record) {
-    Promise<RecordMetadata> promise = Promise.promise();
-    send(record, promise);
+    Promise<RecordMetadata> promise = loop.callbacks().promise();
+    submit(record, promise);
     return promise.future();
   }
 
@@ -145,6 +163,17 @@ public final class Producer {
    * callback may be called before this returns, if the record is refused at once.
    */
   public void send(ProducerRecord record, Completable<RecordMetadata> callback) {
+    if (loop.callbacks().caller() == null) {
+      submit(record, callback);
+    } else {
+      Promise<RecordMetadata> promise = loop.callbacks().promise();
+      promise.future().onComplete(callback);
+      submit(record, promise);
+    }
+  }
+
+  /** Sends a record, and calls back on the loop unless it is refused at once. */
+  private void submit(ProducerRecord record, Completable<RecordMetadata> callback) {
     Completable<RecordMetadata> told = callback;
     StreamException refusal;
     try {
@@ -165,7 +194,7 @@ public final class Producer {
 
   /** Sends a record that nobody waits for; see {@link #onForgottenFailure}. */
   public void sendAndForget(ProducerRecord record) {
-    send(record, forgotten);
+    submit(record, forgotten);
   }
 
   /** Called for each record of {@link #sendAndForget} that fails; until set, they are logged. */
@@ -200,16 +229,18 @@ public final class Producer {
       Function<List<ProducerRecord>, Future<T>> send,
       Function<T, List<RecordMetadata>> written) {
     int count = records.size();
-    return interception
-        .sendAll(records, send, written)
-        .andThen(
-            done -> {
-              if (done.succeeded()) {
-                metrics().sent.addAndGet(written.apply(done.result()).size());
-              } else {
-                metrics().errors.addAndGet(count);
-              }
-            });
+    Future<T> result =
+        interception
+            .sendAll(records, send, written)
+            .andThen(
+                done -> {
+                  if (done.succeeded()) {
+                    metrics().sent.addAndGet(written.apply(done.result()).size());
+                  } else {
+                    metrics().errors.addAndGet(count);
+                  }
+                });
+    return loop.callbacks().forCaller(result);
   }
 
   private Future<List<RecordMetadata>> write(Transaction transaction) {
@@ -345,7 +376,7 @@ public final class Producer {
 
   /** As {@link Consumer#latest(LatestQuery)}. */
   public Future<Optional<ConsumerRecord>> latest(LatestQuery query) {
-    Promise<Optional<ConsumerRecord>> promise = Promise.promise();
+    Promise<Optional<ConsumerRecord>> promise = loop.callbacks().promise();
     loop.execute(() -> keys.latest(query, promise));
     return promise.future();
   }
@@ -388,6 +419,10 @@ public final class Producer {
    *     failed; it does not fail
    */
   public Future<Void> flush() {
+    return loop.callbacks().forCaller(flushOnLoop());
+  }
+
+  private Future<Void> flushOnLoop() {
     Promise<Void> done = Promise.promise();
     loop.execute(
         () -> {
@@ -430,9 +465,10 @@ public final class Producer {
                               + " ms")));
       // A timer would keep the closed producer, and what it refers to, until it is due.
       closed.future().onComplete(done -> over.cancel());
-      flush().eventually(sender::awaitReceipt).onComplete(flushed -> end(null));
+      loop.execute(
+          () -> flushOnLoop().eventually(sender::awaitReceipt).onComplete(flushed -> end(null)));
     }
-    return closed.future();
+    return loop.callbacks().forCaller(closed());
   }
 
   private void end(@Nullable StreamException cause) {
@@ -476,7 +512,9 @@ public final class Producer {
 
   /**
    * The producer as a {@link WriteStream}, which is full while half of {@code buffer.memory} or
-   * more is in use (or another amount, see {@link WriteStream#setWriteQueueMaxSize}).
+   * more is in use (or another amount, see {@link WriteStream#setWriteQueueMaxSize}). Any number of
+   * streams can share a producer. Ending one flushes it if the producer is from a {@link
+   * MillraceClient}, and otherwise closes the producer.
    */
   public WriteStream<ProducerRecord> stream() {
     return new ProducerStream(this);

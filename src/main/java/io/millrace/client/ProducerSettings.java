@@ -24,7 +24,9 @@ public final class ProducerSettings {
           .doc("Maximum size in bytes of a partition's batch; 0 disables batching.");
   public static final Setting<Integer> LINGER_MS =
       Setting.integer("linger.ms", 5, 0, Integer.MAX_VALUE)
-          .doc("How long a batch waits for more records while it is not full.");
+          .doc(
+              "How long a batch waits for more records while it is not full. Unless this is set,"
+                  + " a batch is sent as soon as a thread waits for a BlockingProducer's future.");
   public static final Setting<CompressionType> COMPRESSION_TYPE =
       Setting.choice("compression.type", CompressionType.NONE)
           .doc("The compression codec for batches.");

@@ -2,8 +2,8 @@ package io.millrace.client;
 
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.WriteStream;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,14 +15,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProducerStream implements WriteStream<ProducerRecord> {
   private final Producer producer;
-  private final AtomicReference<@Nullable Handler<Void>> drain = new AtomicReference<>();
+  private final Callbacks callbacks;
+  private final Runnable listener = this::onRelease;
+  private @Nullable Runnable drain; // Guarded by this.
+  private boolean awaitsRoom; // Guarded by this.
+  private volatile boolean isEnding;
+  private volatile @Nullable Throwable unreported;
   private volatile long maxBytes;
   private volatile @Nullable Handler<Throwable> onFailure;
 
   ProducerStream(Producer producer) {
     this.producer = producer;
     this.maxBytes = producer.memory().totalBytes() / 2;
-    producer.memory().onRelease(this::onRelease);
+    this.callbacks = producer.loop().callbacks();
   }
 
   @Override
@@ -37,16 +42,26 @@ final class ProducerStream implements WriteStream<ProducerRecord> {
   }
 
   private void failed(Throwable failure) {
+    if (isEnding) {
+      unreported = failure;
+    }
     Handler<Throwable> handler = onFailure;
     if (handler != null) {
       handler.handle(failure);
     }
   }
 
-  /** Ends the stream and closes the producer. */
+  /**
+   * Fails if one of the last writes does, because a pipe whose source has ended no longer watches
+   * them.
+   */
   @Override
   public Future<Void> end() {
-    return producer.close();
+    isEnding = true;
+    return (callbacks.followsContexts() ? producer.flush() : producer.close())
+        .compose(
+            done ->
+                unreported == null ? Future.succeededFuture() : Future.failedFuture(unreported));
   }
 
   /** In bytes; a size above {@code buffer.memory} counts as {@code buffer.memory}. */
@@ -58,25 +73,47 @@ final class ProducerStream implements WriteStream<ProducerRecord> {
 
   @Override
   public boolean writeQueueFull() {
-    return producer.memory().reservedBytes() >= maxBytes;
+    boolean isFull = producer.memory().reservedBytes() >= maxBytes;
+    if (isFull && callbacks.followsContexts()) {
+      awaitRoom();
+    }
+    return isFull;
   }
 
-  /** Called once, on the producer's loop, when half of the queue is free again. */
+  /**
+   * Sets the handler that is called when half of the queue is free. With a {@link MillraceClient}
+   * it is called again each time the queue was full.
+   */
   @Override
-  public WriteStream<ProducerRecord> drainHandler(@Nullable Handler<Void> handler) {
-    drain.set(handler);
-    if (handler != null) {
-      onRelease();
+  public synchronized WriteStream<ProducerRecord> drainHandler(@Nullable Handler<Void> handler) {
+    ContextInternal caller = callbacks.caller();
+    if (handler == null) {
+      drain = null;
+    } else if (caller == null) {
+      drain = () -> producer.loop().execute(() -> handler.handle(null));
+    } else {
+      drain = () -> caller.runOnContext(handler);
     }
+    awaitRoom();
     return this;
   }
 
-  private void onRelease() {
-    if (drain.get() != null && producer.memory().reservedBytes() <= maxBytes / 2) {
-      Handler<Void> handler = drain.getAndSet(null);
-      if (handler != null) {
-        producer.loop().execute(() -> handler.handle(null));
-      }
+  /** The producer knows only the streams that wait, so that the others need not be ended. */
+  private synchronized void awaitRoom() {
+    awaitsRoom = drain != null;
+    if (awaitsRoom) {
+      producer.memory().addListener(listener);
+      onRelease();
+    } else {
+      producer.memory().removeListener(listener);
+    }
+  }
+
+  private synchronized void onRelease() {
+    if (awaitsRoom && drain != null && producer.memory().reservedBytes() <= maxBytes / 2) {
+      awaitsRoom = false;
+      producer.memory().removeListener(listener);
+      drain.run();
     }
   }
 }

@@ -140,14 +140,17 @@ public final class QueueRecord {
     long nowNanos = acknowledgements.nanoTime();
     lock.needFrom(nowNanos);
     lock.onRenewing(nowNanos);
+    Future<Void> renewal = acknowledgements.add(this, WorkerAcknowledgements.RENEW, null, "");
     return acknowledgements
-        .add(this, WorkerAcknowledgements.RENEW, null, "")
-        .onSuccess(renewed -> lock.onRenewed(nowNanos));
+        .callbacks()
+        .forCaller(renewal.onSuccess(renewed -> lock.onRenewed(nowNanos)));
   }
 
   private Future<Void> settle(String type, @Nullable Long delayMs, String reason) {
     String kept = reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
-    return lock.settle() ? acknowledgements.add(this, type, delayMs, kept) : settledBefore();
+    return lock.settle()
+        ? acknowledgements.callbacks().forCaller(acknowledgements.add(this, type, delayMs, kept))
+        : settledBefore();
   }
 
   private Future<Void> settledBefore() {

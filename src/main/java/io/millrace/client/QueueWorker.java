@@ -8,8 +8,10 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +24,9 @@ import org.slf4j.LoggerFactory;
  * Delivery is at least once. A worker holds at most {@code max.locked.records}. A lost connection
  * is replaced; the records that the worker held may then be delivered again.
  *
- * <p>Threading: safe from any thread. Handlers and futures are called on the worker's event loop:
- * the one it was made on, if it was made on one. They must not block.
+ * <p>Threading: safe from any thread. Handlers and futures are called as {@link MillraceClient}
+ * says. After {@link #create}, they are called on the worker's event loop: the one it was made on,
+ * if it was made on one. They must not block.
  */
 public final class QueueWorker {
   private static final Logger LOG = LoggerFactory.getLogger(QueueWorker.class);
@@ -31,6 +34,9 @@ public final class QueueWorker {
   private final SettingValues settings;
   private final EventLoop loop;
   private final WorkerStream stream;
+  private final RandomGenerator random;
+  private final Promise<Void> closed = Promise.promise();
+  private @Nullable JobRunner runner; // The loop's; set by process.
   private final Interception interception = new Interception();
   private volatile Handler<Throwable> onException =
       failure -> LOG.warn("A worker met an error: {}", failure.getMessage());
@@ -40,19 +46,55 @@ public final class QueueWorker {
   QueueWorker(SettingValues settings, EventLoop loop, Wire.Opener opener, RandomGenerator random) {
     this.settings = settings;
     this.loop = loop;
+    this.random = random;
     this.stream = new WorkerStream(settings, loop, opener, random, false);
     loop.execute(stream.connection()::start);
   }
 
   /**
-   * A worker with these settings ({@link QueueWorkerSettings}); it connects in the background.
+   * A worker with these settings ({@link QueueWorkerSettings}); it connects in the background. It
+   * calls the application on its own event loop; in a verticle, use {@link
+   * MillraceClient#queueWorker(Map)}.
    *
    * @throws StreamException INVALID_CONFIG
    */
   public static QueueWorker create(Vertx vertx, Map<String, String> settings) {
-    SettingValues values = QueueWorkerSettings.of(settings);
-    return new QueueWorker(
-        values, VertxEventLoop.of(vertx), Wire.Opener.of(vertx, values), new Random());
+    return on(VertxEventLoop.of(vertx), QueueWorkerSettings.of(settings));
+  }
+
+  static QueueWorker on(VertxEventLoop loop, SettingValues settings) {
+    QueueWorker worker = new QueueWorker(settings, loop, loop.opener(settings), new Random());
+    loop.closeWithOwner(new ClientOwner.Member(true, worker::closeWithOwner, worker.closed()));
+    return worker;
+  }
+
+  /**
+   * As {@link #subscribe}, with the rules of a {@link JobWorker}. A job is accepted when the future
+   * of its handler succeeds, and released with {@code job.backoff.ms} when it fails, unless the
+   * handler has answered for it. Its lock is renewed meanwhile, for {@code job.timeout.ms} at most.
+   * Up to {@code max.locked.records} jobs run at once.
+   */
+  public Future<Void> process(
+      List<String> topics, Function<QueueRecord, ? extends Future<?>> handler) {
+    Objects.requireNonNull(handler, "handler");
+    List<String> names = List.copyOf(topics);
+    return onLoop(
+        () -> {
+          JobRunner jobs =
+              new JobRunner(
+                  settings,
+                  loop,
+                  stream,
+                  random,
+                  loop.callbacks().executor(loop),
+                  job -> interception.process(job.record(), handler, job),
+                  new Handlers(job -> {}));
+          if (stream.isUnused()) {
+            runner = jobs;
+            stream.keepLocks();
+          }
+          return stream.subscribe(names, jobs);
+        });
   }
 
   /**
@@ -84,7 +126,11 @@ public final class QueueWorker {
     }
     return onLoop(
         () -> {
-          stream.limit(records);
+          if (runner == null) {
+            stream.limit(records);
+          } else {
+            runner.limit(records);
+          }
           return Future.succeededFuture();
         });
   }
@@ -99,10 +145,31 @@ public final class QueueWorker {
 
   /**
    * Sends the acknowledgements that were made, releases all other records, and closes the
-   * connection. A record that the application was not given keeps its attempt.
+   * connection. A record that the application was not given keeps its attempt. The running jobs of
+   * {@link #process} are finished first, so they must not wait for this future.
    */
   public Future<Void> close() {
-    return onLoop(stream::close);
+    return closed().isComplete()
+        ? Future.succeededFuture()
+        : onLoop(
+            () -> {
+              Future<Void> finished = Future.succeededFuture();
+              if (runner != null && stream.isWanted()) {
+                runner.stop();
+                finished = stream.ended();
+              }
+              return finished.compose(done -> stream.close()).andThen(done -> closed.tryComplete());
+            });
+  }
+
+  private void closeWithOwner() {
+    EventLoop.Timer limit = loop.schedule(ClientOwner.GRACE_MS, stream::close);
+    closed().onComplete(done -> limit.cancel());
+    close();
+  }
+
+  Future<Void> closed() {
+    return closed.future();
   }
 
   /** Sets the handler that is told of errors; if one ends the subscription, its end follows. */
@@ -147,15 +214,19 @@ public final class QueueWorker {
   }
 
   void tellCaughtUp() {
-    loop.runReporting(() -> onCaughtUp.handle(null));
+    call(() -> onCaughtUp.handle(null));
   }
 
   void tell(StreamException failure) {
-    loop.runReporting(() -> onException.handle(failure));
+    call(() -> onException.handle(failure));
+  }
+
+  private void call(Runnable handler) {
+    loop.callbacks().inOrder(() -> loop.runReporting(handler));
   }
 
   private Future<Void> onLoop(Supplier<Future<Void>> task) {
-    Promise<Void> done = Promise.promise();
+    Promise<Void> done = loop.callbacks().promise();
     loop.execute(() -> task.get().onComplete(done));
     return done.future();
   }
@@ -163,6 +234,10 @@ public final class QueueWorker {
   /** Passes events on to the application's handlers. */
   private final class Handlers implements WorkerStream.Taker {
     private final Handler<QueueRecord> onRecord;
+
+    // Guarded by this.
+    private boolean isInHandler;
+    private long calledNanos;
     private long seenAnswers;
     private long givenSinceAnswer;
     private long givenNanos;
@@ -174,9 +249,13 @@ public final class QueueWorker {
     @Override
     public void onRecords(List<QueueRecord> records) {
       for (QueueRecord record : records) {
-        if (record.lock().give(loop.nanoTime())) {
-          handle(record);
-        }
+        loop.callbacks()
+            .inOrder(
+                () -> {
+                  if (record.lock().give(loop.nanoTime())) {
+                    handle(record);
+                  }
+                });
       }
     }
 
@@ -193,25 +272,44 @@ public final class QueueWorker {
      * cannot tell, because the event loop still answers its pings.
      */
     @Override
-    public long absentMs() {
+    public synchronized long absentMs() {
+      if (isInHandler) {
+        return TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - calledNanos);
+      }
       noteAnswers();
       return givenSinceAnswer < Math.max(1, stream.maxRecords())
           ? 0
           : TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - givenNanos);
     }
 
-    private void handle(QueueRecord record) {
+    private synchronized void onCall() {
       noteAnswers();
+      isInHandler = true;
+      calledNanos = loop.nanoTime();
       if (givenSinceAnswer++ == 0) {
-        givenNanos = loop.nanoTime();
+        givenNanos = calledNanos;
       }
+    }
+
+    private synchronized void onReturn() {
+      isInHandler = false;
+    }
+
+    private void handle(QueueRecord record) {
+      onCall();
       try {
         interception.handle(record.record(), onRecord, record);
         metrics().handled.incrementAndGet();
       } catch (Exception e) {
         metrics().errors.incrementAndGet();
-        loop.report(e);
+        if (loop.callbacks().followsContexts()) {
+          loop.runReporting(() -> onException.handle(e));
+        } else {
+          loop.report(e);
+        }
         record.release(null, ClientExceptions.withCauses(e));
+      } finally {
+        onReturn();
       }
     }
 
@@ -227,7 +325,7 @@ public final class QueueWorker {
 
     @Override
     public void onEnd() {
-      loop.runReporting(() -> onEnd.handle(null));
+      call(() -> onEnd.handle(null));
     }
   }
 }

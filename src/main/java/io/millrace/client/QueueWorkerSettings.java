@@ -18,11 +18,12 @@ public final class QueueWorkerSettings {
                   + " instead.");
   public static final Setting<Integer> JOB_TIMEOUT_MS =
       Setting.integer("job.timeout.ms", 3_600_000, 1, Integer.MAX_VALUE)
-          .doc("How long a JobWorker renews the lock of a job. Then it interrupts the handler.");
+          .doc(
+              "How long the lock of a running job is renewed. Then a JobWorker interrupts the handler.");
   public static final Setting<Integer> JOB_BACKOFF_MS =
       Setting.integer("job.backoff.ms", 1_000, 0, Integer.MAX_VALUE)
           .doc(
-              "Delay of a job whose handler has thrown in a JobWorker; doubles with every attempt."
+              "Delay of a job whose handler has failed in process or a JobWorker; doubles with every attempt."
                   + " With 0, the queue's share.retry.backoff.ms applies.");
   public static final Setting<Integer> JOB_BACKOFF_MAX_MS =
       Setting.integer("job.backoff.max.ms", 3_600_000, 0, Integer.MAX_VALUE)

@@ -9,8 +9,8 @@ import java.util.Set;
  * A listener that is told which partitions a consumer reads as a member of its group. No record is
  * delivered from a partition that is not assigned, or was revoked or lost.
  *
- * <p>Threading: on the consumer's event loop, where it must not block; of a {@link
- * BlockingConsumer} on the thread that polls.
+ * <p>Threading: where the consumer's handlers run, so it must not block if that is an event loop;
+ * of a {@link BlockingConsumer} on the thread that polls.
  */
 public interface RebalanceListener {
   /**

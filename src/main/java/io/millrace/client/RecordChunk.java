@@ -22,6 +22,7 @@ public final class RecordChunk implements Iterable<ConsumerRecord>, ConsumerEven
   private final String topic;
   private final String topicId;
   private final int partition;
+  private @Nullable TopicPartition name; // A cache; a race only makes an equal one.
   private final long firstOffset;
   private final long nextOffset;
   private final int leaderEpoch;
@@ -77,7 +78,12 @@ public final class RecordChunk implements Iterable<ConsumerRecord>, ConsumerEven
   }
 
   TopicPartition topicPartition() {
-    return TopicPartition.of(topic, partition);
+    TopicPartition known = name;
+    if (known == null) {
+      known = TopicPartition.of(topic, partition);
+      name = known;
+    }
+    return known;
   }
 
   /** The offset at which the chunk begins: no record below it is delivered. */

@@ -47,6 +47,7 @@ final class RecordSender implements Connection.Listener {
   private final AtomicBoolean passScheduled = new AtomicBoolean();
   private volatile boolean timerArmed;
   private final ArrayDeque<PartitionSender> pumps = new ArrayDeque<>();
+  private boolean hasTimer;
   private int hurries;
   private boolean closed;
 
@@ -88,7 +89,10 @@ final class RecordSender implements Connection.Listener {
     return List.copyOf(senders.values());
   }
 
-  /** A batch is full: it may be sent now. Called on the thread that appends, not under a lock. */
+  /**
+   * A batch is full or awaited: it may be sent now. Called on the thread that appends, not under a
+   * lock.
+   */
   void onFull(PartitionQueue queue) {
     ready.add(queue);
     schedulePass();
@@ -135,8 +139,11 @@ final class RecordSender implements Connection.Listener {
       long leftNanos = due.nanos() - now;
       if (leftNanos > 0 && !isHurried()) {
         timerArmed = true;
-        long delayMs = TimeUnit.NANOSECONDS.toMillis(leftNanos + 999_999);
-        loop.schedule(delayMs, this::onLingered);
+        if (!hasTimer) {
+          hasTimer = true;
+          long delayMs = TimeUnit.NANOSECONDS.toMillis(leftNanos + 999_999);
+          loop.schedule(delayMs, this::onLingered);
+        }
         return;
       }
       lingering.poll();
@@ -145,6 +152,7 @@ final class RecordSender implements Connection.Listener {
   }
 
   private void onLingered() {
+    hasTimer = false;
     timerArmed = false;
     schedulePass();
   }

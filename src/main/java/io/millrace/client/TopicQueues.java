@@ -225,12 +225,14 @@ final class TopicQueues {
           Objects.requireNonNull(queues),
           partition < 0 ? waiting.record() : waiting.record().withPartition(partition),
           waiting.sizeBound(),
-          (metadata, failure) -> {
-            whenSettled.run();
-            if (who != null) {
-              who.complete(metadata, failure);
-            }
-          },
+          AwaitedSend.around(
+              who,
+              (metadata, failure) -> {
+                whenSettled.run();
+                if (who != null) {
+                  who.complete(metadata, failure);
+                }
+              }),
           Begin.ALWAYS);
     } catch (RuntimeException e) {
       whenSettled.run();

@@ -126,6 +126,10 @@ final class WorkerAcknowledgements {
     return entry.outcome.future();
   }
 
+  Callbacks callbacks() {
+    return loop.callbacks();
+  }
+
   long nanoTime() {
     return loop.nanoTime();
   }

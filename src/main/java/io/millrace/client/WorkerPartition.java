@@ -44,7 +44,7 @@ final class WorkerPartition {
   private long arrivedBytes;
   private long backlogBytes;
 
-  /** A series of handler calls on one thread, to which the backlog belongs meanwhile. */
+  /** A series of handler calls, to which the backlog belongs meanwhile. */
   static final class Turn {
     final PartitionBacklog backlog;
     final long begunNanos;
@@ -75,6 +75,14 @@ final class WorkerPartition {
     committedOffset = start.nextOffset();
     // The group may have no offset yet, and its next member would then begin at a later end.
     hasCommitted = false;
+  }
+
+  /** Continues at the position of a seek, whatever was handled before. */
+  void onSought(ConsumerPositions.Place start) {
+    if (state instanceof Reading) {
+      topicId = "";
+      onAssigned(start);
+    }
   }
 
   /** Stops the handling; completes when the partition may go to another member. */
@@ -177,7 +185,9 @@ final class WorkerPartition {
    * @return the position up to which everything is handled
    */
   CommittedOffset advance(ConsumerPositions.Place delivered) {
-    if (state instanceof Reading
+    if (turn != null && turn.backlog == backlog) {
+      handled = turn.backlog.handled();
+    } else if (state instanceof Reading
         && turn == null
         && !hasWork()
         && delivered.nextOffset() > handled.offset()) {

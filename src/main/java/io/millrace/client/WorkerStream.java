@@ -44,7 +44,7 @@ final class WorkerStream implements Connection.Listener {
   private final WorkerAcknowledgements acknowledgements;
   private final QueueReceiver receiver;
   private final WorkerLocks locks;
-  private final boolean keepsLocks;
+  private boolean keepsLocks;
   private final Promise<Void> opened = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
   private final Map<String, String> topicIds = new HashMap<>();
@@ -157,6 +157,25 @@ final class WorkerStream implements Connection.Listener {
     return keepsLocks ? List.of(Features.KEEP_LOCKS) : List.of();
   }
 
+  /**
+   * Makes its locks outlast a lost connection; before the subscription. The broker learns that in
+   * the handshake.
+   */
+  void keepLocks() {
+    keepsLocks = true;
+    connection.reset("the worker connects again to keep its locks");
+  }
+
+  /** Completes when the subscription has ended. */
+  Future<Void> ended() {
+    return ended.future();
+  }
+
+  /** Whether it has neither subscribed nor closed. */
+  boolean isUnused() {
+    return !isWanted() && !ended.future().isComplete();
+  }
+
   /** Whether there is a subscription. */
   boolean isWanted() {
     return taker != null;
@@ -164,7 +183,7 @@ final class WorkerStream implements Connection.Listener {
 
   /** See {@link QueueWorker#subscribe}. */
   Future<Void> subscribe(List<String> names, Taker told) {
-    if (isWanted() || ended.future().isComplete()) {
+    if (!isUnused()) {
       return Future.failedFuture(
           new StreamException(
               ErrorCode.INVALID_REQUEST, "a worker subscribes only once; create another one"));

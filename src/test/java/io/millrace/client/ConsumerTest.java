@@ -9,6 +9,7 @@ import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Goaway;
+import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
@@ -91,6 +92,63 @@ class ConsumerTest {
     assertThat(events).containsExactly("a", "b");
     assertThat(settled(consumer.positions()).result())
         .containsExactlyEntriesOf(Map.of(TopicPartition.of(TOPIC, 0), 2L));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldPrefetchOneWindowUnlessItSkipsWhenSlow(boolean skips) {
+    // given
+    for (int i = 0; i < 100; i++) {
+      broker.write(TOPIC, 0, List.of("x".repeat(900)));
+    }
+    Consumer consumer =
+        consumer("fetch.max.bytes", "10000").pause().handler(record -> events.add("record"));
+    Subscription all = Subscription.topics(TOPIC);
+
+    // when
+    settled(consumer.subscribe(skips ? all.skippingWhenSlow() : all));
+    loop.runFor(1_000);
+
+    // then
+    assertThat(events).isEmpty();
+    assertThat(consumer.stream().delivery().credit().heldBytes() / 1_000).isEqualTo(skips ? 0 : 10);
+  }
+
+  @Test
+  void shouldServeItsConnectionBetweenTheCallsOfASlowHandler() {
+    // given
+    broker.write(TOPIC, 0, List.of("a", "b"));
+    Consumer consumer =
+        consumer()
+            .handler(
+                record -> {
+                  events.add(record.valueText());
+                  loop.execute(() -> events.add("other task"));
+                  loop.spend(3_000);
+                });
+
+    // when
+    settled(consumer.subscribe(Subscription.topics(TOPIC)));
+    loop.runFor(1_000);
+
+    // then
+    assertThat(events).startsWith("a", "other task", "b");
+    assertThat(broker.connections()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldPingWhileRecordsArrive() {
+    // given
+    settled(consumer().handler(record -> {}).subscribe(Subscription.topics(TOPIC)));
+
+    // when
+    for (int i = 0; i < 10; i++) {
+      broker.write(TOPIC, 0, List.of("a"));
+      loop.runFor(500);
+    }
+
+    // then
+    assertThat(broker.wire().received()).filteredOn(Ping.class::isInstance).hasSize(2);
   }
 
   @Test

@@ -310,7 +310,7 @@ class FilteredConsumerTest {
     PollQueue<String> queue = new PollQueue<>();
     queue.addAll(List.of("a", "b", "c"));
     queue.callAfterRecords(listener::onComplete);
-    queue.add("d");
+    queue.addAll(List.of("d"));
 
     // when
     for (int i = 0; i < 4; i++) {

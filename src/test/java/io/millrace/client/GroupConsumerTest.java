@@ -12,6 +12,8 @@ import io.millrace.protocol.stream.message.Committed;
 import io.millrace.protocol.stream.message.CommittedPosition;
 import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.Error;
+import io.millrace.protocol.stream.message.ListOffsets;
+import io.millrace.protocol.stream.message.OffsetsListed;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.Released;
@@ -26,11 +28,13 @@ import io.millrace.record.RecordBatchBuilder;
 import io.millrace.testing.LogLines;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -50,6 +54,7 @@ class GroupConsumerTest {
   private final SimulatedLoop loop = new SimulatedLoop();
   private final ScriptedBroker broker = new ScriptedBroker(loop, this::answer);
   private final List<String> events = new ArrayList<>();
+  private final Map<String, Promise<Void>> calls = new LinkedHashMap<>();
   private ErrorCode refusal = ErrorCode.NONE;
   private boolean answersCommits = true;
   private Promise<Void> working = Promise.promise();
@@ -57,6 +62,9 @@ class GroupConsumerTest {
   private List<? extends SpecificRecord> answer(SpecificRecord message) {
     if (message instanceof Subscribe subscribe) {
       return List.of(new Subscribed(subscribe.getStreamId(), List.of()));
+    }
+    if (message instanceof ListOffsets request) {
+      return List.of(new OffsetsListed(request.getRequestId(), List.of()));
     }
     if (message instanceof Commit commit && answersCommits) {
       return List.of(
@@ -149,6 +157,185 @@ class GroupConsumerTest {
 
   private List<List<CommitPosition>> commits() {
     return broker.received(Commit.class).stream().map(Commit::getOffsets).toList();
+  }
+
+  private Future<Void> begin(ConsumerRecord record) {
+    events.add(record.valueText());
+    calls.put(record.valueText(), Promise.promise());
+    return calls.get(record.valueText()).future();
+  }
+
+  private void finish(String value) {
+    calls.get(value).complete();
+    loop.runFor(1);
+  }
+
+  private long committed(int partition) {
+    return commits().stream()
+        .flatMap(List::stream)
+        .filter(each -> each.getPartition() == partition)
+        .mapToLong(CommitPosition::getOffset)
+        .max()
+        .orElse(-1);
+  }
+
+  /** A member with a, b and c from offset 10 of the first partition, and x in the second. */
+  private Consumer withRecords(Handler<Consumer> setUp, String... settings) {
+    Map<String, String> given = SettingPairs.over(Map.of("group.id", "delays"), settings);
+    Consumer consumer = new Consumer(ConsumerSettings.of(given), loop, broker, new Random(9));
+    setUp.handle(consumer);
+    assertThat(loop.runUntil(consumer.subscribe(Subscription.topics(TOPIC))::isComplete, 10_000))
+        .isTrue();
+    assign(1, 1, 0, 10);
+    assign(1, 1, 1, 0);
+    send(1, 0, 10, "a");
+    send(1, 0, 11, "b");
+    send(1, 0, 12, "c");
+    send(1, 1, 0, "x");
+    return consumer;
+  }
+
+  @Test
+  void shouldProcessInOrderAndCommitOnlyWhatHasFinished() {
+    // given
+    Consumer consumer =
+        withRecords(it -> it.process(new ProcessOptions().concurrency(2), this::begin));
+
+    // when
+    finish("a");
+    consumer.commit();
+    loop.runFor(6_000);
+
+    // then
+    assertThat(events).containsExactly("a", "x", "b");
+    assertThat(List.of(committed(0), committed(1))).containsExactly(11L, 0L);
+  }
+
+  @Test
+  void shouldRetryUntilThePolicyHasSkipped() {
+    // given
+    ProcessOptions options =
+        new ProcessOptions()
+            .skipIf(
+                (record, failure, attempts) ->
+                    attempts < 3
+                        ? Future.failedFuture("no dead letter")
+                        : working.future().map(true));
+    withRecords(
+        it ->
+            it.process(
+                options,
+                record -> {
+                  events.add(record.valueText());
+                  return record.offset() == 11 ? null : Future.succeededFuture();
+                }));
+    loop.runFor(6_000);
+    long before = committed(0);
+
+    // when
+    working.complete();
+    loop.runFor(2_000);
+
+    // then
+    assertThat(events).containsExactly("a", "b", "x", "b", "b", "c");
+    assertThat(List.of(before, committed(0))).containsExactly(11L, 13L);
+  }
+
+  @Test
+  void shouldLeaveCommitsOfProcessToAnApplicationThatAsksForThat() {
+    // given
+    Consumer consumer = withRecords(it -> it.process(this::begin), "enable.auto.commit", "false");
+    finish("a");
+    loop.runFor(6_000);
+    long before = committed(0);
+
+    // when
+    consumer.commit();
+    loop.runFor(1);
+
+    // then
+    assertThat(List.of(before, committed(0))).containsExactly(-1L, 11L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void shouldFinishWorkBeforeItGivesUpAPartition(boolean pipes, boolean closes) {
+    // given
+    Consumer consumer =
+        withRecords(
+            it -> {
+              if (pipes) {
+                it.pipeTo(new RecordSink(this::begin));
+              } else {
+                it.process(this::begin);
+              }
+            });
+    if (closes) {
+      consumer.close();
+    } else {
+      revoke(0, false);
+    }
+    loop.runFor(300);
+    Class<? extends SpecificRecord> farewell = closes ? Unsubscribe.class : Released.class;
+    assertThat(broker.received(farewell)).isEmpty();
+
+    // when
+    List.copyOf(calls.keySet()).forEach(this::finish);
+    loop.runFor(300);
+
+    // then
+    assertThat(committed(0)).isEqualTo(pipes ? 13 : 11);
+    assertThat(broker.received(farewell)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void shouldCommitAPipeUpToItsFirstWriteThatHasNotSucceeded(boolean fails) {
+    // given
+    Consumer consumer = withRecords(it -> it.pipeTo(new RecordSink(this::begin)));
+
+    // when
+    finish("a");
+    finish("c");
+    if (fails) {
+      calls.get("b").fail("full");
+    }
+    consumer.commit();
+    loop.runFor(6_000);
+
+    // then
+    assertThat(List.of(committed(0), committed(1))).containsExactly(11L, 0L);
+  }
+
+  @Test
+  void shouldKeepAPipeWhileALeaderIsElected() {
+    // given
+    withRecords(it -> it.pipeTo(new RecordSink(this::begin)));
+
+    // when
+    broker.tell(
+        new Error(
+            null, 1, ErrorCode.LEADER_NOT_AVAILABLE.id(), "LEADER_NOT_AVAILABLE", true, "none"));
+    send(1, 0, 13, "d");
+
+    // then
+    assertThat(events).endsWith("d");
+  }
+
+  @Test
+  void shouldNeitherCommitNorDeliverPrefetchedRecordsOfARevokedPartition() {
+    // given
+    Consumer consumer = withRecords(it -> it.pause().handler(this::begin).fetch(1));
+
+    // when
+    revoke(0, false);
+    consumer.resume();
+    loop.runFor(6_000);
+
+    // then
+    assertThat(broker.received(Subscribe.class).get(0).getCreditRecords()).isEqualTo(1_000_000);
+    assertThat(events).containsExactly("a", "x");
+    assertThat(committed(0)).isEqualTo(11);
   }
 
   @Test
@@ -331,7 +518,9 @@ class GroupConsumerTest {
     // then
     assertThat(closed.succeeded()).isTrue();
     assertThat(commits()).containsExactly(List.of(position(0, 21)));
-    assertThat(broker.received().get(broker.received().size() - 1)).isInstanceOf(Unsubscribe.class);
+    assertThat(broker.received())
+        .<Class<?>>extracting(Object::getClass)
+        .endsWith(Unsubscribe.class, ListOffsets.class);
   }
 
   @Test

@@ -88,13 +88,15 @@ class GroupRunnerTest {
     runner =
         new GroupRunner(
             ConsumerSettings.of(
-                Map.of("group.id", "g", "enable.auto.commit", "false", "fetch.max.bytes", "1kB")),
+                Map.of(
+                    "group.id", "g", "auto.commit.interval.ms", "5000", "fetch.max.bytes", "1kB")),
             loop,
             broker,
             new Random(1),
             Subscription.topics("t"),
             turns::add,
-            new GroupHandling(handler, 1, maxRecords, 4, policy, gap -> handled.add(gap.cause())));
+            GroupHandling.blocking(
+                handler, 1, maxRecords, 4, policy, gap -> handled.add(gap.cause())));
     runner.start();
     loop.runFor(1);
     assign(0, 10);

@@ -14,6 +14,7 @@ final class SimulatedLoop implements EventLoop {
   private final SimulatedTime time = SimulatedTime.startingAt(0);
   private final List<Throwable> reported = new ArrayList<>();
   private boolean running;
+  private long spentNanos;
 
   @Override
   public void execute(Runnable task) {
@@ -40,7 +41,12 @@ final class SimulatedLoop implements EventLoop {
 
   @Override
   public long nanoTime() {
-    return START_NANOS + elapsedNanos();
+    return START_NANOS + elapsedNanos() + spentNanos;
+  }
+
+  /** Moves the client's clock on, as a handler does that blocks. */
+  void spend(long ms) {
+    spentNanos += TimeUnit.MILLISECONDS.toNanos(ms);
   }
 
   long elapsedNanos() {

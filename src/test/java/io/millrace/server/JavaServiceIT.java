@@ -276,7 +276,7 @@ class JavaServiceIT {
     send("large", 0, 500, "x".repeat(20_000));
     Vertx vertx = Vertx.vertx();
     io.millrace.client.Consumer reactive =
-        io.millrace.client.Consumer.create(vertx, member("large"));
+        io.millrace.client.Consumer.create(vertx, member("large", "fetch.max.bytes", "16MB"));
     try (BlockingConsumer consumer = BlockingConsumer.of(reactive)) {
       consumer.subscribe(Subscription.topics("large"));
       await(() -> reactive.positions().await().containsValue(500L));

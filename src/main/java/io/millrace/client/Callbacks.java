@@ -1,0 +1,166 @@
+package io.millrace.client;
+
+import io.millrace.model.TopicPartition;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.internal.ContextInternal;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place where one client calls its application. A client of a {@link MillraceClient} runs
+ * handlers on its creator's context, and completes futures on their callers'. Any other does both
+ * on its loop.
+ *
+ * <p>Threading: any.
+ */
+final class Callbacks {
+  static final Callbacks ON_LOOP = new Callbacks(null, null);
+
+  private final @Nullable ContextInternal loop;
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(); // Guarded by itself.
+  private volatile @Nullable ContextInternal creator;
+
+  Callbacks(@Nullable ContextInternal creator, @Nullable ContextInternal loop) {
+    this.creator = creator;
+    this.loop = loop;
+  }
+
+  boolean followsContexts() {
+    return creator != null;
+  }
+
+  ContextInternal creatorOr(ContextInternal other) {
+    return Objects.requireNonNullElse(creator, other);
+  }
+
+  /** Moves all calls to the loop, for a blocking client that takes this one over. */
+  void moveToLoop() {
+    creator = null;
+  }
+
+  /** True if handlers run on worker threads or virtual threads. */
+  boolean isOffLoop() {
+    ContextInternal context = creator;
+    return context != null && context != loop;
+  }
+
+  /** The context on which the present caller expects its answer; null for the loop. */
+  @Nullable ContextInternal caller() {
+    return creator == null ? null : ContextInternal.current();
+  }
+
+  <T> Promise<T> promise() {
+    ContextInternal caller = caller();
+    return caller == null ? Promise.promise() : caller.promise();
+  }
+
+  <T> Future<T> forCaller(Future<T> result) {
+    ContextInternal caller = caller();
+    return caller == null ? result : caller.future(result::onComplete);
+  }
+
+  /** Makes a call whose future completes on the loop, since its caller is going to block. */
+  <T> Future<T> forBlocking(Supplier<Future<T>> call) {
+    return loop == null || caller() == null ? call.get() : within(loop, call);
+  }
+
+  /** Makes a call on this thread, with another context as the current one. */
+  static <T> T within(ContextInternal context, Supplier<T> call) {
+    ContextInternal before = context.beginDispatch();
+    try {
+      return call.get();
+    } finally {
+      context.endDispatch(before);
+    }
+  }
+
+  /** Runs a task on the loop's thread, which other verticles and requests may share. */
+  void runOnLoop(Runnable task) {
+    if (loop == null || creator == null) {
+      task.run();
+    } else {
+      loop.dispatch(task);
+    }
+  }
+
+  /**
+   * Calls a handler. Off the loop, it begins when the one before has returned: a context alone
+   * would begin it as soon as a virtual thread awaits something.
+   */
+  void inOrder(Runnable call) {
+    ContextInternal context = creator;
+    if (context == null) {
+      call.run();
+      return;
+    } else if (context == loop) {
+      context.emit(call, Runnable::run);
+      return;
+    }
+    synchronized (waiting) {
+      waiting.add(call);
+      if (waiting.size() == 1) {
+        begin(context, call);
+      }
+    }
+  }
+
+  private void begin(ContextInternal context, Runnable call) {
+    context.runOnContext(
+        nothing -> {
+          context.dispatch(call);
+          synchronized (waiting) {
+            waiting.remove();
+            if (!waiting.isEmpty()) {
+              begin(context, waiting.element());
+            }
+          }
+        });
+  }
+
+  /** The executor of handlers whose calls may overlap. */
+  Executor executor(EventLoop own) {
+    ContextInternal context = creator;
+    return context == null || context == loop
+        ? own::executeAfterIo
+        : task -> context.runOnContext(nothing -> task.run());
+  }
+
+  /** The listener, with its calls in order with those of the other handlers. */
+  RebalanceListener ordering(RebalanceListener listener) {
+    if (!isOffLoop()) {
+      return listener;
+    }
+    return new RebalanceListener() {
+      @Override
+      public void onAssigned(Map<TopicPartition, Long> positions) {
+        inOrder(() -> listener.onAssigned(positions));
+      }
+
+      @Override
+      public Future<Void> onRevoked(Set<TopicPartition> partitions) {
+        Promise<Void> done = Promise.promise();
+        inOrder(
+            () -> {
+              Future<Void> worked = Future.succeededFuture();
+              try {
+                worked = Objects.requireNonNull(listener.onRevoked(partitions));
+              } finally {
+                worked.onComplete(done);
+              }
+            });
+        return done.future();
+      }
+
+      @Override
+      public void onLost(Set<TopicPartition> partitions) {
+        inOrder(() -> listener.onLost(partitions));
+      }
+    };
+  }
+}

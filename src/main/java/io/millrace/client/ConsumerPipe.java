@@ -1,0 +1,130 @@
+package io.millrace.client;
+
+import io.millrace.model.TopicPartition;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.streams.Pipe;
+import io.vertx.core.streams.WriteStream;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pipe of a group member. It is Vert.x's pipe, with the writes noted in {@link PipeWrites}.
+ * After a failed write the consumer moves back, so that its next pipe or handler gets that record
+ * again.
+ *
+ * <p>Threading: any.
+ */
+final class ConsumerPipe implements Pipe<ConsumerRecord> {
+  private final Consumer consumer;
+  private final Pipe<ConsumerRecord> pipe;
+  private final PipeWrites writes;
+  private boolean isRewinding; // The loop's.
+
+  ConsumerPipe(Consumer consumer, Pipe<ConsumerRecord> pipe) {
+    this.consumer = consumer;
+    this.pipe = pipe;
+    this.writes = consumer.stream().delivery().writes();
+  }
+
+  @Override
+  public Pipe<ConsumerRecord> endOnFailure(boolean end) {
+    pipe.endOnFailure(end);
+    return this;
+  }
+
+  @Override
+  public Pipe<ConsumerRecord> endOnSuccess(boolean end) {
+    pipe.endOnSuccess(end);
+    return this;
+  }
+
+  @Override
+  public Pipe<ConsumerRecord> endOnComplete(boolean end) {
+    pipe.endOnComplete(end);
+    return this;
+  }
+
+  @Override
+  public Future<Void> to(WriteStream<ConsumerRecord> target) {
+    return consumer.callbacks().forCaller(pipe.to(new Watched(Objects.requireNonNull(target))));
+  }
+
+  @Override
+  public void close() {
+    pipe.close();
+  }
+
+  private void rewind() {
+    if (isRewinding) {
+      return;
+    }
+    Map<TopicPartition, Long> offsets = consumer.stream().delivery().delivered().offsets();
+    if (offsets.keySet().stream().anyMatch(writes::hasFailed)) {
+      offsets.replaceAll(
+          (partition, next) ->
+              Math.min(next, consumer.stream().delivery().unfinishedOffset(partition)));
+      isRewinding = true;
+      // After a seek that fails, the partitions are assigned again at their committed offsets.
+      consumer.stream()
+          .seek(StartPosition.offsets(offsets), (done, failure) -> isRewinding = false);
+    }
+  }
+
+  private final class Watched implements WriteStream<ConsumerRecord> {
+    private final WriteStream<ConsumerRecord> target;
+
+    Watched(WriteStream<ConsumerRecord> target) {
+      this.target = target;
+    }
+
+    @Override
+    public Future<Void> write(ConsumerRecord record) {
+      PipeWrites.Write write = writes.begin(record.topic(), record.partition(), record.offset());
+      Future<Void> written;
+      try {
+        written =
+            Objects.requireNonNull(
+                target.write(record), "write has returned null, expected a future");
+      } catch (Throwable e) {
+        written = Future.failedFuture(e);
+      }
+      return written.andThen(
+          done -> {
+            writes.end(write, done.succeeded());
+            if (done.failed()) {
+              consumer.run(ConsumerPipe.this::rewind);
+            }
+          });
+    }
+
+    @Override
+    public Future<Void> end() {
+      return target.end();
+    }
+
+    @Override
+    public boolean writeQueueFull() {
+      return target.writeQueueFull();
+    }
+
+    @Override
+    public Watched exceptionHandler(@Nullable Handler<Throwable> handler) {
+      target.exceptionHandler(handler);
+      return this;
+    }
+
+    @Override
+    public Watched drainHandler(@Nullable Handler<Void> handler) {
+      target.drainHandler(handler);
+      return this;
+    }
+
+    @Override
+    public Watched setWriteQueueMaxSize(int maxSize) {
+      target.setWriteQueueMaxSize(maxSize);
+      return this;
+    }
+  }
+}

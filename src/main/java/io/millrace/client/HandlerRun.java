@@ -1,0 +1,78 @@
+package io.millrace.client;
+
+import io.millrace.model.TopicPartition;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A series of calls of a consumer's handler on a worker thread or virtual thread. The loop can
+ * recall those that have not begun, so a pause, seek or revocation is exact, although the threads
+ * do not meet for each record.
+ *
+ * <p>Threading: {@link #run} on the handler's thread; the rest on any.
+ */
+final class HandlerRun {
+  final RecordChunk chunk;
+
+  /** Empty if the handler takes the whole chunk. */
+  final List<ConsumerRecord> records;
+
+  // Guarded by this.
+  private int begun;
+  private boolean isRecalled;
+  private @Nullable Thread working;
+
+  HandlerRun(RecordChunk chunk, List<ConsumerRecord> records) {
+    this.chunk = chunk;
+    this.records = records;
+  }
+
+  void run(IntConsumer call, BooleanSupplier mayBegin, EventLoop clock) {
+    long startNanos = clock.nanoTime();
+    for (int at = 0; at < Math.max(1, records.size()) && mayBegin.getAsBoolean() && begin(); at++) {
+      try {
+        call.accept(at);
+      } finally {
+        finishOwnCall();
+      }
+      if (clock.nanoTime() - startNanos >= EventLoop.SLICE_NANOS) {
+        return;
+      }
+    }
+  }
+
+  private synchronized boolean begin() {
+    if (!isRecalled) {
+      begun++;
+      working = Thread.currentThread();
+    }
+    return !isRecalled;
+  }
+
+  /** Counts the call that the present thread is in as finished. */
+  synchronized void finishOwnCall() {
+    if (Thread.currentThread().equals(working)) {
+      working = null;
+    }
+  }
+
+  /**
+   * Lets no more calls begin. Returns the number of those that have, or -1 if it was recalled
+   * before.
+   */
+  synchronized int recall() {
+    int count = isRecalled ? -1 : begun;
+    isRecalled = true;
+    return count;
+  }
+
+  /** The offset that the handler is working on in a partition; Long.MAX_VALUE if there is none. */
+  synchronized long unfinishedOffset(TopicPartition partition) {
+    if (working == null || !partition.equals(chunk.topicPartition())) {
+      return Long.MAX_VALUE;
+    }
+    return records.isEmpty() ? chunk.firstOffset() : records.get(begun - 1).offset();
+  }
+}
