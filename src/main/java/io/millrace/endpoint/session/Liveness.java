@@ -28,6 +28,7 @@ public final class Liveness {
   private final long startedNanos;
   private long heardNanos;
   private long pingedNanos;
+  private long drainedNanos;
   private boolean hello;
   private boolean heartbeat;
   private boolean hasGotRecords;
@@ -43,6 +44,7 @@ public final class Liveness {
     this.startedNanos = nowNanos;
     this.heardNanos = nowNanos;
     this.pingedNanos = nowNanos;
+    this.drainedNanos = nowNanos;
   }
 
   long ageMs(long nowNanos) {
@@ -51,6 +53,11 @@ public final class Liveness {
 
   void heard(long nowNanos) {
     heardNanos = nowNanos;
+  }
+
+  /** Notes that a full socket has room again. Its client reads, and so is not idle. */
+  void onDrained(long nowNanos) {
+    drainedNanos = nowNanos;
   }
 
   public void onDelivered(long bytes) {
@@ -83,7 +90,7 @@ public final class Liveness {
       return Action.FINE;
     }
     long silenceNanos = nowNanos - heardNanos;
-    if (silenceNanos > limits.idleTimeoutNanos()) {
+    if (Math.min(silenceNanos, nowNanos - drainedNanos) > limits.idleTimeoutNanos()) {
       return Action.IDLE;
     }
     boolean isPresent = presenceTimeoutNanos > 0;

@@ -31,6 +31,11 @@ public interface SessionTransport {
     write(head);
   }
 
+  /** As above; the body stays the caller's. */
+  default void write(ByteBuf head, SharedBody body) {
+    write(head, body.plain());
+  }
+
   /**
    * Sends one message that ends with {@code sizeBytes} of a slice, starting at {@code position};
    * takes ownership of the head and one reference of the slice. Slices are stored batches, which a
@@ -48,6 +53,11 @@ public interface SessionTransport {
    * StreamSession#onWritable}.
    */
   boolean isWritable();
+
+  /** The flow control that applies besides the client's credit. */
+  default Pace pace() {
+    return Pace.UNLIMITED;
+  }
 
   /** The largest message of records that may be written now, in bytes. */
   default int messageBytes() {

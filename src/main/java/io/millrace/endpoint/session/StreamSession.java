@@ -71,7 +71,7 @@ public final class StreamSession implements FrameHandler {
   private String clientId = "";
   private Isolation isolation = Isolation.COMMITTED;
   private boolean decodesSchemas;
-  private boolean byUrl;
+  private @Nullable UrlOptions urlOptions;
   private boolean isOverQuota;
   private boolean takesLateWrites;
   private boolean wantsEmptyRecords;
@@ -197,15 +197,20 @@ public final class StreamSession implements FrameHandler {
     if (phase == Phase.CLOSED) {
       return;
     }
+    transport.write(encode(message));
+    backpressure.onWritten();
+  }
+
+  /** A frame with this message, which the caller writes to the transport or releases. */
+  public ByteBuf encode(SpecificRecord message) {
     ByteBuf frame = transport.newFrame(256);
     try {
       loop.codec().encode(format, message, frame);
+      return frame;
     } catch (RuntimeException e) {
       frame.release();
       throw e;
     }
-    transport.write(frame);
-    backpressure.onWritten();
   }
 
   /**
@@ -266,11 +271,12 @@ public final class StreamSession implements FrameHandler {
 
   /**
    * Opens the only stream of a subscription by URL. There is no handshake, and the server grants
-   * and renews the credit, so that only the socket slows the stream down. If the subscription
+   * and renews the credit, so that only the transport slows the stream down. If the subscription
    * fails, the error is sent and the connection closed.
    */
-  public void subscribeByUrl(Subscribe subscribe, @Nullable Query query, List<String> features) {
-    byUrl = true;
+  public void subscribeByUrl(
+      Subscribe subscribe, @Nullable Query query, List<String> features, UrlOptions options) {
+    urlOptions = options;
     toOpen("", features);
     try {
       loop.messages().subscribeByUrl(this, subscribe, query, access);
@@ -285,7 +291,12 @@ public final class StreamSession implements FrameHandler {
    * null while it is unknown.
    */
   public @Nullable String resumeToken() {
-    return byUrl ? streams.resumeToken() : null;
+    return urlOptions == null ? null : streams.resumeToken();
+  }
+
+  /** The options of a subscription by URL; null for any other session. */
+  public @Nullable UrlOptions urlOptions() {
+    return urlOptions;
   }
 
   /**
@@ -307,7 +318,7 @@ public final class StreamSession implements FrameHandler {
 
   /** A stream ended or could not be opened. */
   public void streamGone(CloseCode code, String reason) {
-    if (byUrl) {
+    if (urlOptions != null) {
       close(code, reason);
     }
   }
@@ -323,6 +334,7 @@ public final class StreamSession implements FrameHandler {
   /** The socket is writable again. */
   @Override
   public void onWritable() {
+    liveness.onDrained(loop.nowNanos());
     if (backpressure.onWritable()) {
       liveness.heard(loop.nowNanos());
     }
@@ -506,6 +518,9 @@ public final class StreamSession implements FrameHandler {
   }
 
   private void endSilent(CloseCode code, ErrorCode error) {
+    if (code == CloseCode.IDLE_TIMEOUT) {
+      LOG.info("closing the connection of {}: it has been idle for connections.max.idle.ms", peer);
+    }
     sendError(null, null, error, code.advice());
     close(code, code.advice());
   }
@@ -541,7 +556,12 @@ public final class StreamSession implements FrameHandler {
 
   /** The largest message of records that may be sent now; a single record may be larger. */
   public int recordsMaxBytes() {
-    return Math.min(loop.limits().messageMaxBytes(), transport.messageBytes());
+    return Math.min(messageMaxBytes(), transport.messageBytes());
+  }
+
+  /** The largest message of several records that the client ever gets, with its envelope. */
+  public int messageMaxBytes() {
+    return urlOptions == null ? loop.limits().messageMaxBytes() : urlOptions.messageMaxBytes();
   }
 
   /** Which records of transactions the client wants to see. */

@@ -18,6 +18,7 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.ReceiveActivity;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.UrlOptions;
 import io.millrace.endpoint.session.read.StartSpec;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
@@ -45,7 +46,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,7 +123,7 @@ public final class StreamRoutes implements HttpRoutes {
       return;
     }
     if (!refuseLogin(context, access)) {
-      upgrade(context, access, session -> {});
+      upgrade(context, access, (session, transport) -> {});
     }
   }
 
@@ -130,7 +131,7 @@ public final class StreamRoutes implements HttpRoutes {
   private boolean refuseLogin(RoutingContext context, ClientAccess access) {
     StreamException refusal = ClientLogins.refusal(context);
     if (refusal != null) {
-      upgrade(context, access, session -> session.refuse(refusal));
+      upgrade(context, access, (session, transport) -> session.refuse(refusal));
     }
     return refusal != null;
   }
@@ -151,9 +152,21 @@ public final class StreamRoutes implements HttpRoutes {
     int partitions = topic == null ? 0 : topic.partitions().size();
     List<String> features = StreamUrl.features(request);
     Query query = StreamUrl.query(request);
+    UrlOptions options =
+        StreamUrl.options(
+            request::getParam,
+            socket ? format(request) : WireFormat.JSON,
+            socket,
+            sessions.limits().messageMaxBytes());
     if (socket) {
       Subscribe subscribe = subscribe(context, name, null, partitions);
-      upgrade(context, access, session -> session.subscribeByUrl(subscribe, query, features));
+      upgrade(
+          context,
+          access,
+          (session, transport) -> {
+            transport.followPongs(session);
+            session.subscribeByUrl(subscribe, query, features, options);
+          });
       return;
     }
     if (topic == null) {
@@ -171,7 +184,7 @@ public final class StreamRoutes implements HttpRoutes {
     if (subscribe.getStart().equals(StartSpec.TABLE)) {
       KeyClient.requireIndex(topic);
     }
-    sendEvents(context, access).subscribeByUrl(subscribe, query, features);
+    sendEvents(context, access).subscribeByUrl(subscribe, query, features, options);
   }
 
   /** Answers 426 and names the protocol to upgrade to (RFC 9110, section 15.5.22). */
@@ -206,7 +219,9 @@ public final class StreamRoutes implements HttpRoutes {
    * @param beginning what to do with the session once its socket is open
    */
   private void upgrade(
-      RoutingContext context, ClientAccess access, Consumer<StreamSession> beginning) {
+      RoutingContext context,
+      ClientAccess access,
+      BiConsumer<StreamSession, WebSocketTransport> beginning) {
     HttpServerRequest request = context.request();
     if (!WEBSOCKET_VERSION.equals(request.getHeader(VERSION_HEADER))) {
       context.response().putHeader(VERSION_HEADER, WEBSOCKET_VERSION);
@@ -215,7 +230,7 @@ public final class StreamRoutes implements HttpRoutes {
           new StreamException(ErrorCode.UNSUPPORTED_VERSION, "expected version 13 of WebSocket"));
       return;
     }
-    WireFormat format = SubProtocols.choose(request.headers().getAll(PROTOCOL_HEADER));
+    WireFormat format = format(request);
     Channel channel = channel(request);
     request
         .toWebSocket()
@@ -223,6 +238,10 @@ public final class StreamRoutes implements HttpRoutes {
             socket -> begin(socket, channel, HttpPeer.of(context), format, access, beginning))
         // Vert.x has answered with the reason why the handshake failed.
         .onFailure(failure -> request.connection().close());
+  }
+
+  private static WireFormat format(HttpServerRequest request) {
+    return SubProtocols.choose(request.headers().getAll(PROTOCOL_HEADER));
   }
 
   private static Channel channel(HttpServerRequest request) {
@@ -239,7 +258,7 @@ public final class StreamRoutes implements HttpRoutes {
       HttpPeer peer,
       WireFormat format,
       ClientAccess access,
-      Consumer<StreamSession> beginning) {
+      BiConsumer<StreamSession, WebSocketTransport> beginning) {
     if (channel.pipeline().get(IdleStateHandler.class) != null) {
       // From here on the session detects idle peers.
       channel.pipeline().remove(IdleStateHandler.class);
@@ -265,7 +284,7 @@ public final class StreamRoutes implements HttpRoutes {
     channel.pipeline().addFirst("signs-of-life", new ReceiveActivity(session));
     channel.pipeline().addBefore("handler", "millrace", inbound);
     bound(channel, transport, session);
-    beginning.accept(session);
+    beginning.accept(session, transport);
   }
 
   /** Replaces the codec's frame decoder by one that counts messages against the node's memory. */

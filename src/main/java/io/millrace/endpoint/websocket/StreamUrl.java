@@ -1,5 +1,6 @@
 package io.millrace.endpoint.websocket;
 
+import io.millrace.endpoint.session.UrlOptions;
 import io.millrace.endpoint.session.read.StartSpec;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
@@ -7,6 +8,7 @@ import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.Features;
+import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.vertx.core.http.HttpServerRequest;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * /v1/topics/{topic}?from=...&partitions=...&onSlow=...&onOutOfRange=...&isolation=...&decode=...&where=...&select=...},
  * where {@code from} is {@code earliest}, {@code latest} (the default), an offset for every
  * partition, {@code timestamp:<ms>}, {@code resume:<token>}, {@code last:<n>}, {@code table} or
- * {@code table:<token>}.
+ * {@code table:<token>}. The parameters {@code tokens} and {@code maxMessageBytes} shape the
+ * messages.
  */
 final class StreamUrl {
   /** The stream id of such a connection's only stream. */
@@ -32,8 +36,26 @@ final class StreamUrl {
 
   private static final String WHERE = "where";
   private static final String SELECT = "select";
+  private static final String TOKENS = "tokens";
+  private static final String MAX_MESSAGE_BYTES = "maxMessageBytes";
+
+  /** The default limit of Tomcat's client, which is the smallest among common libraries. */
+  private static final int DEFAULT_MESSAGE_BYTES = 8_192;
+
+  private static final int SMALLEST_MESSAGE_BYTES = 1_024;
+  private static final int LARGEST_MESSAGE_BYTES = 1 << 20;
   static final Set<String> PARAMETERS =
-      Set.of("from", "partitions", "onSlow", "onOutOfRange", ISOLATION, DECODE, WHERE, SELECT);
+      Set.of(
+          "from",
+          "partitions",
+          "onSlow",
+          "onOutOfRange",
+          ISOLATION,
+          DECODE,
+          WHERE,
+          SELECT,
+          TOKENS,
+          MAX_MESSAGE_BYTES);
   private static final int MAX_PARTITIONS_NAMED = 10_000;
 
   private StreamUrl() {}
@@ -105,6 +127,50 @@ final class StreamUrl {
     return features;
   }
 
+  /**
+   * The shape of a subscription's messages.
+   *
+   * @param parameter the value of a query parameter, or null
+   * @param isSocket false for server-sent events
+   * @param settingBytes {@code stream.message.max.bytes}
+   * @throws StreamException INVALID_REQUEST
+   */
+  static UrlOptions options(
+      Function<String, @Nullable String> parameter,
+      WireFormat format,
+      boolean isSocket,
+      int settingBytes) {
+    boolean isJson = format == WireFormat.JSON;
+    int defaultBytes =
+        isSocket && isJson ? Math.min(DEFAULT_MESSAGE_BYTES, settingBytes) : settingBytes;
+    String size = parameter.apply(MAX_MESSAGE_BYTES);
+    int messageMaxBytes = size == null ? defaultBytes : messageBytes(size);
+    String tokens = parameter.apply(TOKENS);
+    if (tokens == null || tokens.equalsIgnoreCase("false")) {
+      return new UrlOptions(
+          messageMaxBytes, isSocket ? UrlOptions.Tokens.PERIODIC : UrlOptions.Tokens.BY_TRANSPORT);
+    } else if (isJson && tokens.equalsIgnoreCase("true")) {
+      return new UrlOptions(messageMaxBytes, UrlOptions.Tokens.EACH_MESSAGE);
+    }
+    throw new StreamException(
+        ErrorCode.INVALID_REQUEST,
+        "tokens is '%s', expected %s"
+            .formatted(
+                shown(tokens),
+                isJson ? "true or false" : "false, since Avro messages have no field for a token"));
+  }
+
+  private static int messageBytes(String text) {
+    int bytes = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+    if (bytes < SMALLEST_MESSAGE_BYTES || bytes > LARGEST_MESSAGE_BYTES) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "maxMessageBytes is '%s', expected a number from %s to %s"
+              .formatted(shown(text), SMALLEST_MESSAGE_BYTES, LARGEST_MESSAGE_BYTES));
+    }
+    return bytes;
+  }
+
   /** Where to start; exactly one of the values is set. */
   private record Start(
       String name,
@@ -168,7 +234,7 @@ final class StreamUrl {
                     + (PARAMETERS.contains(name) ? "more than one '" : "an unknown '")
                     + shown(name)
                     + "'; known are from, partitions, onSlow, onOutOfRange, isolation, decode,"
-                    + " where and select, each once");
+                    + " where, select, tokens and maxMessageBytes, each once");
           }
         });
   }

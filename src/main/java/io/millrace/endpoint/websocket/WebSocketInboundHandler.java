@@ -106,8 +106,9 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
     } else if (message instanceof PingWebSocketFrame ping) {
       onPing(ping);
     } else {
-      if (message instanceof PongWebSocketFrame) {
+      if (message instanceof PongWebSocketFrame pong) {
         session.onSignOfLife();
+        transport.onPong(pong.content());
       }
       context.fireChannelRead(message);
     }

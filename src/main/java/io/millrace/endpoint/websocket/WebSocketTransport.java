@@ -2,6 +2,8 @@ package io.millrace.endpoint.websocket;
 
 import io.millrace.endpoint.OutboundLimit;
 import io.millrace.endpoint.session.CloseCode;
+import io.millrace.endpoint.session.Pace;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionTransport;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.net.CloseDeadline;
@@ -10,10 +12,11 @@ import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ServerWebSocket;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,14 +24,19 @@ import org.slf4j.LoggerFactory;
 /**
  * A transport that sends a session's messages over one WebSocket. It writes frames to the channel
  * directly, below Vert.x and the codec: headers go into space that {@link #newFrame} reserved, and
- * bytes that a thousand sockets share are written to each as a view, never copied. Pings to the
- * client and the closing handshake are left to Vert.x.
+ * bytes that a thousand sockets share are written to each as a view, never copied. The closing
+ * handshake is left to Vert.x.
  *
  * <p>Threading: its socket's event loop.
  */
 final class WebSocketTransport implements SessionTransport {
   private static final Logger LOG = LoggerFactory.getLogger(WebSocketTransport.class);
-  private static final Buffer NO_BYTES = Buffer.buffer();
+
+  /**
+   * The distance between the pings within the messages. A slow reader can need longer than the idle
+   * timeout to reach a ping behind its whole backlog, and answers these on its way.
+   */
+  private static final int PING_EVERY_BYTES = 256 << 10;
 
   /** A shared body up to this size is cheaper to copy than to write as a separate buffer. */
   private static final int MAX_COPIED_BYTES = 512;
@@ -50,6 +58,8 @@ final class WebSocketTransport implements SessionTransport {
   private final int opcode;
   private final boolean isConfidential;
   private @Nullable StreamSession session;
+  private @Nullable PongWindow window;
+  private long unpingedBytes;
   private boolean flushQueued;
   private boolean reading = true;
   private boolean heldUp;
@@ -80,6 +90,29 @@ final class WebSocketTransport implements SessionTransport {
     session = carried;
   }
 
+  /** Paces the records by the client's pongs; call it before the first message. */
+  void followPongs(StreamSession carried) {
+    SessionLoop loop = carried.loop();
+    long startNanos = loop.nowNanos();
+    window =
+        new PongWindow(
+            () -> TimeUnit.NANOSECONDS.toMillis(loop.nowNanos() - startNanos),
+            payload -> writeControl(FrameHeader.PING, payload));
+    window.ping();
+    loop.after(PongWindow.FIRST_PONG_MS, this::onWritabilityChanged);
+  }
+
+  void onPong(ByteBuf payload) {
+    if (window != null && window.onPong(payload.nioBuffer())) {
+      onWritabilityChanged();
+    }
+  }
+
+  @Override
+  public Pace pace() {
+    return window == null ? Pace.UNLIMITED : window;
+  }
+
   @Override
   public ByteBuf newFrame(int sizeHintBytes) {
     int room = FrameHeader.MAX_BYTES;
@@ -88,20 +121,45 @@ final class WebSocketTransport implements SessionTransport {
 
   @Override
   public void write(ByteBuf frame) {
-    FrameHeader.prepend(frame, opcode, frame.readableBytes());
-    writeOut(frame);
+    int sizeBytes = frame.readableBytes();
+    writeFrame(opcode, frame);
+    onMessageSent(sizeBytes);
   }
 
   @Override
   public void write(ByteBuf head, ByteBuf body) {
+    long sizeBytes = (long) head.readableBytes() + body.readableBytes();
+    writeFrame(opcode, head, body);
+    onMessageSent(sizeBytes);
+  }
+
+  private void onMessageSent(long sizeBytes) {
+    unpingedBytes += sizeBytes;
+    if (window != null) {
+      window.onSent(sizeBytes);
+    } else if (unpingedBytes >= PING_EVERY_BYTES) {
+      ping();
+    }
+  }
+
+  private void writeControl(int kind, ByteBuffer payload) {
+    writeFrame(kind, newFrame(payload.remaining()).writeBytes(payload));
+  }
+
+  private void writeFrame(int kind, ByteBuf frame) {
+    FrameHeader.prepend(frame, kind, frame.readableBytes());
+    writeOut(frame);
+  }
+
+  private void writeFrame(int kind, ByteBuf head, ByteBuf body) {
     int bodyBytes = body.readableBytes();
     if (bodyBytes <= MAX_COPIED_BYTES) {
       head.writeBytes(body, body.readerIndex(), bodyBytes);
       body.release();
-      write(head);
+      writeFrame(kind, head);
       return;
     }
-    FrameHeader.prepend(head, opcode, (long) head.readableBytes() + bodyBytes);
+    FrameHeader.prepend(head, kind, (long) head.readableBytes() + bodyBytes);
     writeOut(head);
     // A separate view, because sending moves the reader index.
     writeOut(body.duplicate());
@@ -206,9 +264,7 @@ final class WebSocketTransport implements SessionTransport {
    * a limit.
    */
   void pong(ByteBuf payload) {
-    ByteBuf frame = newFrame(payload.readableBytes()).writeBytes(payload);
-    FrameHeader.prepend(frame, FrameHeader.PONG, frame.readableBytes());
-    writeOut(frame);
+    writeControl(FrameHeader.PONG, payload.nioBuffer());
   }
 
   @Override
@@ -218,8 +274,11 @@ final class WebSocketTransport implements SessionTransport {
 
   @Override
   public void ping() {
-    if (!closed) {
-      socket.writePing(NO_BYTES);
+    unpingedBytes = 0;
+    if (window == null) {
+      writeControl(FrameHeader.PING, ByteBuffer.allocate(0));
+    } else {
+      window.ping();
     }
   }
 

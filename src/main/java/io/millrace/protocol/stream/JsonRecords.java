@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one thread. Close it: decompressors hold native memory.
  */
 public final class JsonRecords implements AutoCloseable {
+  /** The most bytes of a body behind its last record. */
+  private static final int MAX_END_BYTES = 128;
+
   private final StoredRecords records;
   private final JsonRecordWriter writer;
 
@@ -83,7 +86,26 @@ public final class JsonRecords implements AutoCloseable {
       long maxRecords,
       long maxBytes,
       ByteBuf target) {
+    return writeBody(
+        topic, topicId, partition, leaderEpoch, maxRecords, maxBytes, Integer.MAX_VALUE, target);
+  }
+
+  /**
+   * As above, for a client with a limit on the size of a message.
+   *
+   * @param bodyMaxBytes only a body with a single record is larger
+   */
+  public RecordsRange writeBody(
+      String topic,
+      String topicId,
+      int partition,
+      int leaderEpoch,
+      long maxRecords,
+      long maxBytes,
+      int bodyMaxBytes,
+      ByteBuf target) {
     records.requireUndamaged();
+    long maxIndex = (long) target.writerIndex() + bodyMaxBytes - MAX_END_BYTES;
     long firstOffset = nextOffset();
     writeStart(topic, topicId, partition, leaderEpoch, target);
     int arrayStart = target.writerIndex();
@@ -91,10 +113,11 @@ public final class JsonRecords implements AutoCloseable {
     long count = 0;
     boolean ready = hasMore();
     while (ready && count < maxRecords && target.writerIndex() - arrayStart < maxBytes) {
-      if (count > 0) {
-        target.writeByte(',');
+      if (count == 0) {
+        writer.write(records.current(), target);
+      } else if (!writeIfItFits(maxIndex, target)) {
+        break;
       }
-      writer.write(records.current(), target);
       skip();
       count++;
       ready = hasMore() && !isDamaged();
@@ -104,6 +127,19 @@ public final class JsonRecords implements AutoCloseable {
     writeEnd(firstOffset, count, sizeBytes, target);
     return new RecordsRange(
         topic, topicId, partition, firstOffset, nextOffset(), leaderEpoch, count, sizeBytes, false);
+  }
+
+  private boolean writeIfItFits(long maxIndex, ByteBuf target) {
+    int start = target.writerIndex();
+    if (start >= maxIndex) {
+      return false;
+    }
+    writer.write(records.current(), target.writeByte(','));
+    if (target.writerIndex() > maxIndex) {
+      target.writerIndex(start);
+      return false;
+    }
+    return true;
   }
 
   /** The offset of the record that {@link #hasMore} has found, if it is not damaged. */
@@ -116,10 +152,9 @@ public final class JsonRecords implements AutoCloseable {
     records.skip();
   }
 
-  /** Writes the members of that record, without braces, and moves past it. */
+  /** Writes the members of that record, without braces. */
   public void writeMembers(ByteBuf target) {
     writer.writeMembers(records.current(), target);
-    skip();
   }
 
   /**

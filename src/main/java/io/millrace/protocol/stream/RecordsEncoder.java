@@ -15,7 +15,15 @@ public final class RecordsEncoder {
   /** The largest size of a prefix. */
   public static final int MAX_PREFIX_BYTES = 48;
 
+  /** The most bytes of an Avro message besides its topic's name and its batches. */
+  private static final int MAX_AVRO_FIELDS_BYTES = 104;
+
   private RecordsEncoder() {}
+
+  /** The room for batches in an Avro message of this size. */
+  public static int avroBatchesBytes(int messageBytes, String topic) {
+    return messageBytes - MAX_AVRO_FIELDS_BYTES - topic.length();
+  }
 
   /** Writes everything up to and including the stream's id. */
   public static void encodePrefix(WireFormat format, int streamId, ByteBuf target) {

@@ -8,12 +8,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
@@ -63,9 +62,7 @@ public record ResumeToken(String clusterId, List<Position> positions) {
 
   public ResumeToken {
     List<Position> sorted = new ArrayList<>(positions);
-    sorted.sort(
-        Comparator.comparing((Position position) -> position.partition().topicId().toString())
-            .thenComparingInt(position -> position.partition().partition()));
+    sorted.sort(ResumeToken::compare);
     positions = List.copyOf(sorted);
     if (!StandardCharsets.US_ASCII.newEncoder().canEncode(clusterId)
         || clusterId.length() > MAX_CLUSTER_ID_BYTES) {
@@ -79,12 +76,31 @@ public record ResumeToken(String clusterId, List<Position> positions) {
     }
   }
 
+  private static int compare(Position one, Position other) {
+    TopicId topic = one.partition().topicId();
+    return topic.equals(other.partition().topicId())
+        ? Integer.compare(one.partition().partition(), other.partition().partition())
+        : topic.toString().compareTo(other.partition().topicId().toString());
+  }
+
+  /** This token with another offset in one of its partitions. */
+  public ResumeToken movedTo(PartitionId partition, long nextOffset) {
+    List<Position> moved = new ArrayList<>(positions);
+    moved.replaceAll(
+        at ->
+            at.partition().equals(partition)
+                ? new Position(partition, nextOffset, at.leaderEpoch())
+                : at);
+    return new ResumeToken(clusterId, moved);
+  }
+
   /** The token as text. */
   public String toText() {
-    Map<String, List<Position>> byTopic = new TreeMap<>();
+    Map<TopicId, List<Position>> byTopic = new LinkedHashMap<>();
     for (Position position : positions) {
-      String topic = position.partition().topicId().toString();
-      byTopic.computeIfAbsent(topic, missing -> new ArrayList<>()).add(position);
+      byTopic
+          .computeIfAbsent(position.partition().topicId(), missing -> new ArrayList<>())
+          .add(position);
     }
     ByteBuffer bytes = ByteBuffer.allocate(sizeBoundBytes(byTopic.size()));
     bytes.put(VERSION).put((byte) clusterId.length());

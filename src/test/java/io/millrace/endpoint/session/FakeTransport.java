@@ -29,6 +29,7 @@ public final class FakeTransport implements SessionTransport {
   public long sharedCapacityBytes;
 
   public boolean writable = true;
+  public Pace pace = Pace.UNLIMITED;
   boolean lasting = true;
   boolean overfull;
   boolean reading = true;
@@ -85,6 +86,11 @@ public final class FakeTransport implements SessionTransport {
   @Override
   public boolean isWritable() {
     return writable;
+  }
+
+  @Override
+  public Pace pace() {
+    return pace;
   }
 
   @Override

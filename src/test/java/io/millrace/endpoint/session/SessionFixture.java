@@ -20,6 +20,7 @@ import io.millrace.endpoint.session.read.SharedReads;
 import io.millrace.endpoint.session.read.TableMemory;
 import io.millrace.endpoint.session.write.EndpointProducers;
 import io.millrace.endpoint.session.write.NodeProducers;
+import io.millrace.filter.Query;
 import io.millrace.model.Lease;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
@@ -227,6 +228,14 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
     Client client = new Client(other, loop.open(other, format, access(), "other"));
     client.send(new Hello(1, 1, "other", List.of()));
     other.frames.clear();
+    return client;
+  }
+
+  /** A reader by URL of the topic t, on the same loop. */
+  public Client byUrl(String start, Query query, UrlOptions options) {
+    FakeTransport other = new FakeTransport(format);
+    Client client = new Client(other, loop.open(other, format, access(), "other"));
+    client.session.subscribeByUrl(subscribe(1, "t", start), query, List.of(), options);
     return client;
   }
 

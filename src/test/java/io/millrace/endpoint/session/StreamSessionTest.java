@@ -428,7 +428,11 @@ public final class StreamSessionTest {
       }
 
       // when
-      fixture.session.subscribeByUrl(SessionFixture.subscribe(1, "t", "earliest"), null, List.of());
+      fixture.session.subscribeByUrl(
+          SessionFixture.subscribe(1, "t", "earliest"),
+          null,
+          List.of(),
+          new UrlOptions(65_536, UrlOptions.Tokens.PERIODIC));
 
       // then
       List<SpecificRecord> messages = fixture.transport.take();
@@ -442,7 +446,10 @@ public final class StreamSessionTest {
     try (SessionFixture fixture = new SessionFixture(WireFormat.AVRO)) {
       // when
       fixture.session.subscribeByUrl(
-          SessionFixture.subscribe(1, "missing", "earliest"), null, List.of());
+          SessionFixture.subscribe(1, "missing", "earliest"),
+          null,
+          List.of(),
+          new UrlOptions(65_536, UrlOptions.Tokens.PERIODIC));
 
       // then
       assertError(

@@ -98,9 +98,11 @@ final class AcquiredJson implements AutoCloseable {
    * Writes the record that {@link #hasMore} has found.
    *
    * @param opening the text before its members, with the brace
+   * @param maxBytes the room for it
+   * @return false, having written nothing, if it does not fit
    * @throws UnparsedSchemaException having written nothing; it may be called again later
    */
-  void write(String opening, ByteBuf target) {
+  boolean write(String opening, int maxBytes, ByteBuf target) {
     int start = target.writerIndex();
     AcquiredRecords range = rest.element();
     try {
@@ -111,7 +113,13 @@ final class AcquiredJson implements AutoCloseable {
       throw e;
     }
     ByteBufUtil.writeAscii(target, ",\"deliveryCount\":" + range.deliveryCount() + "}");
+    if (target.writerIndex() - start > maxBytes) {
+      target.writerIndex(start);
+      return false;
+    }
+    records.skip();
     takeBelow(range.firstOffset() + 1, written -> {});
+    return true;
   }
 
   private void takeBelow(long offset, Consumer<AcquiredRecords> taker) {

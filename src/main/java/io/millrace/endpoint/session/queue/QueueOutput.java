@@ -4,6 +4,7 @@ import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.AcquiredRecords;
+import io.millrace.protocol.stream.RecordsEncoder;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.AcquiredRange;
 import io.millrace.protocol.stream.message.QueueRecords;
@@ -19,12 +20,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deliveries of one fetch on their way to a stream's socket, in messages of about {@code
+ * The deliveries of one fetch on their way to a stream's socket, in messages of at most {@code
  * stream.message.max.bytes}. In Avro the batches are sent as they are stored. It owns their slices.
  *
  * <p>Threading: its session's.
  */
 final class QueueOutput {
+  /** The most bytes of one acquired range in Avro. */
+  private static final int RANGE_BYTES = 25;
+
   private final StreamSession session;
   private final int streamId;
   private final QueueAccess access;
@@ -75,7 +79,11 @@ final class QueueOutput {
   private void sendBatches(QueueDelivery delivery) {
     RecordSlice slice = delivery.slice().retain();
     int from = position;
-    int sizeBytes = Math.min(session.recordsMaxBytes(), slice.sizeBytes() - from);
+    int roomBytes =
+        RecordsEncoder.avroBatchesBytes(session.recordsMaxBytes(), delivery.topic().value());
+    // The ranges cannot be split, so very many of them may exceed the limit.
+    roomBytes -= Math.min(roomBytes / 2, RANGE_BYTES * delivery.acquired().size());
+    int sizeBytes = Math.min(roomBytes, slice.sizeBytes() - from);
     position += sizeBytes;
     boolean more = position < slice.sizeBytes();
     List<AcquiredRange> acquired = new ArrayList<>();
@@ -131,8 +139,10 @@ final class QueueOutput {
             + ",\"records\":[");
     int start = frame.writerIndex();
     try {
-      while (frame.writerIndex() - start < session.recordsMaxBytes() && records.hasMore()) {
-        records.write(frame.writerIndex() == start ? "{" : ",{", frame);
+      boolean fits = records.write("{", Integer.MAX_VALUE, frame);
+      while (fits && records.hasMore()) {
+        int roomBytes = session.recordsMaxBytes() - frame.readableBytes() - "]}".length();
+        fits = roomBytes > 0 && records.write(",{", roomBytes, frame);
       }
     } catch (UnparsedSchemaException e) {
       awaitsSchema = true;

@@ -194,7 +194,9 @@ public final class QueueTake {
       String opening = "{" + AcquiredJson.partitionMembers(deliveries.get(i));
       // Compressed records may be far larger than the fetch.
       while (json.writerIndex() < loop.limits().maxFrameBytes() && parts.get(i).hasMore()) {
-        parts.get(i).write(json.writerIndex() == start ? opening : "," + opening, json);
+        parts
+            .get(i)
+            .write(json.writerIndex() == start ? opening : "," + opening, Integer.MAX_VALUE, json);
       }
     }
     Optional<StreamException> obstacle = fetcher.obstacle();

@@ -10,7 +10,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 
 /**
- * The delivery of one slice's batches as they are stored, in messages of about {@code
+ * The delivery of one slice's batches as they are stored, in messages of at most {@code
  * stream.message.max.bytes} that end between batches; a larger batch is sent in several messages.
  * It pauses between batches when the credit is used up, and anywhere when the socket is full.
  *
@@ -49,7 +49,7 @@ final class AvroDelivery {
   boolean proceed() throws IOException {
     long records = Math.min(slice.offsetCount(), slice.nextOffset() - cursor.position);
     if (groupEnd == 0
-        && slice.sizeBytes() <= stream.session().recordsMaxBytes()
+        && slice.sizeBytes() <= batchesMaxBytes()
         && stream.credit().covers(records, slice.sizeBytes())) {
       send(0, slice.sizeBytes(), slice.nextOffset(), records, false);
       abandon();
@@ -59,7 +59,7 @@ final class AvroDelivery {
       if (!stream.session().isWritable()) {
         return false;
       }
-      int sizeBytes = Math.min(stream.session().recordsMaxBytes(), groupEnd - groupStart);
+      int sizeBytes = Math.min(batchesMaxBytes(), groupEnd - groupStart);
       boolean last = groupStart + sizeBytes == groupEnd;
       int from = groupStart;
       groupStart += sizeBytes;
@@ -74,6 +74,11 @@ final class AvroDelivery {
     return true;
   }
 
+  private int batchesMaxBytes() {
+    return RecordsEncoder.avroBatchesBytes(
+        stream.session().recordsMaxBytes(), cursor.topic.value());
+  }
+
   /** Finds the next batches that are sent together; false if there are none or none may be sent. */
   private boolean findGroup() throws IOException {
     if (!onBatch) {
@@ -82,7 +87,7 @@ final class AvroDelivery {
     if (!onBatch || !stream.mayRead()) {
       return false;
     }
-    int messageMaxBytes = stream.session().recordsMaxBytes();
+    int messageMaxBytes = batchesMaxBytes();
     groupStart = walk.position();
     groupEnd = groupStart;
     groupRecords = 0;

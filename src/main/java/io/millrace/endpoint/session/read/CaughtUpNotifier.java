@@ -55,7 +55,7 @@ final class CaughtUpNotifier {
       stream.tellProgress();
       stream
           .session()
-          .send(new CaughtUp(stream.id(), stream.resumeToken().toText(), lag.records(), lag.ms()));
+          .send(new CaughtUp(stream.id(), stream.tokens().take(), lag.records(), lag.ms()));
     }
   }
 }

@@ -18,6 +18,8 @@ import java.nio.ByteBuffer;
  * socket is full. No state is kept: the next read starts at the position that was reached.
  */
 final class JsonDelivery {
+  private static final int ENVELOPE_BYTES = 256;
+
   private JsonDelivery() {}
 
   /** Delivers the records of a slice, which stays the caller's. */
@@ -33,8 +35,9 @@ final class JsonDelivery {
             slice.nextOffset(),
             loop.decompressionBudgetBytes(),
             schemas == null ? null : schemas.of(cursor.topic))) {
+      int bodyMaxBytes = stream.bodyMaxBytes(stream.session().recordsMaxBytes(), stream.pace());
       while (stream.mayRead() && records.hasMore()) {
-        deliverOne(stream, cursor, records, stream.session().recordsMaxBytes());
+        deliverOne(stream, cursor, records, bodyMaxBytes, slice.sizeBytes());
       }
       if (!records.hasMore() && cursor.position < slice.nextOffset()) {
         stream.delivered(cursor, slice.nextOffset(), 0, 0);
@@ -43,9 +46,13 @@ final class JsonDelivery {
   }
 
   private static void deliverOne(
-      RecordStream stream, StreamCursor cursor, JsonRecords records, int messageMaxBytes) {
+      RecordStream stream,
+      StreamCursor cursor,
+      JsonRecords records,
+      int bodyMaxBytes,
+      int storedBytes) {
     SessionTransport transport = stream.session().transport();
-    ByteBuf frame = transport.newFrame(1_024);
+    ByteBuf frame = transport.newFrame(expectedBytes(storedBytes, bodyMaxBytes));
     RecordsRange range;
     try {
       RecordsEncoder.encodePrefix(WireFormat.JSON, stream.id(), frame);
@@ -56,8 +63,10 @@ final class JsonDelivery {
               cursor.partition.partition(),
               cursor.leaderEpoch,
               stream.credit().records(),
-              Math.min(messageMaxBytes, stream.credit().bytes()),
+              stream.credit().bytes(),
+              bodyMaxBytes,
               frame);
+      stream.tokens().addTo(cursor, range.nextOffset(), frame);
     } catch (StreamException e) {
       frame.release();
       stream.gap(cursor, records.skipDamaged(), "damaged");
@@ -68,6 +77,11 @@ final class JsonDelivery {
     }
     transport.write(frame);
     stream.delivered(cursor, range.nextOffset(), range.creditRecords(), range.creditBytes());
+  }
+
+  /** The capacity for a message. The record that does not fit is written too, and then removed. */
+  static int expectedBytes(int storedBytes, int bodyMaxBytes) {
+    return ENVELOPE_BYTES + (int) Math.min(2L * storedBytes, bodyMaxBytes * 9L / 8);
   }
 
   /** Writes a message without records, which has the cursor's position. */

@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The rounds in which the filtered streams of one event loop report their progress. Each tick takes
- * an equal share of them, so that thousands of reports never delay records.
+ * The rounds in which one event loop's filtered streams and subscriptions by URL report their
+ * progress. Each tick takes an equal share of them, so that thousands of reports never delay
+ * records.
  *
  * <p>Threading: its loop's event loop.
  */
@@ -16,26 +17,26 @@ final class ProgressRounds {
   private static final int TICKS = ROUND_MS / SessionLoop.TICK_MS;
 
   /** When each one is due, in that order. */
-  private final Map<StreamFilter, Long> dueNanos = new LinkedHashMap<>();
+  private final Map<RecordStream, Long> dueNanos = new LinkedHashMap<>();
 
-  void add(StreamFilter filter, long nowNanos) {
-    dueNanos.put(filter, nowNanos + TimeUnit.MILLISECONDS.toNanos(ROUND_MS));
+  void add(RecordStream stream, long nowNanos) {
+    dueNanos.put(stream, nowNanos + TimeUnit.MILLISECONDS.toNanos(ROUND_MS));
   }
 
-  void remove(StreamFilter filter) {
-    dueNanos.remove(filter);
+  void remove(RecordStream stream) {
+    dueNanos.remove(stream);
   }
 
   void tick(long nowNanos) {
     for (int left = dueNanos.size() / TICKS + 1; left > 0 && !dueNanos.isEmpty(); left--) {
-      Map.Entry<StreamFilter, Long> first = dueNanos.entrySet().iterator().next();
+      Map.Entry<RecordStream, Long> first = dueNanos.entrySet().iterator().next();
       if (first.getValue() - nowNanos > 0) {
         return;
       }
-      StreamFilter filter = first.getKey();
-      remove(filter);
-      add(filter, nowNanos);
-      filter.onRound();
+      RecordStream stream = first.getKey();
+      remove(stream);
+      add(stream, nowNanos);
+      stream.onRound();
     }
   }
 }

@@ -3,19 +3,21 @@ package io.millrace.endpoint.session.read;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.Credit;
+import io.millrace.endpoint.session.Pace;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.filter.Query;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.protocol.stream.RecordsEncoder;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.StreamPartition;
-import io.millrace.protocol.stream.message.Subscribed;
+import io.millrace.protocol.stream.message.Throttle;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its session's.
  */
 public final class RecordStream {
+  /** A client may grant its first credit after subscribed, so the hint waits for that. */
+  private static final long CREDIT_HINT_MS = 2_000;
+
   private final StreamSession session;
   private final SharedReads shared;
   private final int id;
@@ -42,6 +47,7 @@ public final class RecordStream {
   private final Credit credit = new Credit();
   private final StreamReader reader;
   private final CaughtUpNotifier caughtUpNotifier;
+  private final UrlTokens tokens;
   private final Map<StreamCursor, Long> truncations = new LinkedHashMap<>();
   private final Map<StreamCursor, Gap> incompleteStarts = new LinkedHashMap<>();
   private @Nullable StreamMember member;
@@ -49,6 +55,7 @@ public final class RecordStream {
   private boolean opened;
   private boolean closed;
   private boolean paused;
+  private boolean hadCredit;
 
   public RecordStream(
       StreamSession session,
@@ -63,6 +70,7 @@ public final class RecordStream {
     this.cursors = cursors;
     this.reader = new StreamReader(this);
     this.caughtUpNotifier = new CaughtUpNotifier(this, cursors);
+    this.tokens = new UrlTokens(this);
   }
 
   /** Tells the group's member of credit, deliveries and moved positions from now on. */
@@ -86,10 +94,38 @@ public final class RecordStream {
   /** Tells the client that the stream is open, and the positions that it has. */
   public void open() {
     opened = true;
-    if (filter != null) {
-      shared.progressRounds.add(filter, session.loop().nowNanos());
+    if (filter != null || tokens.isPeriodic()) {
+      shared.progressRounds.add(this, session.loop().nowNanos());
     }
-    session.send(new Subscribed(id, positions()));
+    tokens.sendSubscribed();
+    if (!hadCredit && session.format() == WireFormat.JSON) {
+      session.loop().after(CREDIT_HINT_MS, this::explainMissingCredit);
+    }
+  }
+
+  /** It uses throttle, which every client knows and may ignore: an error would end its stream. */
+  private void explainMissingCredit() {
+    if (!hadCredit && isOpen()) {
+      session.send(
+          new Throttle(
+              0,
+              "stream "
+                  + id
+                  + " gets no records until it has credit: set both creditRecords and"
+                  + " creditBytes in subscribe, or send credit"));
+    }
+  }
+
+  /** Reports the stream's progress; called every few seconds. */
+  void onRound() {
+    if (filter != null) {
+      filter.onRound();
+    }
+    tokens.onRound(filter == null ? 0 : filter.undecodableRecords());
+  }
+
+  UrlTokens tokens() {
+    return tokens;
   }
 
   public boolean isOpen() {
@@ -158,6 +194,7 @@ public final class RecordStream {
 
   public void grant(long records, long bytes) {
     credit.grant(records, bytes);
+    hadCredit |= credit.isOpen();
     if (member != null) {
       member.onCredit(records);
     }
@@ -246,6 +283,28 @@ public final class RecordStream {
 
   /** Whether records may be sent now. */
   boolean mayRead() {
+    return isReady() && pace().hasRoom();
+  }
+
+  Pace pace() {
+    return session.transport().pace();
+  }
+
+  /** A stream that skips records does so only when its socket is full, so no pace holds it back. */
+  Pace paceAtEnd() {
+    return options.skipWhenSlow() ? Pace.UNLIMITED : pace();
+  }
+
+  /** The limit of a JSON body in a message of this size; in Avro, of the whole message. */
+  int bodyMaxBytes(int messageMaxBytes, Pace pace) {
+    if (session.format() == WireFormat.AVRO) {
+      return messageMaxBytes;
+    }
+    int roomBytes = messageMaxBytes - RecordsEncoder.MAX_PREFIX_BYTES - tokens.reservedBytes();
+    return Math.max(0, Math.min(roomBytes, pace.messageBytes()));
+  }
+
+  private boolean isReady() {
     return !closed
         && !paused
         && credit.isOpen()
@@ -265,6 +324,9 @@ public final class RecordStream {
     credit.use(records, bytes);
     session.throttle().onDelivered(bytes);
     session.liveness.onDelivered(bytes);
+    if (bytes > 0) {
+      tokens.onRecordsSent();
+    }
     if (options.selfGranting()) {
       credit.grant(records, bytes);
     }
@@ -315,7 +377,10 @@ public final class RecordStream {
    * instead. Moving past records that the client does not see needs no credit.
    */
   boolean offer(StreamCursor cursor, TailBatch batch) {
-    boolean fits = mayRead() && credit.covers(batch.records(), batch.sizeBytes());
+    boolean fits =
+        isReady()
+            && paceAtEnd().hasRoomAtEnd(batch.laterBytes())
+            && credit.covers(batch.records(), batch.sizeBytes());
     if (!fits && batch.sizeBytes() > 0) {
       cursor.slow = true;
       return false;
@@ -324,8 +389,7 @@ public final class RecordStream {
       return false;
     }
     cursor.leaderEpoch = batch.leaderEpoch();
-    batch.writeTo(session, id);
-    delivered(cursor, batch.nextOffset(), batch.records(), batch.sizeBytes());
+    batch.writeTo(this, cursor);
     return true;
   }
 
@@ -461,9 +525,7 @@ public final class RecordStream {
   /** Stops reading. */
   public void close() {
     closed = true;
-    if (filter != null) {
-      shared.progressRounds.remove(filter);
-    }
+    shared.progressRounds.remove(this);
     reader.cancel();
     for (StreamCursor cursor : cursors.all()) {
       leaveTail(cursor);

@@ -7,7 +7,7 @@ import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.record.RecordSlice;
 import java.io.IOException;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,18 +22,17 @@ import org.slf4j.LoggerFactory;
 final class SharedRecords implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SharedRecords.class);
 
+  /** URLs can ask for any size of message, and each form takes memory. */
+  private static final int MAX_FORMS = 16;
+
   private final SessionLoop loop;
   private final RecordSlice slice;
   private final long fromOffset;
   private final int leaderEpoch;
-  private final Map<Form, TailBatch> encoded = new EnumMap<>(Form.class);
+  private final Map<Form, TailBatch> encoded = new HashMap<>(2);
   private RecordSchemas.@Nullable View schemas;
 
-  private enum Form {
-    AVRO,
-    JSON,
-    JSON_BY_SCHEMAS
-  }
+  private record Form(WireFormat format, boolean isDecoded, int bodyMaxBytes) {}
 
   /**
    * @param slice stays the caller's
@@ -56,13 +55,18 @@ final class SharedRecords implements AutoCloseable {
     }
     WireFormat format = stream.session().format();
     RecordSchemas.View own = stream.session().decoder(stream.id());
-    Form form =
-        format == WireFormat.AVRO ? Form.AVRO : own == null ? Form.JSON : Form.JSON_BY_SCHEMAS;
+    int bodyMaxBytes = stream.bodyMaxBytes(stream.session().messageMaxBytes(), stream.paceAtEnd());
+    Form form = new Form(format, own != null, bodyMaxBytes);
     TailBatch batch = encoded.get(form);
+    if (batch == null && encoded.size() == MAX_FORMS) {
+      return false;
+    }
     try {
       if (batch == null) {
         ContentDecoder decoder = own == null ? null : schemas().of(cursor.topic);
-        batch = TailBatch.encode(loop, format, decoder, cursor, fromOffset, slice, leaderEpoch);
+        batch =
+            TailBatch.encode(
+                loop, format, bodyMaxBytes, decoder, cursor, fromOffset, slice, leaderEpoch);
         encoded.put(form, batch);
       }
     } catch (IOException | StreamException e) {

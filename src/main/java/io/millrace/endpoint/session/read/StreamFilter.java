@@ -11,7 +11,6 @@ import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
 import io.millrace.model.StreamException;
 import io.millrace.model.keys.KeyHint;
-import io.millrace.protocol.stream.message.Progress;
 import io.millrace.record.IndexedRead;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
@@ -74,6 +73,10 @@ final class StreamFilter {
   /** A search for the records that the stream would get. */
   MatchSearch newSearch() {
     return new MatchSearch(loop, access, searched, session.isolation(), loop.requestDeadline());
+  }
+
+  long undecodableRecords() {
+    return undecodable;
   }
 
   KeyHints hints() {
@@ -272,8 +275,7 @@ final class StreamFilter {
     if ((untold.isEmpty() && undecodable == toldUndecodable) || stream.isInBatch()) {
       return;
     } else if (tellsProgress) {
-      String token = stream.resumeToken().toText();
-      session.send(new Progress(stream.id(), cursors.positions(), token, undecodable));
+      stream.tokens().sendProgress(undecodable);
     } else {
       Map.copyOf(untold).forEach(stream::tellOfHidden);
     }

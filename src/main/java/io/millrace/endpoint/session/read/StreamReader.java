@@ -7,6 +7,7 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.session.Pump;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.filter.Filtered;
 import io.millrace.model.Backoff;
@@ -147,16 +148,22 @@ final class StreamReader {
     return cursors;
   }
 
-  /** Without a filter, no more than the credit; JSON is built in memory, so at most one message. */
+  /**
+   * Without a filter, no more than the credit; JSON is built in memory, so one message of full
+   * size.
+   */
   private int maxBytes() {
     int fetchMaxBytes = loop.limits().fetchMaxBytes();
     if (stream.filter() != null) {
       return Math.min(Scan.BLOCK_BYTES, fetchMaxBytes);
     }
+    StreamSession session = stream.session();
+    int jsonBytes =
+        Math.min(
+            Math.max(loop.limits().messageMaxBytes(), session.messageMaxBytes()),
+            session.transport().messageBytes());
     int most =
-        stream.session().format() == WireFormat.AVRO
-            ? fetchMaxBytes
-            : Math.min(stream.session().recordsMaxBytes(), fetchMaxBytes);
+        session.format() == WireFormat.AVRO ? fetchMaxBytes : Math.min(jsonBytes, fetchMaxBytes);
     long ofRecords =
         bytesPerRecord == 0 ? most : Math.min(most, stream.credit().records()) * bytesPerRecord;
     return (int)

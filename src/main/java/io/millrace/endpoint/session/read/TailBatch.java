@@ -2,7 +2,7 @@ package io.millrace.endpoint.session.read;
 
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionTransport;
-import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.SharedBody;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.JsonRecords;
 import io.millrace.protocol.stream.RecordsEncoder;
@@ -32,7 +32,8 @@ final class TailBatch {
   private final WireFormat format;
   private final long nextOffset;
   private final int leaderEpoch;
-  private final List<ByteBuf> bodies = new ArrayList<>();
+  private final List<SharedBody> bodies = new ArrayList<>();
+  private final List<RecordsRange> ranges = new ArrayList<>();
   private long records;
   private long sizeBytes;
 
@@ -45,6 +46,7 @@ final class TailBatch {
   /**
    * Encodes a slice, starting at an offset.
    *
+   * @param bodyMaxBytes the limit of {@link RecordStream#bodyMaxBytes}
    * @param decoder shows content that names its schema; null for none
    * @param follower any of the cursors that follow, which have the partition's names
    * @throws IOException if the slice cannot be read
@@ -53,6 +55,7 @@ final class TailBatch {
   static TailBatch encode(
       SessionLoop loop,
       WireFormat format,
+      int bodyMaxBytes,
       @Nullable ContentDecoder decoder,
       StreamCursor follower,
       long fromOffset,
@@ -62,9 +65,13 @@ final class TailBatch {
     TailBatch batch = new TailBatch(format, slice.nextOffset(), leaderEpoch);
     try {
       if (format == WireFormat.AVRO) {
-        batch.encodeAvro(follower, fromOffset, slice, loop.limits().messageMaxBytes());
+        batch.encodeAvro(
+            follower,
+            fromOffset,
+            slice,
+            RecordsEncoder.avroBatchesBytes(bodyMaxBytes, follower.topic.value()));
       } else {
-        batch.encodeJson(loop, decoder, follower, fromOffset, slice);
+        batch.encodeJson(loop, decoder, follower, fromOffset, slice, bodyMaxBytes);
       }
       return batch;
     } catch (IOException | RuntimeException e) {
@@ -74,12 +81,12 @@ final class TailBatch {
   }
 
   private void encodeAvro(
-      StreamCursor follower, long fromOffset, RecordSlice slice, int messageMaxBytes)
+      StreamCursor follower, long fromOffset, RecordSlice slice, int batchesMaxBytes)
       throws IOException {
     records = Math.min(slice.offsetCount(), slice.nextOffset() - fromOffset);
     sizeBytes = slice.sizeBytes();
     for (int at = 0; at < slice.sizeBytes(); ) {
-      int size = Math.min(messageMaxBytes, slice.sizeBytes() - at);
+      int size = Math.min(batchesMaxBytes, slice.sizeBytes() - at);
       boolean last = at + size == slice.sizeBytes();
       ByteBuf body = newBody(HEADER_BYTES + size);
       RecordsRange range =
@@ -98,6 +105,7 @@ final class TailBatch {
       slice.readFully(body.nioBuffer(body.writerIndex(), size), at);
       body.writerIndex(body.writerIndex() + size);
       at += size;
+      ranges.add(range);
     }
   }
 
@@ -106,17 +114,16 @@ final class TailBatch {
       @Nullable ContentDecoder decoder,
       StreamCursor follower,
       long fromOffset,
-      RecordSlice slice)
+      RecordSlice slice,
+      int bodyMaxBytes)
       throws IOException {
     ByteBuffer batches = JsonDelivery.read(loop, slice);
     try (JsonRecords json =
         new JsonRecords(
             batches, fromOffset, slice.nextOffset(), loop.decompressionBudgetBytes(), decoder)) {
-      int messageMaxBytes = loop.limits().messageMaxBytes();
-      // A message ends with the record that passes its limit; a larger one lets the body grow.
-      int expectedBytes = (int) Math.min(2L * batches.remaining(), messageMaxBytes * 9L / 8);
+      int expectedBytes = JsonDelivery.expectedBytes(batches.remaining(), bodyMaxBytes);
       while (json.hasMore()) {
-        ByteBuf body = newBody(HEADER_BYTES + expectedBytes);
+        ByteBuf body = newBody(expectedBytes);
         RecordsRange range =
             json.writeBody(
                 follower.topic.value(),
@@ -124,8 +131,10 @@ final class TailBatch {
                 follower.partition.partition(),
                 leaderEpoch,
                 Long.MAX_VALUE,
-                messageMaxBytes,
+                Long.MAX_VALUE,
+                bodyMaxBytes,
                 body);
+        ranges.add(range);
         records += range.creditRecords();
         sizeBytes += range.creditBytes();
         requireBelow(loop.limits().tailBufferBytes());
@@ -142,18 +151,33 @@ final class TailBatch {
 
   private ByteBuf newBody(int capacity) {
     ByteBuf body = ByteBufAllocator.DEFAULT.directBuffer(capacity);
-    bodies.add(body);
+    bodies.add(new SharedBody(body));
     return body;
   }
 
-  /** Writes the messages to one subscriber. */
-  void writeTo(StreamSession session, int streamId) {
-    SessionTransport transport = session.transport();
-    for (ByteBuf body : bodies) {
+  /** Writes the messages to one subscriber. Its cursor moves with each, and so does its token. */
+  void writeTo(RecordStream stream, StreamCursor cursor) {
+    SessionTransport transport = stream.session().transport();
+    for (int i = 0; i < bodies.size(); i++) {
+      RecordsRange range = ranges.get(i);
       ByteBuf head = transport.newFrame(RecordsEncoder.MAX_PREFIX_BYTES);
-      RecordsEncoder.encodePrefix(format, streamId, head);
-      transport.write(head, body.retainedDuplicate());
+      RecordsEncoder.encodePrefix(format, stream.id(), head);
+      stream.tokens().writeMember(cursor, range.nextOffset(), head);
+      transport.write(head, bodies.get(i));
+      stream.delivered(cursor, range.nextOffset(), range.creditRecords(), range.creditBytes());
     }
+    if (bodies.isEmpty()) {
+      stream.delivered(cursor, nextOffset, 0, 0);
+    }
+  }
+
+  /** The size of all messages after the first, which a client with little room must not get. */
+  long laterBytes() {
+    long laterBytes = 0;
+    for (int i = 1; i < bodies.size(); i++) {
+      laterBytes += RecordsEncoder.MAX_PREFIX_BYTES + bodies.get(i).sizeBytes();
+    }
+    return laterBytes;
   }
 
   long records() {
@@ -164,16 +188,12 @@ final class TailBatch {
     return sizeBytes;
   }
 
-  long nextOffset() {
-    return nextOffset;
-  }
-
   int leaderEpoch() {
     return leaderEpoch;
   }
 
   void release() {
-    bodies.forEach(ByteBuf::release);
+    bodies.forEach(SharedBody::release);
     bodies.clear();
   }
 }

@@ -1,0 +1,212 @@
+package io.millrace.endpoint.session.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.endpoint.session.CloseCode;
+import io.millrace.endpoint.session.FakeTransport;
+import io.millrace.endpoint.session.Pace;
+import io.millrace.endpoint.session.SessionFixture;
+import io.millrace.endpoint.session.UrlOptions;
+import io.millrace.endpoint.session.UrlOptions.Tokens;
+import io.millrace.filter.Query;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.ResumeToken;
+import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.Credit;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The sizes and the resume tokens of the messages that a reader by URL gets. */
+final class UrlStreamTest {
+  private static final int MAX_BYTES = 8_192;
+
+  @AutoClose private final SessionFixture fixture = SessionFixture.greeted(WireFormat.JSON);
+
+  @ParameterizedTest
+  @CsvSource({"PERIODIC,12", "EACH_MESSAGE,12", "EACH_MESSAGE,800"})
+  void shouldExceedTheSizeOnlyWithASingleRecord(Tokens tokens, int partitions) {
+    // given
+    TopicImage topic = fixture.broker.topic("t", partitions);
+    fixture.broker.append(topic, 0, values(300));
+    FakeTransport reader = read("earliest", tokens);
+
+    // when
+    fixture.broker.append(topic, 1, values(300));
+    fixture.broker.append(topic, 2, "before", "x".repeat(MAX_BYTES), "after");
+    fixture.pass(ProgressRounds.ROUND_MS);
+
+    // then
+    List<String> texts = reader.takeText();
+    assertThat(texts.stream().mapToInt(UrlStreamTest::countRecords).sum()).isEqualTo(603);
+    assertThat(texts)
+        .filteredOn(text -> text.length() > MAX_BYTES)
+        .map(UrlStreamTest::countRecords)
+        .containsExactly(1);
+    assertThat(texts).filteredOn(text -> text.length() > MAX_BYTES * 7 / 8).hasSizeGreaterThan(5);
+  }
+
+  @ParameterizedTest
+  @EnumSource(WireFormat.class)
+  void shouldCountTheEnvelopeInTheSetting(WireFormat format) {
+    try (SessionFixture own = SessionFixture.greeted(format, "stream.message.max.bytes", "4096")) {
+      // given
+      TopicImage topic = own.broker.topic("t", 1);
+      own.broker.append(topic, 0, values(300));
+      own.send(SessionFixture.subscribe(1, "t", "earliest"));
+
+      // when
+      own.send(new Credit(1, 1_000L, 1_000_000L));
+      own.broker.append(topic, 0, values(300));
+
+      // then
+      assertThat(own.transport.frames).hasSizeGreaterThan(10).allMatch(one -> one.length <= 4_096);
+    }
+  }
+
+  @Test
+  void shouldGiveEachMessageTheTokenAfterIt() {
+    // given
+    TopicImage topic = fixture.broker.topic("t", 2);
+    fixture.broker.append(topic, 0, values(300));
+    FakeTransport reader = read("earliest", Tokens.EACH_MESSAGE);
+
+    // when
+    fixture.broker.append(topic, 1, values(300));
+
+    // then
+    long received = 0;
+    for (String text : reader.takeText()) {
+      received += countRecords(text);
+      assertThat(offsetsOfToken(text)).isEqualTo(received);
+    }
+    assertThat(received).isEqualTo(600);
+  }
+
+  @Test
+  void shouldShareTheBodiesOfMessagesWithTokens() {
+    // given
+    TopicImage topic = fixture.broker.topic("t", 2);
+    FakeTransport one = read("latest", Tokens.EACH_MESSAGE);
+    FakeTransport other = read("latest", Tokens.EACH_MESSAGE);
+
+    // when
+    fixture.broker.append(topic, 1, values(300));
+
+    // then
+    assertThat(one.sharedBodies).hasSizeGreaterThan(1).isEqualTo(other.sharedBodies);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3,3,", "200,0,", "3,3,key IS NULL"})
+  void shouldSendOneFreshTokenAfterRecords(int partitions, int positions, String where) {
+    // given
+    TopicImage topic = fixture.broker.topic("t", partitions);
+    Query query = where == null ? null : Query.of(where, null);
+    FakeTransport reader =
+        fixture.byUrl("latest", query, new UrlOptions(MAX_BYTES, Tokens.PERIODIC)).transport;
+    fixture.broker.append(topic, 1, values(7));
+    fixture.tasks.runAll();
+    reader.takeText();
+
+    // when
+    fixture.pass(ProgressRounds.ROUND_MS);
+    fixture.pass(ProgressRounds.ROUND_MS);
+
+    // then
+    List<String> texts = reader.takeText();
+    assertThat(texts).map(UrlStreamTest::offsetsOfToken).containsExactly(7L);
+    assertThat(new JsonObject(texts.get(0)).getJsonArray("positions")).hasSize(positions);
+  }
+
+  @Test
+  void shouldKeepABurstInTheLogUntilThePaceHasRoom() {
+    // given
+    TopicImage topic = fixture.broker.topic("t", 1);
+    var reader = fixture.byUrl("latest", null, new UrlOptions(MAX_BYTES, Tokens.PERIODIC));
+    reader.transport.takeText();
+    reader.transport.pace =
+        new Pace() {
+          @Override
+          public boolean hasRoom() {
+            return false;
+          }
+
+          @Override
+          public boolean hasRoomAtEnd(long sizeBytes) {
+            return sizeBytes < MAX_BYTES;
+          }
+        };
+    fixture.broker.append(topic, 0, values(300));
+    List<String> held = reader.transport.takeText();
+
+    // when
+    reader.transport.pace = Pace.UNLIMITED;
+    reader.session.onWritable();
+
+    // then
+    assertThat(held).isEmpty();
+    assertThat(reader.transport.takeText().stream().mapToInt(UrlStreamTest::countRecords).sum())
+        .isEqualTo(300);
+  }
+
+  @Test
+  void shouldCloseOnlyTheSilentReaderWhoseSocketDoesNotDrain() {
+    // given
+    fixture.broker.topic("t", 1);
+    FakeTransport stopped = read("latest", Tokens.PERIODIC);
+    var reading = fixture.byUrl("latest", null, new UrlOptions(MAX_BYTES, Tokens.PERIODIC));
+
+    // when
+    for (int minute = 0; minute < 60; minute++) {
+      reading.session.onWritable();
+      fixture.pass(60_000);
+    }
+
+    // then
+    assertThat(stopped.closedWith).isEqualTo(CloseCode.IDLE_TIMEOUT);
+    assertThat(reading.transport.closedWith).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0,0,1", "10,0,1", "1,1000,0"})
+  void shouldExplainOnceThatAStreamNeverHadCredit(long records, long bytes, int hints) {
+    // given
+    fixture.broker.append(fixture.broker.topic("t", 1), 0, values(3));
+    fixture.send(SessionFixture.subscribe(1, "t", "earliest"));
+    fixture.send(new Credit(1, records, bytes));
+
+    // when
+    fixture.pass(2_000);
+    fixture.pass(2_000);
+
+    // then
+    assertThat(fixture.transport.takeText())
+        .filteredOn(text -> text.contains("stream 1 gets no records until it has credit"))
+        .hasSize(hints);
+  }
+
+  private FakeTransport read(String start, Tokens tokens) {
+    return fixture.byUrl(start, null, new UrlOptions(MAX_BYTES, tokens)).transport;
+  }
+
+  private static String[] values(int count) {
+    return IntStream.range(0, count).mapToObj(i -> "\"v".repeat(i % 90)).toArray(String[]::new);
+  }
+
+  private static int countRecords(String text) {
+    return new JsonObject(text).getJsonArray("records", new JsonArray()).size();
+  }
+
+  private static long offsetsOfToken(String text) {
+    return ResumeToken.parse(new JsonObject(text).getString("resumeToken")).positions().stream()
+        .mapToLong(ResumeToken.Position::nextOffset)
+        .sum();
+  }
+}
