@@ -657,8 +657,11 @@
 # Maximum number of in-flight requests per connection; at the limit, the broker stops reading from it. [int, 1 to 1000000]
 #stream.max.inflight.requests: 1024
 
-# A larger batch is sent as several messages, so that control messages are not delayed behind it. [int, bytes, 4096 to 16777216]
+# Maximum size of a message of records, with its envelope. In JSON, a single record may exceed it. [int, bytes, 4096 to 16777216]
 #stream.message.max.bytes: 65536
+
+# Whether WebSocket messages are compressed for clients that offer permessage-deflate. [boolean, true or false]
+#websocket.compression.enable: false
 
 # Credit in records of a subscription by URL; renewed automatically as it is used. [long, 1 or more]
 #stream.url.credit.records: 1000

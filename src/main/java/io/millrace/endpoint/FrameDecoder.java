@@ -6,8 +6,6 @@ import io.millrace.model.StreamException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -243,9 +241,8 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
     return broken || !socket.isServed() ? 0 : received.sizeBytes() + (isWhole ? length : 0);
   }
 
-  /** Moves the unread bytes of a closed channel to a temporary file in this folder. */
-  void spill(Path folder) throws IOException {
-    received.spill(folder);
+  ReceivedBytes received() {
+    return received;
   }
 
   /** Passes on the remaining frames of a closed channel, as fast as their handler reads. */

@@ -1,6 +1,5 @@
 package io.millrace.endpoint;
 
-import io.millrace.bus.Admission;
 import io.millrace.bus.Ticks;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
@@ -14,11 +13,6 @@ import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +36,7 @@ public abstract class FrameListener extends ListenerVerticle {
   private final NetServerOptions options;
   private final IncomingRequests incomingRequests;
   private final Metrics.Counter refused;
-  private final Set<FrameDecoder> draining = new HashSet<>();
+  private final UnreadRequests unread;
   private final AtomicInteger open = new AtomicInteger();
   private Metrics.@Nullable Registration openGauge;
   private @Nullable NetServer server;
@@ -58,6 +52,7 @@ public abstract class FrameListener extends ListenerVerticle {
   protected FrameListener(Listener listener, ListenerServices services, SettingValues socket) {
     this.listener = listener;
     this.services = services;
+    this.unread = new UnreadRequests(services);
     this.options = configured(listener, socket, new NetServerOptions());
     this.incomingRequests =
         new IncomingRequests(services.memory().incoming(), services.settings(), services.time());
@@ -173,51 +168,24 @@ public abstract class FrameListener extends ListenerVerticle {
     decoder.onInactive(() -> ((ContextInternal) context).dispatch(drain));
   }
 
-  /**
-   * Ends a closed connection once its handler has had all frames. When the peer closes, Netty's
-   * epoll transport reads all that the socket holds, even while reading is paused.
-   */
+  /** Ends a closed connection once its handler has had all frames. */
   private void drain(FrameDecoder decoder, FrameHandler handler, String peer, Runnable end) {
     handler.onDisconnected();
     long sizeBytes = decoder.unreadBytes();
-    Admission memory = sizeBytes == 0 ? null : keep(decoder, sizeBytes, peer);
-    if (memory != null) {
+    if (sizeBytes > 0
+        && unread.keep(
+            decoder.received(), sizeBytes, decoder::giveUp, why -> onRefused(peer, why))) {
       ContextInternal own = (ContextInternal) context;
-      draining.add(decoder);
       decoder.drain(
           frame -> own.dispatch(frame, handler::onFrame),
           () -> {
-            draining.remove(decoder);
-            memory.release(sizeBytes);
+            unread.release(decoder.received());
             own.dispatch(end);
           });
       return;
     }
     decoder.giveUp();
     end.run();
-  }
-
-  /** Finds room for unread requests; returns its limit, or null if they must be dropped. */
-  private @Nullable Admission keep(FrameDecoder decoder, long sizeBytes, String peer) {
-    ConnectionMemory limits = services.memory();
-    if (limits.disconnected().tryTake(sizeBytes)) {
-      return limits.disconnected();
-    }
-    String cause = "closed connections have left too many unread (request.spill.bytes)";
-    if (limits.spilled().tryTake(sizeBytes)) {
-      try {
-        decoder.spill(Path.of(services.settings().get(ServerSettings.DATA_DIR)));
-        return limits.spilled();
-      } catch (IOException e) {
-        limits.spilled().release(sizeBytes);
-        cause = "they cannot be written to disk: " + e.getMessage();
-      }
-    }
-    onRefused(
-        peer,
-        "%s bytes of its requests are dropped: it has disconnected, and %s"
-            .formatted(sizeBytes, cause));
-    return null;
   }
 
   /**
@@ -266,12 +234,7 @@ public abstract class FrameListener extends ListenerVerticle {
             services.settings().get(ServerSettings.SHUTDOWN_TIMEOUT_MS), TimeUnit.MILLISECONDS)
         .eventually(
             () -> {
-              if (!draining.isEmpty()) {
-                LOG.warn(
-                    "dropping the requests of closed connections, since the node stops: bytes={}",
-                    draining.stream().mapToLong(FrameDecoder::unreadBytes).sum());
-              }
-              List.copyOf(draining).forEach(FrameDecoder::giveUp);
+              unread.close();
               release();
               vertx.cancelTimer(timer);
               if (openGauge != null) {

@@ -14,14 +14,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: its channel's event loop.
  */
-final class ReceivedBytes {
+public final class ReceivedBytes {
   private static final Logger LOG = LoggerFactory.getLogger(ReceivedBytes.class);
 
   private final ArrayDeque<ByteBuf> buffers = new ArrayDeque<>(2);
   private @Nullable SpilledBytes spilled;
 
   /** Takes ownership of the buffer. */
-  void add(ByteBuf buffer) {
+  public void add(ByteBuf buffer) {
     if (buffer.isReadable()) {
       buffers.add(buffer);
     } else {
@@ -29,11 +29,11 @@ final class ReceivedBytes {
     }
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return buffers.isEmpty();
   }
 
-  long sizeBytes() {
+  public long sizeBytes() {
     return buffers.stream().mapToLong(ByteBuf::readableBytes).sum()
         + (spilled == null ? 0 : spilled.sizeBytes());
   }
@@ -84,6 +84,11 @@ final class ReceivedBytes {
     return view;
   }
 
+  /** The next buffer, which the caller releases; there must be one. */
+  public ByteBuf readBuffer() {
+    return readView(buffers.element().readableBytes());
+  }
+
   /** Moves as many bytes as there are and as fit. */
   void moveTo(ByteBuf target) {
     while (target.isWritable() && !buffers.isEmpty()) {
@@ -100,7 +105,7 @@ final class ReceivedBytes {
     }
   }
 
-  void release() {
+  public void release() {
     buffers.forEach(ByteBuf::release);
     buffers.clear();
     SpilledBytes file = spilled;

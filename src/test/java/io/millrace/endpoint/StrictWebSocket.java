@@ -14,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.zip.Inflater;
+import java.util.zip.InflaterOutputStream;
 
 /**
  * A WebSocket on a bare socket that takes nothing which RFC 6455 does not allow a server to send:
@@ -36,6 +38,8 @@ public final class StrictWebSocket implements AutoCloseable {
   private final List<String> pongs = new ArrayList<>();
   private int pings;
   private int closeCode;
+  private boolean isCompressed;
+  private long payloadBytes;
 
   private StrictWebSocket(Socket socket) throws IOException {
     this.socket = socket;
@@ -47,6 +51,12 @@ public final class StrictWebSocket implements AutoCloseable {
    * what follows as its buffers hold.
    */
   public static StrictWebSocket open(URI http, String subProtocol, int receiveBufferBytes) {
+    return open(http, subProtocol, receiveBufferBytes, "");
+  }
+
+  /** As above, with an offer of extensions unless that is empty. */
+  public static StrictWebSocket open(
+      URI http, String subProtocol, int receiveBufferBytes, String extensions) {
     Socket socket = new Socket();
     try {
       socket.setReceiveBufferSize(receiveBufferBytes);
@@ -57,6 +67,7 @@ public final class StrictWebSocket implements AutoCloseable {
       String request =
           "GET %s%s HTTP/1.1\r\nHost: localhost:%d\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
               + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: c3RyaWN0IHdlYnNvY2tldA==\r\n"
+              + (extensions.isEmpty() ? "" : "Sec-WebSocket-Extensions: " + extensions + "\r\n")
               + "Sec-WebSocket-Protocol: %s\r\n\r\n";
       opened.write(ascii(request.formatted(http.getRawPath(), query, http.getPort(), subProtocol)));
       StringBuilder head = new StringBuilder();
@@ -64,6 +75,7 @@ public final class StrictWebSocket implements AutoCloseable {
         head.append((char) opened.in.readByte());
       }
       check(head.toString().startsWith("HTTP/1.1 101"), "no upgrade: " + head);
+      opened.isCompressed = head.toString().contains("permessage-deflate");
       return opened;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -111,7 +123,8 @@ public final class StrictWebSocket implements AutoCloseable {
         int first = in.readUnsignedByte();
         boolean last = (first & 0x80) != 0;
         int opcode = first & 0x0F;
-        check((first & 0x70) == 0, "reserved bits: " + first);
+        boolean isDeflated = isCompressed && last && opcode < CLOSE && (first & 0x70) == 0x40;
+        check(isDeflated || (first & 0x70) == 0, "reserved bits: " + first);
         byte[] payload = payload(opcode, last);
         if (opcode >= CLOSE) {
           if (!onControl(opcode, payload)) {
@@ -126,7 +139,8 @@ public final class StrictWebSocket implements AutoCloseable {
         check(opcode <= BINARY, "opcode " + opcode);
         check((opcode == CONTINUATION) == (kind != CONTINUATION), "fragments out of order");
         kind = opcode == CONTINUATION ? kind : opcode;
-        message.writeBytes(payload);
+        payloadBytes += payload.length;
+        message.writeBytes(isDeflated ? inflate(payload) : payload);
         if (last) {
           if (kind == TEXT) {
             requireUtf8(message.toByteArray());
@@ -137,6 +151,25 @@ public final class StrictWebSocket implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static byte[] inflate(byte[] payload) throws IOException {
+    ByteArrayOutputStream plain = new ByteArrayOutputStream();
+    try (var out = new InflaterOutputStream(plain, new Inflater(true))) {
+      out.write(payload);
+      out.write(new byte[] {0, 0, -1, -1});
+    }
+    return plain.toByteArray();
+  }
+
+  /** The size of all messages so far, as they were sent. */
+  public long payloadBytes() {
+    return payloadBytes;
+  }
+
+  /** Ends the connection in order, without a close frame. */
+  public void shutdownOutput() throws IOException {
+    socket.shutdownOutput();
   }
 
   private byte[] payload(int opcode, boolean last) throws IOException {
@@ -250,7 +283,8 @@ public final class StrictWebSocket implements AutoCloseable {
     return frame.array();
   }
 
-  private StrictWebSocket send(int first, byte[] payload) {
+  /** Sends a frame that begins with this byte. */
+  public StrictWebSocket send(int first, byte[] payload) {
     try {
       write(frame(first, payload));
     } catch (IOException e) {

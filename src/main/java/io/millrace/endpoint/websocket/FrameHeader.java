@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
  * which a server sends every message:
  *
  * <pre>
- *   1 byte   0x80 (final) + opcode: 1 text, 2 binary, 9 ping, 10 pong
+ *   1 byte   0x80 (final) + 0x40 (compressed) + opcode: 1 text, 2 binary, 9 ping, 10 pong
  *   1 byte   length up to 125, or 126, or 127
  *   2 bytes  length if 126        8 bytes  length if 127
  * </pre>
@@ -17,6 +17,7 @@ final class FrameHeader {
   static final int BINARY = 2;
   static final int PING = 9;
   static final int PONG = 10;
+  static final int COMPRESSED = 0x40;
   static final int MAX_BYTES = 10;
 
   private static final int FINAL = 0x80;

@@ -12,6 +12,7 @@ import io.millrace.endpoint.IncomingRequests;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.OutboundLimit;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.UnreadRequests;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.Needs;
@@ -25,6 +26,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.StreamSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Subscribe;
@@ -64,6 +66,7 @@ public final class StreamRoutes implements HttpRoutes {
   private static final String WEBSOCKET_VERSION = "13";
   private static final String VERSION_HEADER = "Sec-WebSocket-Version";
   private static final String PROTOCOL_HEADER = "Sec-WebSocket-Protocol";
+  private static final String EXTENSIONS_HEADER = "Sec-WebSocket-Extensions";
   private static final String EVENT_STREAM = "text/event-stream";
   private static final int UPGRADE_REQUIRED = 426;
 
@@ -73,7 +76,8 @@ public final class StreamRoutes implements HttpRoutes {
   private final TrafficMeters socketMeters;
   private final TrafficMeters eventMeters;
   private final ConnectionMemory memory;
-  private final IncomingRequests incomingRequests;
+  private final BoundedFrameDecoder.Inputs inputs;
+  private final @Nullable MessageDeflater deflater;
   private long timer = -1;
   private final long maxOutstandingBytes;
 
@@ -84,8 +88,16 @@ public final class StreamRoutes implements HttpRoutes {
     this.vertx = vertx;
     this.sessions = sessions;
     this.memory = services.memory();
-    this.incomingRequests =
-        new IncomingRequests(memory.incoming(), services.settings(), services.time());
+    this.inputs =
+        new BoundedFrameDecoder.Inputs(
+            memory.incoming(),
+            new IncomingRequests(memory.incoming(), services.settings(), services.time()),
+            new UnreadRequests(services),
+            services.logins().journal().refusals()::onConnection);
+    this.deflater =
+        services.settings().get(StreamSettings.WEBSOCKET_COMPRESSION_ENABLE)
+            ? new MessageDeflater()
+            : null;
     this.socketMeters = new TrafficMeters(services.metrics(), "websocket");
     this.eventMeters = new TrafficMeters(services.metrics(), "sse");
     this.maxOutstandingBytes =
@@ -100,12 +112,13 @@ public final class StreamRoutes implements HttpRoutes {
   @Override
   public Future<Void> close() {
     vertx.cancelTimer(timer);
+    inputs.unread().close();
     return Future.succeededFuture();
   }
 
   @Override
   public void mount(Resources resources) {
-    timer = Ticks.every(vertx, SessionLoop.TICK_MS, incomingRequests::tick);
+    timer = Ticks.every(vertx, SessionLoop.TICK_MS, inputs.watcher()::tick);
     resources.at("/v1/stream").on(HttpMethod.GET, Needs.PRINCIPAL, this::onStream).end();
     resources
         .at("/v1/topics/:topic")
@@ -232,10 +245,16 @@ public final class StreamRoutes implements HttpRoutes {
     }
     WireFormat format = format(request);
     Channel channel = channel(request);
+    boolean compresses =
+        deflater != null && MessageDeflater.isOffered(request.headers().getAll(EXTENSIONS_HEADER));
+    if (compresses) {
+      context.response().putHeader(EXTENSIONS_HEADER, MessageDeflater.ACCEPTED);
+    }
     request
         .toWebSocket()
         .onSuccess(
-            socket -> begin(socket, channel, HttpPeer.of(context), format, access, beginning))
+            socket ->
+                begin(socket, channel, HttpPeer.of(context), format, compresses, access, beginning))
         // Vert.x has answered with the reason why the handshake failed.
         .onFailure(failure -> request.connection().close());
   }
@@ -257,6 +276,7 @@ public final class StreamRoutes implements HttpRoutes {
       Channel channel,
       HttpPeer peer,
       WireFormat format,
+      boolean compresses,
       ClientAccess access,
       BiConsumer<StreamSession, WebSocketTransport> beginning) {
     if (channel.pipeline().get(IdleStateHandler.class) != null) {
@@ -271,7 +291,8 @@ public final class StreamRoutes implements HttpRoutes {
             outbound(channel),
             format,
             flushes,
-            socketMeters);
+            socketMeters,
+            compresses ? deflater : null);
     StreamSession session = sessions.open(transport, format, access, peer.address());
     transport.begin(session);
     WebSocketInboundHandler inbound =
@@ -283,20 +304,12 @@ public final class StreamRoutes implements HttpRoutes {
             format == WireFormat.JSON);
     channel.pipeline().addFirst("signs-of-life", new ReceiveActivity(session));
     channel.pipeline().addBefore("handler", "millrace", inbound);
-    bound(channel, transport, session);
+    bound(channel, new BoundedFrameDecoder(transport, session, inbound, inputs));
     beginning.accept(session, transport);
   }
 
   /** Replaces the codec's frame decoder by one that counts messages against the node's memory. */
-  private void bound(Channel channel, WebSocketTransport transport, StreamSession session) {
-    BoundedFrameDecoder decoder =
-        new BoundedFrameDecoder(
-            transport,
-            session::maxFrameBytes,
-            memory.incoming(),
-            incomingRequests,
-            session::onMalformed);
-    channel.closeFuture().addListener(closed -> incomingRequests.remove(decoder));
+  private static void bound(Channel channel, BoundedFrameDecoder decoder) {
     channel
         .pipeline()
         .replace(

@@ -20,6 +20,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.util.ReferenceCountUtil;
 import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
   /** Most fragments of one message; each costs an object, so more would be an attack on memory. */
-  private static final int MAX_FRAGMENTS = 1_024;
+  static final int MAX_FRAGMENTS = 1_024;
 
   /** The close codes "normal closure" and "going away" of RFC 6455. */
   private static final Set<Integer> LEAVING = Set.of(1000, 1001);
@@ -48,9 +49,11 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
   private final TrafficMeters meters;
   private final boolean text;
   private final ArrayDeque<Object> waiting = new ArrayDeque<>();
+  private @Nullable ChannelHandlerContext context;
   private @Nullable CompositeByteBuf fragments;
   private boolean refused;
   private boolean isGone;
+  private boolean hasInputEnded;
 
   /**
    * @param vertxContext what the session's calls run in, as if Vert.x had made them
@@ -69,26 +72,38 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
   }
 
   @Override
-  public void handlerAdded(ChannelHandlerContext context) {
-    transport.onReadable(() -> readWaiting(context));
+  public void handlerAdded(ChannelHandlerContext added) {
+    context = added;
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
+    accept(message);
+  }
+
+  /** Handles a frame, also one that was decoded after the end of the channel. */
+  void accept(Object message) {
     if (message instanceof CloseWebSocketFrame close && LEAVING.contains(close.statusCode())) {
       session.onLeaving();
     }
     waiting.add(message);
-    readWaiting(context);
+    readWaiting();
   }
 
-  private void readWaiting(ChannelHandlerContext context) {
+  /** Notes that the decoder has no further frame. */
+  void onInputEnded() {
+    hasInputEnded = true;
+    readWaiting();
+  }
+
+  /** Handles the frames that have waited, as long as the session reads. */
+  void readWaiting() {
     ContextInternal before = vertxContext.beginDispatch();
     try {
       while (transport.isReading() && !waiting.isEmpty()) {
-        read(context, waiting.remove());
+        read(Objects.requireNonNull(context), waiting.remove());
       }
-      if (isGone && waiting.isEmpty()) {
+      if (hasInputEnded && waiting.isEmpty()) {
         releaseFragments();
       }
     } finally {
@@ -156,13 +171,7 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
     if (joined.readableBytes() + (long) content.readableBytes() > session.maxFrameBytes()
         || joined.numComponents() >= MAX_FRAGMENTS) {
       content.release();
-      refuse(
-          ErrorCode.FRAME_TOO_LARGE,
-          "a message in fragments is larger than "
-              + maxMessage()
-              + " or has more than "
-              + MAX_FRAGMENTS
-              + " fragments");
+      refuse(tooManyFragments(session.maxFrameBytes()));
       return;
     }
     joined.addComponent(true, content);
@@ -173,14 +182,30 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
   }
 
   private String maxMessage() {
-    return session.maxFrameBytes()
-        + " bytes (socket.request.max.bytes; handshake.max.bytes before hello)";
+    return limit(session.maxFrameBytes());
+  }
+
+  static StreamException tooManyFragments(int maxBytes) {
+    return new StreamException(
+        ErrorCode.FRAME_TOO_LARGE,
+        "a message in fragments is larger than %s or has more than %s fragments"
+            .formatted(limit(maxBytes), MAX_FRAGMENTS));
+  }
+
+  /** The limit of a message with the names of its settings, for an error. */
+  static String limit(int maxBytes) {
+    return maxBytes + " bytes (socket.request.max.bytes; handshake.max.bytes before hello)";
   }
 
   private void refuse(ErrorCode code, String message) {
+    refuse(new StreamException(code, message));
+  }
+
+  /** Sends the reason and closes; later frames are dropped. */
+  void refuse(StreamException reason) {
     refused = true;
     releaseFragments();
-    session.onMalformed(new StreamException(code, message));
+    session.onMalformed(reason);
   }
 
   private void releaseFragments() {
@@ -214,13 +239,15 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
       waiting.forEach(ReferenceCountUtil::release);
       waiting.clear();
     }
-    readWaiting(context);
+    readWaiting();
     context.fireChannelInactive();
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (cause instanceof TooLongFrameException) {
+    if (cause.getCause() instanceof StreamException reason) {
+      refuse(reason);
+    } else if (cause instanceof TooLongFrameException) {
       refuse(ErrorCode.FRAME_TOO_LARGE, "a frame is larger than " + maxMessage());
     } else if (cause instanceof CorruptedWebSocketFrameException corrupted) {
       boolean tooLarge = corrupted.closeStatus().code() == 1009;

@@ -5,6 +5,7 @@ import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.Pace;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionTransport;
+import io.millrace.endpoint.session.SharedBody;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.net.CloseDeadline;
 import io.millrace.protocol.stream.WireFormat;
@@ -55,6 +56,7 @@ final class WebSocketTransport implements SessionTransport {
   private final OutboundLimit outbound;
   private final FlushQueue flushes;
   private final TrafficMeters meters;
+  private final @Nullable MessageDeflater deflater;
   private final int opcode;
   private final boolean isConfidential;
   private @Nullable StreamSession session;
@@ -68,6 +70,7 @@ final class WebSocketTransport implements SessionTransport {
 
   /**
    * @param channel the place in the pipeline right below the frame codec
+   * @param deflater null unless compression was negotiated
    */
   WebSocketTransport(
       ServerWebSocket socket,
@@ -76,13 +79,15 @@ final class WebSocketTransport implements SessionTransport {
       OutboundLimit outbound,
       WireFormat format,
       FlushQueue flushes,
-      TrafficMeters meters) {
+      TrafficMeters meters,
+      @Nullable MessageDeflater deflater) {
     this.socket = socket;
     this.isConfidential = isConfidential;
     this.channel = channel;
     this.outbound = outbound;
     this.flushes = flushes;
     this.meters = meters;
+    this.deflater = deflater;
     this.opcode = format == WireFormat.AVRO ? FrameHeader.BINARY : FrameHeader.TEXT;
   }
 
@@ -122,15 +127,63 @@ final class WebSocketTransport implements SessionTransport {
   @Override
   public void write(ByteBuf frame) {
     int sizeBytes = frame.readableBytes();
-    writeFrame(opcode, frame);
+    if (deflater == null || sizeBytes < MessageDeflater.MIN_BYTES) {
+      writeFrame(opcode, frame);
+    } else {
+      ByteBuf compressed = deflater.deflate(frame, newFrame(sizeBytes / 4));
+      if (compressed.readableBytes() < sizeBytes) {
+        frame.release();
+        writeFrame(opcode | FrameHeader.COMPRESSED, compressed);
+      } else {
+        compressed.release();
+        writeFrame(opcode, frame);
+      }
+    }
     onMessageSent(sizeBytes);
   }
 
   @Override
   public void write(ByteBuf head, ByteBuf body) {
-    long sizeBytes = (long) head.readableBytes() + body.readableBytes();
-    writeFrame(opcode, head, body);
+    SharedBody own = new SharedBody(body);
+    try {
+      write(head, own);
+    } finally {
+      own.release();
+    }
+  }
+
+  @Override
+  public void write(ByteBuf head, SharedBody body) {
+    long sizeBytes = (long) head.readableBytes() + body.sizeBytes();
+    ByteBuf compressed =
+        head.readableBytes() > MessageDeflater.MAX_STORED_BYTES ? null : compressed(body);
+    if (compressed == null) {
+      writeFrame(opcode, head, body.plain());
+    } else {
+      ByteBuf stored = MessageDeflater.writeStored(head, newFrame(2 * head.readableBytes()));
+      head.release();
+      writeFrame(opcode | FrameHeader.COMPRESSED, stored, compressed);
+    }
     onMessageSent(sizeBytes);
+  }
+
+  /** The compressed body; null if this socket takes none, or if it is not clearly smaller. */
+  private @Nullable ByteBuf compressed(SharedBody body) {
+    MessageDeflater own = deflater;
+    if (own == null || body.sizeBytes() < MessageDeflater.MIN_BYTES) {
+      return null;
+    }
+    ByteBuf compressed =
+        body.compressed(plain -> own.deflate(plain, channel.alloc().buffer(body.sizeBytes() / 4)));
+    if (compressed.readableBytes() < body.sizeBytes() / 16 * 15) {
+      return compressed;
+    }
+    compressed.release();
+    return null;
+  }
+
+  boolean isCompressed() {
+    return deflater != null;
   }
 
   private void onMessageSent(long sizeBytes) {
@@ -161,8 +214,7 @@ final class WebSocketTransport implements SessionTransport {
     }
     FrameHeader.prepend(head, kind, (long) head.readableBytes() + bodyBytes);
     writeOut(head);
-    // A separate view, because sending moves the reader index.
-    writeOut(body.duplicate());
+    writeOut(body);
   }
 
   @Override
@@ -243,7 +295,7 @@ final class WebSocketTransport implements SessionTransport {
   /** Sets whether reading has stopped because the node has no memory for the next message. */
   void setHeldUp(boolean held) {
     heldUp = held;
-    channel.channel().config().setAutoRead(reading && !heldUp);
+    setReading(reading);
     if (session != null) {
       session.setHeldUp(held);
     }

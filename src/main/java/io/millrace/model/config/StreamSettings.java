@@ -24,8 +24,11 @@ public final class StreamSettings {
   public static final Setting<Integer> STREAM_MESSAGE_MAX_BYTES =
       Setting.integer("stream.message.max.bytes", 65_536, 4_096, 16_777_216)
           .doc(
-              "A larger batch is sent as several messages, so that control messages are not delayed"
-                  + " behind it.");
+              "Maximum size of a message of records, with its envelope. In JSON, a single record may exceed it.");
+  public static final Setting<Boolean> WEBSOCKET_COMPRESSION_ENABLE =
+      Setting.bool("websocket.compression.enable", false)
+          .doc(
+              "Whether WebSocket messages are compressed for clients that offer permessage-deflate.");
   public static final Setting<Long> STREAM_URL_CREDIT_RECORDS =
       Setting.longInteger("stream.url.credit.records", 1_000, 1, Long.MAX_VALUE)
           .doc("Credit in records of a subscription by URL; renewed automatically as it is used.");

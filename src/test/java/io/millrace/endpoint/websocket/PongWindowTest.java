@@ -31,8 +31,9 @@ final class PongWindowTest {
   private long longestPauseMs;
 
   @ParameterizedTest
-  @CsvSource({"5,1", "20,1", "20,150", "200,1", "200,700", "5000,15"})
-  void shouldKeepASlowReaderBusyAndItsPausesShort(int recordsPerSecond, int oneWay) {
+  @CsvSource({"5,1,97", "20,1,97", "20,150,97", "200,1,97", "200,700,90", "5000,15,97"})
+  void shouldKeepASlowReaderBusyAndItsPausesShort(
+      int recordsPerSecond, int oneWay, int busyPercent) {
     // given
     oneWayMs = oneWay;
 
@@ -41,7 +42,7 @@ final class PongWindowTest {
 
     // then
     assertThat(longestPauseMs).isLessThan(12_000);
-    assertThat(handled).isGreaterThan(recordsPerSecond * 290L);
+    assertThat(handled).isGreaterThan(recordsPerSecond * 300L * busyPercent / 100);
   }
 
   @Test

@@ -122,6 +122,22 @@ class ServerSentEventsIT {
   }
 
   @Test
+  void shouldResumeWithinALiveBatchOfSeveralEvents() {
+    try (Events events = new Events("?maxMessageBytes=1024")) {
+      // given
+      events.next("caughtUp");
+      StreamFixture.write(server, "t", 0, 0, 100);
+      int seen = events.values(1).size();
+
+      // when
+      try (Events resumed = new Events("", "Last-Event-ID", events.lastId)) {
+        // then
+        assertThat(resumed.values(1)).startsWith("v" + seen);
+      }
+    }
+  }
+
+  @Test
   void shouldGoOnBehindTheLastEventOfAnEarlierConnection() {
     // given
     StreamFixture.write(server, "t", 0, 0, 4);

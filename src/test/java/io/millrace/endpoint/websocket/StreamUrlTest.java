@@ -3,6 +3,7 @@ package io.millrace.endpoint.websocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.endpoint.session.UrlOptions;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.WireFormat;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StreamUrlTest {
@@ -101,5 +103,36 @@ class StreamUrlTest {
     assertThat(SubProtocols.choose(List.of("x", "millrace.json.v1"))).isEqualTo(WireFormat.JSON);
     assertThatThrownBy(() -> SubProtocols.choose(List.of("mqtt")))
         .hasMessageContaining("millrace.avro.v1 or millrace.json.v1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JSON,true,,8192",
+    "JSON,false,,65536",
+    "AVRO,true,,65536",
+    "JSON,true,200000,200000"
+  })
+  void shouldChooseTheSizeOfMessages(
+      WireFormat format, boolean isSocket, String asked, int expected) {
+    // when
+    UrlOptions options =
+        StreamUrl.options(
+            name -> name.equals("maxMessageBytes") ? asked : null, format, isSocket, 65_536);
+
+    // then
+    assertThat(options.messageMaxBytes()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JSON,tokens,yes",
+    "AVRO,tokens,true",
+    "JSON,maxMessageBytes,64k",
+    "JSON,maxMessageBytes,1023",
+    "JSON,maxMessageBytes,99999999999"
+  })
+  void shouldNameAnInvalidOption(WireFormat format, String name, String value) {
+    assertThatThrownBy(() -> StreamUrl.options(Map.of(name, value)::get, format, true, 65_536))
+        .hasMessageStartingWith(name + " is '" + value + "', expected");
   }
 }
