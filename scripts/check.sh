@@ -149,7 +149,7 @@ finish() {
 
 require_java
 # Now, because apt runs only once at a time. Each step that lacks one of them says so.
-for tool in shellcheck flake8 npm kcat curl openssl python3 ps:procps; do has_tool "${tool%:*}" "${tool#*:}" || :; done
+for tool in shellcheck flake8 mypy npm kcat curl openssl python3 ps:procps; do has_tool "${tool%:*}" "${tool#*:}" || :; done
 # Several Mavens fill one local repository: each download gets a temporary file of its own.
 export MAVEN_FLAGS="-Daether.connector.resumeDownloads=false ${MAVEN_FLAGS:-}"
 [[ -z ${CHECK_SEED:-} ]] || MAVEN_FLAGS+=" -Dmillrace.seed=$CHECK_SEED"

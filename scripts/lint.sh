@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs ShellCheck on shell files, Flake8 on Python, ESLint on JavaScript, and tsc --checkJs on the JavaScript that ships (src/main and docs). Files in
-# scripts/check/older-files.txt are passed over. Installs what it lacks: ShellCheck and Flake8 with apt, the others into target/lint. Where it
+# Runs ShellCheck on shell files, Flake8 on Python, ESLint on JavaScript, and tsc --checkJs on the JavaScript that ships (src/main and docs).
+# mypy checks the Python examples. Files in
+# scripts/check/older-files.txt are passed over. Installs what it lacks: ShellCheck, Flake8 and mypy with apt, the others into target/lint. Where it
 # cannot, it says "not run".
 #
 #   scripts/lint.sh
@@ -61,15 +62,19 @@ check_shell() { shellcheck --external-sources "$@"; }
 
 check_python() { flake8 --max-line-length 140 "$@"; }
 
+check_python_types() { mypy --strict --no-site-packages --ignore-missing-imports --no-error-summary --cache-dir=target/mypy "$@"; }
+
 files=$(new_files)
 shell=()
 javascript=()
 shipped=()
 python=()
+examples=()
 while IFS= read -r file; do
   case $file in
     src/main/*.js | src/main/*.[cm]js | docs/*.js | docs/*.[cm]js) javascript+=("$file") shipped+=("$file") ;;
     *.js | *.[cm]js) javascript+=("$file") ;;
+    docs/*.py) python+=("$file") examples+=("$file") ;;
     *.py) python+=("$file") ;;
     *) if is_shell "$file"; then shell+=("$file"); fi ;;
   esac
@@ -81,6 +86,9 @@ if can_run ShellCheck shellcheck; then
 fi
 if can_run Flake8 flake8; then
   lint Flake8 check_python ${python[@]+"${python[@]}"}
+fi
+if can_run mypy mypy; then
+  lint mypy check_python_types ${examples[@]+"${examples[@]}"}
 fi
 if can_run 'ESLint and tsc' npm; then
   install_tools

@@ -33,6 +33,7 @@ release() {
   client kafka-clients 2.8.2 4.4.0
   client kafka-tools
   long_run 47-manual 20
+  long_run 49-websocket-libraries 15
   long_run 51-log-shippers 5
   long_run 93-dashboard 5
   long_run 89-chart 10

@@ -435,6 +435,14 @@ paths:
           description: latest (the default), earliest, an offset for all partitions, timestamp:MS, resume:TOKEN, last:RECORDS of each partition, table, or table:TOKEN.
           schema: {type: string}
         - {name: partitions, in: query, description: 'Such as 0,2. By default all.', schema: {type: string}}
+        - name: tokens
+          in: query
+          description: Whether subscribed and each records message have a resumeToken.
+          schema: {type: boolean, default: false}
+        - name: maxMessageBytes
+          in: query
+          description: The largest message of several records. The default for JSON over WebSocket is 8192.
+          schema: {type: integer, minimum: 1024, maximum: 1048576}
         - {name: onSlow, in: query, schema: {type: string, enum: [wait, skip], default: wait}}
         - name: onOutOfRange
           in: query
