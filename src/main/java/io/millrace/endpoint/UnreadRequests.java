@@ -61,6 +61,11 @@ public final class UnreadRequests {
     return false;
   }
 
+  /** Remembers, for {@code why}, that the requests of a client are lost. */
+  public void reportDropped(String peer, String reason) {
+    services.logins().journal().refusals().onConnection(peer, reason);
+  }
+
   /** Frees the room of these requests, if they have any. */
   public void release(ReceivedBytes bytes) {
     Kept ended = kept.remove(bytes);

@@ -28,6 +28,7 @@ import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.avro.specific.SpecificRecord;
@@ -51,6 +53,7 @@ import org.slf4j.LoggerFactory;
 public final class SessionLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SessionLoop.class);
   public static final int TICK_MS = 100;
+  private static final long POSTPONE_MS = 5;
 
   /** A larger scratch buffer is not kept. */
   private static final int KEPT_SCRATCH_BYTES = 1 << 20;
@@ -258,6 +261,21 @@ public final class SessionLoop implements AutoCloseable {
   /** Runs the action at the first tick after this many milliseconds. */
   public LoopTimers.Timer after(long delayMs, Runnable action) {
     return timers.at(inMs(delayMs), action);
+  }
+
+  /** Completes the promise once there is room; it looks more often than the loop ticks. */
+  void awaitRoom(BooleanSupplier hasRoom, Promise<Void> room) {
+    services
+        .later()
+        .apply(POSTPONE_MS)
+        .onComplete(
+            due -> {
+              if (hasRoom.getAsBoolean()) {
+                room.complete();
+              } else {
+                awaitRoom(hasRoom, room);
+              }
+            });
   }
 
   public Scans scans() {

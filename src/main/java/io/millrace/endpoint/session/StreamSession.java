@@ -47,8 +47,6 @@ import org.slf4j.LoggerFactory;
 public final class StreamSession implements FrameHandler {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSession.class);
 
-  private static final long POSTPONE_MS = 5;
-
   private enum Phase {
     AWAITING_HELLO,
     AUTHENTICATING,
@@ -389,21 +387,7 @@ public final class StreamSession implements FrameHandler {
     Promise<Void> room = Promise.promise();
     backpressure.began(0, true);
     pauseUntil(room.future().andThen(now -> handlePostponed(frame)));
-    awaitRoom(hasRoom, room);
-  }
-
-  private void awaitRoom(BooleanSupplier hasRoom, Promise<Void> room) {
-    loop.services()
-        .later()
-        .apply(POSTPONE_MS)
-        .onComplete(
-            due -> {
-              if (hasRoom.getAsBoolean()) {
-                room.complete();
-              } else {
-                awaitRoom(hasRoom, room);
-              }
-            });
+    loop.awaitRoom(hasRoom, room);
   }
 
   private void handlePostponed(ByteBuf frame) {

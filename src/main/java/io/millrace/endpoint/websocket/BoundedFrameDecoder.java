@@ -20,7 +20,6 @@ import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,13 +71,8 @@ final class BoundedFrameDecoder extends WebSocket13FrameDecoder implements Incom
    *
    * @param watcher has a decoder only during an unfinished message, so that its ticks do not visit
    *     thousands of clients that only listen
-   * @param onDropped called with a client's address, and the reason why its requests are lost
    */
-  record Inputs(
-      MemoryBudget memory,
-      IncomingRequests watcher,
-      UnreadRequests unread,
-      BiConsumer<String, String> onDropped) {}
+  record Inputs(MemoryBudget memory, IncomingRequests watcher, UnreadRequests unread) {}
 
   BoundedFrameDecoder(
       WebSocketTransport transport,
@@ -369,7 +363,7 @@ final class BoundedFrameDecoder extends WebSocket13FrameDecoder implements Incom
   }
 
   private void onDropped(String reason) {
-    inputs.onDropped().accept(session.origin().clientHost(), reason);
+    inputs.unread().reportDropped(session.origin().clientHost(), reason);
   }
 
   @Override

@@ -92,8 +92,7 @@ public final class StreamRoutes implements HttpRoutes {
         new BoundedFrameDecoder.Inputs(
             memory.incoming(),
             new IncomingRequests(memory.incoming(), services.settings(), services.time()),
-            new UnreadRequests(services),
-            services.logins().journal().refusals()::onConnection);
+            new UnreadRequests(services));
     this.deflater =
         services.settings().get(StreamSettings.WEBSOCKET_COMPRESSION_ENABLE)
             ? new MessageDeflater()

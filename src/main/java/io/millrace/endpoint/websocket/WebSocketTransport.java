@@ -101,8 +101,7 @@ final class WebSocketTransport implements SessionTransport {
     long startNanos = loop.nowNanos();
     window =
         new PongWindow(
-            () -> TimeUnit.NANOSECONDS.toMillis(loop.nowNanos() - startNanos),
-            payload -> writeControl(FrameHeader.PING, payload));
+            () -> TimeUnit.NANOSECONDS.toMillis(loop.nowNanos() - startNanos), this::writePing);
     window.ping();
     loop.after(PongWindow.FIRST_PONG_MS, this::onWritabilityChanged);
   }
@@ -195,8 +194,11 @@ final class WebSocketTransport implements SessionTransport {
     }
   }
 
-  private void writeControl(int kind, ByteBuffer payload) {
-    writeFrame(kind, newFrame(payload.remaining()).writeBytes(payload));
+  /** The server's pings do not count as traffic. */
+  private void writePing(ByteBuffer payload) {
+    ByteBuf frame = newFrame(payload.remaining()).writeBytes(payload);
+    FrameHeader.prepend(frame, FrameHeader.PING, frame.readableBytes());
+    writeUncounted(frame);
   }
 
   private void writeFrame(int kind, ByteBuf frame) {
@@ -236,11 +238,15 @@ final class WebSocketTransport implements SessionTransport {
   }
 
   private void writeOut(ByteBuf bytes) {
+    meters.sent(closed ? 0 : bytes.readableBytes());
+    writeUncounted(bytes);
+  }
+
+  private void writeUncounted(ByteBuf bytes) {
     if (closed) {
       bytes.release();
       return;
     }
-    meters.sent(bytes.readableBytes());
     // The channel reports a lost connection, not each write.
     ChannelFuture unused = channel.write(bytes);
     if (!flushQueued) {
@@ -316,7 +322,7 @@ final class WebSocketTransport implements SessionTransport {
    * a limit.
    */
   void pong(ByteBuf payload) {
-    writeControl(FrameHeader.PONG, payload.nioBuffer());
+    writeFrame(FrameHeader.PONG, newFrame(payload.readableBytes()).writeBytes(payload));
   }
 
   @Override
@@ -328,7 +334,7 @@ final class WebSocketTransport implements SessionTransport {
   public void ping() {
     unpingedBytes = 0;
     if (window == null) {
-      writeControl(FrameHeader.PING, ByteBuffer.allocate(0));
+      writePing(ByteBuffer.allocate(0));
     } else {
       window.ping();
     }

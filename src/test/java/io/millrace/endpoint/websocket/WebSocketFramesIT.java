@@ -37,6 +37,9 @@ final class WebSocketFramesIT {
   private static final int RECORDS = 150;
   private static final int LARGE_EVERY = 25;
 
+  /** More than the first record, after which the server waits a while for a pong. */
+  private static final int UNPACED_BYTES = 100_000;
+
   @AutoClose
   private final HttpFixture server =
       StreamFixture.ready(
@@ -76,7 +79,7 @@ final class WebSocketFramesIT {
     HttpFixture.until(
         () -> {
           double now = bytesOut();
-          looks[0] = now == before[0] && now > 0 ? looks[0] + 1 : 0;
+          looks[0] = now == before[0] && now > UNPACED_BYTES ? looks[0] + 1 : 0;
           before[0] = now;
           return looks[0] == 20;
         });
