@@ -10,7 +10,7 @@ public record UrlOptions(int messageMaxBytes, Tokens tokens) {
   public enum Tokens {
     /** As the ids of server-sent events. */
     BY_TRANSPORT,
-    /** In {@code progress}, every few seconds while records flow. */
+    /** Every few seconds while records flow. */
     PERIODIC,
     /** In {@code subscribed} and in each {@code records} message. */
     EACH_MESSAGE

@@ -121,7 +121,11 @@ public final class RecordStream {
     if (filter != null) {
       filter.onRound();
     }
-    tokens.onRound(filter == null ? 0 : filter.undecodableRecords());
+    if (tokens.onRound()) {
+      // At the end of the log, caughtUp is that message.
+      caughtUpNotifier.fellBehind();
+      checkCaughtUp();
+    }
   }
 
   UrlTokens tokens() {

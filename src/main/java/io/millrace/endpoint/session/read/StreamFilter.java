@@ -75,10 +75,6 @@ final class StreamFilter {
     return new MatchSearch(loop, access, searched, session.isolation(), loop.requestDeadline());
   }
 
-  long undecodableRecords() {
-    return undecodable;
-  }
-
   KeyHints hints() {
     return hints;
   }

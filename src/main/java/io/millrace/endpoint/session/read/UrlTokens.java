@@ -2,6 +2,7 @@ package io.millrace.endpoint.session.read;
 
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.UrlOptions;
+import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Progress;
 import io.millrace.protocol.stream.message.Subscribed;
@@ -27,6 +28,7 @@ final class UrlTokens {
   private final StreamSession session;
   private final UrlOptions.@Nullable Tokens mode;
   private boolean isStale;
+  private boolean isDue;
 
   UrlTokens(RecordStream stream) {
     this.stream = stream;
@@ -39,20 +41,25 @@ final class UrlTokens {
     return mode == UrlOptions.Tokens.PERIODIC;
   }
 
-  boolean isInEachMessage() {
+  private boolean isInNextMessage() {
+    return isDue || isInEachMessage();
+  }
+
+  private boolean isInEachMessage() {
     return mode == UrlOptions.Tokens.EACH_MESSAGE;
   }
 
   /** The room that the next message needs for its token. */
   int reservedBytes() {
-    return isInEachMessage()
+    return isInNextMessage()
         ? ((token().length() + MARGIN_BYTES) / STEP_BYTES + 1) * STEP_BYTES
         : 0;
   }
 
   /** Appends the token as a member to the beginning of a message that moves a cursor. */
   void writeMember(StreamCursor cursor, long nextOffset, ByteBuf head) {
-    if (isInEachMessage()) {
+    if (isInNextMessage()) {
+      isDue = false;
       writeMember(stream.resumeToken().movedTo(cursor.partition, nextOffset).toText(), head);
     }
   }
@@ -63,7 +70,7 @@ final class UrlTokens {
 
   /** Adds the token to a complete message that moves a cursor. */
   void addTo(StreamCursor cursor, long nextOffset, ByteBuf message) {
-    if (isInEachMessage()) {
+    if (isInNextMessage()) {
       writeMember(cursor, nextOffset, reopened(message));
       message.writeByte('}');
     }
@@ -93,6 +100,7 @@ final class UrlTokens {
   /** The token for a message that is sent now. */
   String take() {
     isStale = false;
+    isDue = false;
     return token();
   }
 
@@ -100,19 +108,14 @@ final class UrlTokens {
     isStale = true;
   }
 
-  /** Sends a token if records have followed the last one; with the positions if they fit. */
-  void onRound(long undecodableRecords) {
-    if (!isPeriodic() || !isStale || stream.isInBatch()) {
-      return;
-    }
-    String token = take();
-    ByteBuf message =
-        session.encode(new Progress(stream.id(), stream.positions(), token, undecodableRecords));
-    if (message.readableBytes() > session.messageMaxBytes()) {
-      message.release();
-      message = session.encode(new Progress(stream.id(), List.of(), token, undecodableRecords));
-    }
-    session.transport().write(message);
+  /**
+   * Returns whether records have followed the last token. The next message then has a new one. It
+   * does not come in {@code progress}, which a released reader without a filter may reject.
+   */
+  boolean onRound() {
+    boolean isWanted = isPeriodic() && isStale;
+    isDue = isWanted && session.format() == WireFormat.JSON;
+    return isWanted;
   }
 
   private String token() {

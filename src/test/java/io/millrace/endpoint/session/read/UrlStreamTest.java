@@ -104,10 +104,10 @@ final class UrlStreamTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"3,3,", "200,0,", "3,3,key IS NULL"})
-  void shouldSendOneFreshTokenAfterRecords(int partitions, int positions, String where) {
+  @CsvSource({",", "key IS NULL"})
+  void shouldSendOneFreshTokenAfterRecords(String where) {
     // given
-    TopicImage topic = fixture.broker.topic("t", partitions);
+    TopicImage topic = fixture.broker.topic("t", 3);
     Query query = where == null ? null : Query.of(where, null);
     FakeTransport reader =
         fixture.byUrl("latest", query, new UrlOptions(MAX_BYTES, Tokens.PERIODIC)).transport;
@@ -122,7 +122,29 @@ final class UrlStreamTest {
     // then
     List<String> texts = reader.takeText();
     assertThat(texts).map(UrlStreamTest::offsetsOfToken).containsExactly(7L);
-    assertThat(new JsonObject(texts.get(0)).getJsonArray("positions")).hasSize(positions);
+    assertThat(texts.get(0)).contains("caughtUp");
+  }
+
+  @Test
+  void shouldAddATokenToOneMessageOfABacklogInEachRound() {
+    // given
+    TopicImage topic = fixture.broker.topic("t", 1);
+    var reader = fixture.byUrl("latest", null, new UrlOptions(MAX_BYTES, Tokens.PERIODIC));
+    reader.transport.messagesUntilFull = 1;
+    fixture.broker.append(topic, 0, "first");
+    fixture.broker.append(topic, 0, values(300));
+    reader.transport.takeText();
+
+    // when
+    fixture.pass(ProgressRounds.ROUND_MS);
+    reader.transport.writable = true;
+    reader.session.onWritable();
+
+    // then
+    List<String> texts = reader.transport.takeText();
+    assertThat(offsetsOfToken(texts.get(0))).isEqualTo(1 + countRecords(texts.get(0)));
+    assertThat(texts.get(0)).hasSizeBetween(MAX_BYTES / 2, MAX_BYTES);
+    assertThat(texts.get(1)).doesNotContain("resumeToken");
   }
 
   @Test
