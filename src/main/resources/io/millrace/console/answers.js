@@ -10,8 +10,8 @@ export const useTopics = ({search = '', sort = 'name', limit = 100, internal = f
 /** How long the records of a topic are kept, in words. */
 export const kept = (t) => t.compact ? 'latest of each key' : duration(t.retentionMs);
 
-/** The number of a topic's records. Compaction leaves fewer than its offsets. */
-export const recordCount = (t) => `${t.compact && t.recordCount > 0 ? '≤ ' : ''}${count(t.recordCount)}`;
+/** The number of a topic's records. Compaction and erasure leave fewer than its offsets, and some users cannot see those settings. */
+export const recordCount = (t) => `${(t.compact !== false || t.erasable) && t.recordCount > 0 ? '≤ ' : ''}${count(t.recordCount)}`;
 
 let mayDescribeCluster = false;
 

@@ -74,11 +74,15 @@ export async function logIn(user, password) {
   window.dispatchEvent(new Event('logged-in'));
 }
 
+/**
+ * The WebSocket URL of a route, with the host, the path prefix and the TLS by which the browser has reached this page.
+ * @type {(path: string) => string}
+ */
+export const socketUrl = (path) => new URL(path, document.baseURI).href.replace(/^http(s?:\/\/)([^/]*@)?/, 'ws$1');
+
 /** A WebSocket for the messages of the stream protocol, as JSON. */
 export function openStream() {
-  const address = new URL('v1/stream', document.baseURI);
-  address.protocol = address.protocol.replace('http', 'ws');
-  return new WebSocket(address, ['millrace.json.v1', ...(ticket ? [`millrace.auth.${ticket}`] : [])]);
+  return new WebSocket(socketUrl('v1/stream'), ['millrace.json.v1', ...(ticket ? [`millrace.auth.${ticket}`] : [])]);
 }
 
 /** The reply to one message of the stream protocol, for what HTTP has no resource. */

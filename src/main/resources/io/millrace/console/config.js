@@ -94,7 +94,7 @@ export default function Config() {
   const addLogger = () => setChange({...settings.find((s) => s.name === `${LOGGER}root`), name: '', default: 'debug', clusterValue: '', values: []});
   /** @type {[string, string, (s: Setting) => unknown][]} */
   const columns = [
-    ['Setting', 'wraps', (s) => html`<code><${Text} of=${s.name} /></code><div class="soft p2">${s.text}</div>`],
+    ['Setting', 'wraps', (s) => html`<code>${s.name.split(/(?=\.)/).map((/** @type {string} */ part) => html`<${Text} of=${part} /><wbr />`)}</code><div class="soft p2">${s.text}</div>`],
     ['Value and source', 'wraps', (s) => html`<${Values} setting=${s} nodes=${nodes} />`],
     ['', 'num w8', (s) => s.scope === 'restart' ? html`<span class="soft">restart</span>`
       : html`<button class="quiet" aria-label="Change ${s.name}" onClick=${() => setChange(s)}>Change…</button>`],

@@ -36,7 +36,7 @@ export default function Connections() {
     ['User', 'wraps', (c) => html`<${Text} of=${c.user} />`],
     ['Client', 'p3', (c) => html`<${Text} of=${c.clientId} />`],
     ['Address', 'p2', (c) => c.address],
-    ['Subscriptions', 'wraps', (c) => c.subscriptions.map(withLag)],
+    ['Topics', 'wraps', (c) => c.subscriptions.map(withLag)],
     ['Node', 'num w6 p3', (c) => c.node],
     ['Age', 'num w6 p3', (c) => ago(c.sinceMs)],
     [' ', 'num wide', (c) => c.subject && html`<button class="quiet tight" aria-label="Disconnect ${c.subject}" onClick=${() => setSubject(c.subject)}>Disconnect…</button>`],

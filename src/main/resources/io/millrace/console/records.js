@@ -232,9 +232,10 @@ export function Records({topic, query, writeLike, isErased, erase}) {
     ${downloads && html`<${OnDemand} file="download" topic=${name} url="${findWhole}&from=${from}" which=${which} close=${() => setDownloads(false)} />`}
     ${searchedKey && topic.keyHistory && html`<p class="note">A search scans the whole topic. The <a href=${timelineAddress(name, new TextEncoder().encode(searchedKey))}>timeline of <${Text} of=${searchedKey} /></a> uses its index.</p>`}
     <${Failed} error=${state.error} />${state.missing?.map((m) => html`<p class="note">Partition ${m.partition} was not searched: <${Text} of=${m.message} /></p>`)}
+    ${state.records.some((r) => r.erased) && html`<p class="soft">A marker tells consumers of an erasure. An erased key leaves one in each partition. Markers and erased records still count in the topic's total.</p>`}
     <div class="split ${open ? 'opened' : ''}" onKeyDown=${keys}>
       <div class="rows">
-        <table class="records" ref=${table} onMouseEnter=${() => setHeld(true)} onMouseLeave=${() => setHeld(false)} onFocusIn=${() => setHeld(true)} onFocusOut=${() => setHeld(false)}><thead><tr><th class="time">Time</th><th class="num part p2">Part.</th><th class="num offset p2">Offset</th><th class="rkey">Key</th><th>Value</th><th class="num size p3">Size</th></tr></thead>
+        <table class="records" ref=${table} onMouseEnter=${() => setHeld(true)} onMouseLeave=${() => setHeld(false)} onFocusIn=${() => setHeld(true)} onFocusOut=${() => setHeld(false)}><thead><tr><th class="time">Time</th><th class="num part p2">Part.</th><th class="num offset p2">Offset</th><th class="rkey ${keyWidth(state.records)}">Key</th><th>Value</th><th class="num size p3">Size</th></tr></thead>
           <tbody>${state.records.map((r, i) => html`<${Row} key=${i} topic=${name} record=${r} current=${open?.id === r.id} choose=${setOpen} />`)}</tbody></table>
         ${!state.busy && !state.error && state.records.length === 0 && (state.done || !narrowed) && html`<p class="empty">${nothing()}</p>`}
         ${state.over && !state.busy && !state.done && !state.end && state.records.length < PAGE && way !== 'live' && html`<p class="more">Searched ${short(state.scanned)} records, as far as ${clock(state.reached, true, false)}. <button onClick=${() => turnTo(state.onward)}>Search further</button></p>`}
@@ -242,6 +243,15 @@ export function Records({topic, query, writeLike, isErased, erase}) {
       </div>
       ${open && html`<${Opened} key=${open.id} record=${select ? {...open, isCut: true} : open} topic=${name} step=${step} close=${shut} writeLike=${writeLike} erase=${!topic.keyIndex && !topic.compact && !open.erased && erase} />`}
     </div>`;
+}
+
+/**
+ * The class for the width of the keys. It has few steps, so that a live list rarely moves.
+ * @param {{keyLine: ?string}[]} records
+ */
+function keyWidth(records) {
+  const longest = Math.max(0, ...records.map((r) => r.keyLine?.length ?? 0));
+  return longest > 36 ? 'longest' : longest > 12 ? 'long' : '';
 }
 
 /** A longer key does not fit into the address of a request. */
@@ -261,11 +271,11 @@ export function KeyLink({topic, record, children, fallback = null, tabindex}) {
  * The beginning of a record's value.
  * @param {{record: Record<string, any>}} props
  */
-export const ValueLine = ({record: r}) => html`<bdi>${r.erased ? html`<i>${r.erased.offset ? `erased offset ${r.erased.offset}` : 'erased'}</i>` : r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi>`;
+export const ValueLine = ({record: r}) => html`<bdi>${r.erased ? html`<i>${r.erased.offset ? `marker: offset ${r.erased.offset} is erased` : 'marker: a key is erased'}</i>` : r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi>`;
 
 const Row = ({topic, record: r, current, choose}) => html`<tr class=${current ? 'current' : ''} onClick=${() => choose(r)}>
   <td class="time"><button class="open">${clock(r.timestampMs)}<span class="hidden">, partition ${r.partition}, offset ${r.offset}</span></button></td><td class="num part p2">${r.partition}</td><td class="num offset p2">${r.offset}</td>
-  <td class="rkey"><bdi><${KeyLink} topic=${topic} record=${r} tabindex=${-1} fallback=${r.keyLine ?? html`<i>none</i>`}>${r.keyLine}<//></bdi></td><td class="value"><${ValueLine} record=${r} /></td><td class="num size p3">${bytes(r.size)}</td></tr>`;
+  <td class="rkey" title=${r.keyLine}><bdi><${KeyLink} topic=${topic} record=${r} tabindex=${-1} fallback=${r.keyLine ?? html`<i>none</i>`}>${r.keyLine}<//></bdi></td><td class="value"><${ValueLine} record=${r} /></td><td class="num size p3">${bytes(r.size)}</td></tr>`;
 
 /** Longer values are shown so far, until somebody asks for the rest. */
 const SHOWN = 50000;
@@ -305,7 +315,7 @@ function Opened({record, topic, step, close, writeLike, erase}) {
     <header><h2 ref=${head} tabindex="-1">Partition ${r.partition}, offset ${count(r.offset)}</h2>
       <button class="quiet" aria-label="Record above" onClick=${() => step(-1)}>↑</button><button class="quiet" aria-label="Record below" onClick=${() => step(1)}>↓</button><button class="quiet" aria-label="Close" onClick=${close}>✕</button></header>
     <p class="soft">${clock(r.timestampMs, true)}</p>
-    <p class="actions">${whole && html`<${Copy} label="Copy as JSON" text=${() => asJson(r)} /><${Copy} label="Copy value" text=${() => v.text ?? r.valueBase64 ?? ''} />`}<${Copy} label="Copy link" text=${() => location.href} />${writeLike && html`<button onClick=${() => writeLike(r)}>Write one like it</button>`}${erase && html`<button onClick=${() => erase({target: {partition: r.partition, offset: r.offset}})}>Erase…</button>`}</p>
+    <p class="actions">${whole && html`<${Copy} label="Copy as JSON" text=${() => asJson(r)} /><${Copy} label="Copy value" text=${() => v.text ?? r.valueBase64 ?? ''} />`}<${Copy} label="Copy link" text=${() => location.href} />${writeLike && !r.erased && html`<button onClick=${() => writeLike(r)}>Write one like it</button>`}${erase && html`<button onClick=${() => erase({target: {partition: r.partition, offset: r.offset}})}>Erase…</button>`}</p>
     <div class="value-head"><h3>Key</h3><${KeyLink} topic=${topic} record=${r}>Timeline<//></div><pre class="one">${inFull(r, 'key')}</pre>
     <div class="value-head"><h3>Headers</h3>${trace && traceUrl && html`<a href=${traceUrl.replace('{traceId}', encodeURIComponent(trace))} target="_blank" rel="noreferrer">Open trace</a>`}</div>${r.headers.length === 0 ? html`<p class="soft">none</p>` : html`<dl class="headers">${r.headers.map((h) => html`<div><dt><${Text} of=${h.name} /></dt><dd>${inFull(h, 'value')}</dd></div>`)}</dl>`}
     <div class="value-head"><h3>Value</h3><span class="soft">${v.kind === 'null' ? '' : bytes(r.size ?? v.size)}${r.valueSchemaId ?? r.schemaId ? `, schema ${r.valueSchemaId ?? r.schemaId}` : ''}</span>

@@ -1,6 +1,7 @@
 // One topic: its figures, its partitions, and the tabs that have files of their own.
-import {html, useRef, useState, useAnswer, useLinked, Awaited, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Warn, linkAddress, topicAddress} from './ui.js';
+import {html, useRef, useState, useAnswer, useLinked, Awaited, Copy, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Warn, linkAddress, topicAddress} from './ui.js';
 import {kept, recordCount, useGroups, useTopics} from './answers.js';
+import {socketUrl} from './api.js';
 import {Chart} from './chart.js';
 import {useErasures} from './erasures.js';
 import {bytes, count, duration, plural, short} from './format.js';
@@ -26,15 +27,20 @@ export default function Topic({name, tab = 'records', query, turn}) {
   const crumb = html`<p class="crumb"><a href="#/topics">Topics</a></p>`;
   if (!t) return html`<${Awaited} title=${name} crumb=${crumb} error=${error} /><${Failed} error=${error} again=${again}>${error?.status === 404 && html`<${Near} name=${name} />`}<//>`;
   const list = {key: `${turn} ${reloads}`, topic: t, isErased, erase: t.erasable && !t.mirror && setErasing};
+  const isPresence = t.settings?.['presence.enable']?.value === 'true';
+  const isWritable = !t.mirror && !isPresence && !t.internal;
+  const url = socketUrl(`v1/topics/${encodeURIComponent(name)}`);
   const replicas = t.replicationFactor;
   const tabs = [['records', 'Records', ''], ...(t.keyIndex ? [['rows', 'Rows', '/rows']] : []), ['partitions', 'Partitions', '/partitions'], ...(groups ? [['groups', `Groups ${groups.length}`, '/groups']] : []), ...(t.settings ? [['settings', 'Settings', '/settings']] : [])];
   return html`
     <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>${t.mirror && html`<p class="soft">A read-only mirror of <${Text} of=${t.mirror.sourceTopic} />${t.mirror.source && html` at <${Text} of=${t.mirror.source} />`}, by the link <a href=${linkAddress(t.mirror.link)}><${Text} of=${t.mirror.link} /></a>: <${Warn} when=${t.mirror.state !== 'copying'}>${t.mirror.state}<//>.</p>`}
-      <div class="actions">${!t.mirror && html`<button onClick=${() => setLike({})}>Write a record</button>`}<${KeyField} topic=${name} /></div></div>
+      ${isPresence && html`<p class="soft">A presence topic. Only the broker writes to it, as clients enter and leave rooms.</p>`}
+      <div class="actions">${isWritable && html`<button onClick=${() => setLike({})}>Write a record</button>`}<${KeyField} topic=${name} /></div></div>
     <${Facts} facts=${[['Records', recordCount(t)], ['Records/s', short(t.recordsInPerSecond)], ['Bytes/s', bytes(t.bytesInPerSecond)], ['Size', bytes(t.sizeBytes)], ['Retention', kept(t)], ['Partitions', `${t.partitionCount} × ${plural(replicas, 'replica')}`]]} />
+    <p class="command socket"><span class="soft">WebSocket</span><code>${url}</code><${Copy} label="Copy URL" text=${url} /></p>
     <${Tabs} label="About this topic" current=${tab === 'timeline' ? 'records' : tab} tabs=${tabs.map(([id, label, rest]) => [id, label, topicAddress(name, rest)])} />
     <${Failed} error=${error} again=${again} />
-    ${tab === 'records' && isReady && html`<${Records} ...${list} query=${query} writeLike=${!t.mirror && setLike} />`}
+    ${tab === 'records' && isReady && html`<${Records} ...${list} query=${query} writeLike=${isWritable && setLike} />`}
     ${tab === 'rows' && isReady && html`<${Rows} ...${list} query=${query} />`}
     ${tab === 'timeline' && isReady && html`<${Timeline} ...${list} keyBase64=${query.get('key') ?? ''} />`}
     ${tab === 'partitions' && html`<${Partitions} topic=${t} query=${query} again=${again} />`}

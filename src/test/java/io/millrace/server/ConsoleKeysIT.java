@@ -134,6 +134,38 @@ final class ConsoleKeysIT {
   }
 
   @Test
+  void shouldShowLongKeysAndTheWebSocketUrl() throws Exception {
+    // given
+    create("visits", Map.of());
+    write("visits", "lobby/@shop/ann.miller/0123456789abcdef=here");
+
+    // when
+    console.visit("#/topics/visits");
+    awaitValues("here");
+
+    // then
+    assertThat(
+            page.eval(
+                "[...document.querySelectorAll('td.rkey')].map((e) => e.scrollWidth - e.clientWidth).join()"))
+        .isEqualTo("0");
+    assertThat(console.text(".socket code"))
+        .isEqualTo(broker.uri("/v1/topics/visits").toString().replace("http:", "ws:"));
+  }
+
+  @Test
+  void shouldOfferNoWriteToAPresenceTopic() throws Exception {
+    // given
+    create("online", Map.of("presence.enable", true));
+
+    // when
+    console.visit("#/topics/online");
+    page.awaitText("Only the broker writes");
+
+    // then
+    assertThat(console.text("main")).doesNotContain("Write a record");
+  }
+
+  @Test
   void shouldEraseARecordAndThenAKey() throws Exception {
     // given
     create("messages", Map.of("key.history.enable", true, "erasure.enable", true));
@@ -183,7 +215,9 @@ final class ConsoleKeysIT {
     // then
     var unused = page.await("!document.body.textContent.includes('address')");
     console.click("Resume");
-    page.awaitText("erased");
+    page.awaitText("marker: a key is erased");
+    page.awaitText("A marker tells consumers of an erasure");
+    assertThat(console.text(".facts dd")).startsWith("\u2264 ");
     assertThat(page.eval("document.body.textContent")).asString().contains("stays");
     console.assertUsable("tail");
   }

@@ -113,6 +113,9 @@ record ConsolePage(BrowserPage page) {
                       if (document.documentElement.scrollWidth > innerWidth) found.push('wider than the window');
                       const dialog = document.querySelector('dialog');
                       if (dialog?.scrollWidth > dialog?.clientWidth) found.push('wider than its dialog');
+                      for (const field of document.querySelectorAll('input[type=search]')) {
+                        if (field.offsetParent && field.offsetWidth < 100) found.push('too narrow: ' + field.outerHTML);
+                      }
                       if (window.shifts >= 0.01) found.push('moved by ' + window.shifts);
                       window.shifts = 0;
                       return JSON.stringify(found);
