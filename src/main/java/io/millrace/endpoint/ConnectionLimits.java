@@ -11,6 +11,7 @@ import io.millrace.model.config.SettingValues;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +33,7 @@ public final class ConnectionLimits {
 
   private final Supplier<SettingValues> settings;
   private final OpenFiles files;
+  private final IntSupplier replicas;
   private SettingValues applied;
   private final Map<String, Integer> overrides = new HashMap<>();
   private final Map<String, Integer> openByAddress = new HashMap<>();
@@ -44,13 +46,15 @@ public final class ConnectionLimits {
    * @throws StreamException INVALID_CONFIG if an override is not {@code address:number}
    */
   public ConnectionLimits(Supplier<SettingValues> settings) {
-    this(settings, OpenFiles.ofProcess());
+    this(settings, OpenFiles.ofProcess(), () -> 0);
   }
 
   /**
    * @param files how many the process may have open, which bounds its connections, too
+   * @param replicas returns the number of this node's replicas, whose logs need files
    */
-  ConnectionLimits(Supplier<SettingValues> settings, OpenFiles files) {
+  public ConnectionLimits(Supplier<SettingValues> settings, OpenFiles files, IntSupplier replicas) {
+    this.replicas = replicas;
     this.settings = settings;
     this.files = files;
     this.applied = settings.get();
@@ -68,7 +72,8 @@ public final class ConnectionLimits {
    *
    * @param address the peer's, numeric
    * @return what counts it out again, once
-   * @throws StreamException LIMIT_EXCEEDED if there are too many
+   * @throws StreamException THROTTLED if the node is full; LIMIT_EXCEEDED if the address has too
+   *     many
    */
   public Slot open(String address) {
     return open(address, false, false);
@@ -84,20 +89,26 @@ public final class ConnectionLimits {
     int wanted = applied.get(ListenerSettings.MAX_CONNECTIONS);
     int maxTotal = maxTotal();
     String totalLimit =
-        maxTotal == wanted ? "max.connections" : "half of the open files, see ulimit -n";
+        maxTotal == wanted ? "max.connections" : "the open files that logs leave, see ulimit -n";
     int maxUnknown = maxUnknown();
     String peer = normalized(address);
     if (open >= maxTotal) {
-      throw refused("this server has " + open + " connections open", maxTotal, totalLimit);
+      throw refused(
+          ErrorCode.THROTTLED,
+          "this server has " + open + " connections open",
+          maxTotal,
+          totalLimit);
     }
     if (unknown >= maxUnknown) {
       throw refused(
+          ErrorCode.THROTTLED,
           "this server has " + unknown + " connections open that have not authenticated",
           maxUnknown,
           "half of " + totalLimit);
     }
     requireRoom(peer, isExempt);
     open++;
+    files.addConnections(1);
     unknown++;
     openByAddress.merge(peer, 1, Integer::sum);
     Slot slot = new Slot(peer, isKafka);
@@ -131,12 +142,16 @@ public final class ConnectionLimits {
     }
     if (mine >= limit && !peer.equals(NO_CLIENT)) {
       throw refused(
-          "your address has " + mine + " connections open", limit, "max.connections.per.ip");
+          ErrorCode.LIMIT_EXCEEDED,
+          "your address has " + mine + " connections open",
+          limit,
+          "max.connections.per.ip");
     }
   }
 
   private int maxTotal() {
-    return Math.min(applied.get(ListenerSettings.MAX_CONNECTIONS), files.forConnections());
+    return Math.min(
+        applied.get(ListenerSettings.MAX_CONNECTIONS), files.forConnections(replicas.getAsInt()));
   }
 
   private int maxUnknown() {
@@ -166,10 +181,9 @@ public final class ConnectionLimits {
     return count >= limit - limit / 10;
   }
 
-  private static StreamException refused(String what, int limit, String setting) {
+  private static StreamException refused(ErrorCode code, String what, int limit, String setting) {
     return new StreamException(
-        ErrorCode.LIMIT_EXCEEDED,
-        what + ", the limit is " + limit + " (" + setting + "); close some and try again");
+        code, what + ", the limit is " + limit + " (" + setting + "); close some and try again");
   }
 
   /** The number of connections that are open now. */
@@ -182,6 +196,7 @@ public final class ConnectionLimits {
       exemptByAddress.computeIfPresent(peer, (address, count) -> count == 1 ? null : count - 1);
     }
     open--;
+    files.addConnections(-1);
     unknown -= isKnown ? 0 : 1;
     openByAddress.computeIfPresent(peer, (address, count) -> count == 1 ? null : count - 1);
   }

@@ -38,7 +38,7 @@ public interface FrameHandler {
   /**
    * Counts the new connection in the node's limits.
    *
-   * @throws StreamException LIMIT_EXCEEDED if there are too many
+   * @throws StreamException THROTTLED or LIMIT_EXCEEDED if there are too many
    */
   default ConnectionLimits.Slot register(ConnectionLimits limits, String address) {
     return limits.open(address);

@@ -3,22 +3,38 @@ package io.millrace.model;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The limit on this process's open files, connections included, and its division: one half is for
- * connections and the other for logs, so that clients, however many there are, leave the logs
- * enough.
+ * The limit on this process's open files, and its division. Logs reserve the files that they can
+ * need, up to half of all, and connections get the rest. If partitions are added while connections
+ * hold more than half, logs keep fewer files open for appends.
  *
- * @param limit the process's own ({@code ulimit -n}), which the JVM raises to the hard limit
+ * <p>Threading: thread-safe.
  */
-public record OpenFiles(long limit) {
+public final class OpenFiles {
   private static final long FEW = 4_096;
+
+  /** A replica's active segment, also in the write-ahead log, and two files that are being read. */
+  private static final long FILES_PER_REPLICA = 4;
+
   private static final OpenFiles OF_PROCESS = new OpenFiles(readLimit());
 
-  public OpenFiles {
+  private final long limit;
+  private final AtomicInteger connections = new AtomicInteger();
+
+  /**
+   * @param limit the process's own ({@code ulimit -n}), which the JVM raises to the hard limit
+   */
+  public OpenFiles(long limit) {
     if (limit < 1) {
       throw new IllegalArgumentException("invalid limit of open files: " + limit);
     }
+    this.limit = limit;
+  }
+
+  public long limit() {
+    return limit;
   }
 
   public static OpenFiles ofProcess() {
@@ -41,23 +57,31 @@ public record OpenFiles(long limit) {
                 "this process can have at most %s open files (ulimit -n), which allows %s client"
                     + " connections and %s partitions written to at the same time without slowing"
                     + " down; raise the limit to %s or more",
-                limit, forConnections(), forAppending(), FEW));
+                limit, forConnections(0), forAppending(), FEW));
   }
 
-  /** The most connections. */
-  public int forConnections() {
-    return share(2);
+  /** The most connections of a node with so many replicas. */
+  public int forConnections(int replicas) {
+    // For other nodes, the object store, reads of old segments, and partitions that are yet to
+    // come.
+    long spare = Math.max(FEW / 2, limit / 5);
+    return bounded(limit - Math.min(limit / 2, spare + FILES_PER_REPLICA * replicas));
+  }
+
+  /** Counts opened connections, or closed ones if the number is negative. */
+  public void addConnections(int count) {
+    connections.addAndGet(count);
   }
 
   /**
-   * The number of files that logs keep open for appends; the rest of their half is for reads and
+   * The number of files that logs may keep open for appends now. As many remain for reads and
    * maintenance.
    */
   public int forAppending() {
-    return share(4);
+    return bounded(Math.min(limit / 4, (limit - connections.get()) / 2));
   }
 
-  private int share(int parts) {
-    return (int) Math.max(1, Math.min(Integer.MAX_VALUE, limit / parts));
+  private static int bounded(long files) {
+    return (int) Math.max(1, Math.min(Integer.MAX_VALUE, files));
   }
 }

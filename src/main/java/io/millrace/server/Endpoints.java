@@ -41,6 +41,7 @@ import io.millrace.endpoint.websocket.StreamRoutes;
 import io.millrace.group.codec.KafkaGroupRecords;
 import io.millrace.link.MirrorTopics;
 import io.millrace.model.Lease;
+import io.millrace.model.OpenFiles;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.KafkaListener;
 import io.millrace.model.config.SchemaSettings;
@@ -132,7 +133,9 @@ final class Endpoints {
     this.ownListeners = ownListeners;
     this.connections =
         new ConnectionLimits(
-            NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker);
+            NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker,
+            OpenFiles.ofProcess(),
+            new ReplicaCount(identity::self, metadata.latest()::get));
     this.memory = ConnectionMemory.of(settings);
     this.tableMemory = new TableMemory(settings);
     this.presence = new NodePresence(settings, UUID.randomUUID().toString());

@@ -8,6 +8,7 @@ import io.millrace.model.OpenFiles;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,13 +81,14 @@ class ConnectionLimitsTest {
     // given
     ConnectionLimits limits =
         new ConnectionLimits(
-            () -> BrokerSettings.of(Map.of("max.connections", "100")), new OpenFiles(4));
+            () -> BrokerSettings.of(Map.of("max.connections", "100")), new OpenFiles(4), () -> 0);
     limits.open("10.0.0.1");
     limits.open("10.0.0.2");
 
     // when // then
     assertThatThrownBy(() -> limits.open("10.0.0.3"))
-        .hasMessageContaining("the limit is 2 (half of the open files, see ulimit -n)");
+        .isInstanceOfSatisfying(StreamException.class, e -> assertThat(e.retriable()).isTrue())
+        .hasMessageContaining("the limit is 2 (the open files that logs leave, see ulimit -n)");
   }
 
   @Test
@@ -156,5 +158,21 @@ class ConnectionLimitsTest {
     assertThatThrownBy(() -> limits.openKafka("10.0.0.1", false)).hasMessageContaining("per.ip");
     assertThat(limits.isRunningShort("10.0.0.1")).isTrue();
     assertThat(limits.isRunningShort("10.0.0.2")).isFalse();
+  }
+
+  @Test
+  void shouldShrinkTheFilesForAppendsWhileConnectionsHoldMoreThanHalf() {
+    // given
+    var defaults = BrokerSettings.of(Map.of());
+    OpenFiles files = new OpenFiles(20_000);
+    ConnectionLimits limits = new ConnectionLimits(() -> defaults, files, () -> 1);
+
+    // when
+    var slots = Stream.generate(() -> limits.open("127.0.0.1")).limit(15_000).toList();
+
+    // then
+    assertThat(files.forAppending()).isEqualTo(2_500);
+    slots.forEach(ConnectionLimits.Slot::close);
+    assertThat(files.forAppending()).isEqualTo(5_000);
   }
 }

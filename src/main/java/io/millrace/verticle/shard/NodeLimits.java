@@ -39,7 +39,7 @@ public final class NodeLimits {
     this.fetchWindows = new FetchWindows(broker, nowNanos);
     this.queueReads =
         new Admission(Integer.MAX_VALUE, broker.get(ShareSettings.SHARE_READ_CACHE_BYTES));
-    this.appendFiles = new AppendFiles(OpenFiles.ofProcess().forAppending(), shards);
+    this.appendFiles = new AppendFiles(OpenFiles.ofProcess()::forAppending, shards);
   }
 
   /** The rate at which partitions are copied that are being added to the node. */

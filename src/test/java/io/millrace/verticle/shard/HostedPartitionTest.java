@@ -37,7 +37,7 @@ class HostedPartitionTest {
   private final QueuedTasks tasks = new QueuedTasks();
   private final ManualTime time = new ManualTime();
   private final FlushScheduler flushes =
-      new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1), tasks, null);
+      new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(() -> 100, 1), tasks, null);
   private final TopicMeters meters = new TopicMeters(Metrics.NONE);
   private final List<String> events = new ArrayList<>();
 
@@ -199,7 +199,7 @@ class HostedPartitionTest {
   void shouldKeepNoMoreFilesOpenThanItMay() {
     // given
     FlushScheduler few =
-        new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(2, 32), tasks, null);
+        new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(() -> 2, 32), tasks, null);
     List<InMemoryLog> logs = List.of(new InMemoryLog(), new InMemoryLog(), new InMemoryLog());
 
     // when

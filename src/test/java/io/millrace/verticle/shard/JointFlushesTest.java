@@ -63,7 +63,7 @@ final class JointFlushesTest {
             time,
             Metrics.NONE,
             2,
-            new AppendFiles(100, 1),
+            new AppendFiles(() -> 100, 1),
             tasks,
             new JointFlushes(
                 data.journal().orElseThrow(), tasks.on(Tasks.Pool.FLUSH), runningOnNode));

@@ -38,7 +38,7 @@ final class NodeLimitsTest {
   @Test
   void shouldLetOneShardOpenAllFilesUntilOthersNeedTheirShare() {
     // given
-    AppendFiles files = new AppendFiles(320, 32);
+    AppendFiles files = new AppendFiles(() -> 320, 32);
 
     // when / then
     assertThat(files.update(0, 320)).isZero();

@@ -98,7 +98,7 @@ class ShardMaintenanceTest {
         new ShardMaintenance(
             environment,
             tasks,
-            new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1), tasks, null));
+            new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(() -> 100, 1), tasks, null));
     hosted = hosted(log);
     upkeep.onOpened(hosted);
   }
@@ -326,7 +326,7 @@ class ShardMaintenanceTest {
         new ShardMaintenance(
             environment,
             tasks,
-            new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1), tasks, null));
+            new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(() -> 100, 1), tasks, null));
     shard.onOpened(hosted);
     shard.onUpkeepTick();
     return shard;

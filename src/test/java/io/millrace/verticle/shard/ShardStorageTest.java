@@ -140,7 +140,7 @@ final class ShardStorageTest {
         .limits()
         .scrubCycle()
         .start(Optional.empty(), position -> {}, time.monotonicNanos());
-    flushes = new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1), tasks, null);
+    flushes = new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(() -> 100, 1), tasks, null);
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     replies = new FollowerReplyHandler(logs, flushes, upkeep);
     ReplicaFetcher idle =
