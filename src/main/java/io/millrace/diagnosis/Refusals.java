@@ -46,6 +46,7 @@ public final class Refusals {
   private static final String CONNECT = "connect";
   private static final String HTTP = "send an HTTP request";
   private static final String LIMIT = "exceed a limit";
+  private static final String PROTOCOL = "use another protocol";
   private static final String NEW_ID = "take a transactional id";
   private static final String SILENT = "write without acks";
   private static final String READ_ONLY = "write to a read-only topic";
@@ -123,6 +124,17 @@ public final class Refusals {
   public void onHttpRequest(String site, String address, String reason) {
     addAndLog(
         new Refusal(Kind.CLIENT_REFUSED, printable(site), address, HTTP, Resource.CLUSTER), reason);
+  }
+
+  /**
+   * A connection began with a protocol that its port does not speak.
+   *
+   * @param mistake such as "sent HTTP to the Kafka port"
+   */
+  public void onWrongProtocol(String address, String mistake, String explanation) {
+    addAndLog(
+        new Refusal(Kind.CLIENT_REFUSED, "", address, PROTOCOL, Resource.CLUSTER),
+        mistake + "; " + explanation);
   }
 
   /** A producer got no new transactional id for a limit, which the reason names. */
@@ -248,7 +260,7 @@ public final class Refusals {
     long nowMs = time.wallClockMs();
     counts
         .entrySet()
-        .removeIf(each -> nowMs - each.getValue().lastMs > rememberedMs(each.getKey().kind()));
+        .removeIf(each -> nowMs - each.getValue().lastMs > rememberedMs(each.getKey()));
     Map<String, Problem> problems = new LinkedHashMap<>();
     counts.forEach(
         (refusal, count) -> {
@@ -263,8 +275,14 @@ public final class Refusals {
     return List.copyOf(problems.values());
   }
 
-  private static long rememberedMs(Kind kind) {
-    return kind == Kind.RECORDS_MISSED ? TimeUnit.DAYS.toMillis(1) : TimeUnit.MINUTES.toMillis(10);
+  private static long rememberedMs(Refusal refusal) {
+    if (refusal.what().equals(PROTOCOL)) {
+      // It is often a single attempt in a browser. A misconfigured client repeats it.
+      return TimeUnit.MINUTES.toMillis(2);
+    }
+    return refusal.kind() == Kind.RECORDS_MISSED
+        ? TimeUnit.DAYS.toMillis(1)
+        : TimeUnit.MINUTES.toMillis(10);
   }
 
   private static Problem problem(
@@ -292,6 +310,7 @@ public final class Refusals {
                 case CONNECT -> ofConnection(name, count.reason);
                 case HTTP -> ofHttpRequest(name, count.reason);
                 case LIMIT -> ofLimit(name, count.reason);
+                case PROTOCOL -> ofWrongProtocol(name, count.reason);
                 case NEW_ID -> ofTransactionalId(name, count.reason);
                 default -> ofOperation(name, refusal);
               };
@@ -327,6 +346,15 @@ public final class Refusals {
         "HTTP requests from %s are rejected.".formatted(client),
         sentence(reason),
         "If these requests are legitimate, change that setting on every node.",
+        "millrace config list --all");
+  }
+
+  private static Wording ofWrongProtocol(String client, String reason) {
+    String[] parts = reason.split("; ", 2);
+    return new Wording(
+        "Client %s %s.".formatted(client, parts[0]),
+        sentence(parts[1]),
+        "Correct the port or the security protocol in the client's settings.",
         "millrace config list --all");
   }
 

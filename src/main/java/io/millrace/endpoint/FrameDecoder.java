@@ -6,6 +6,7 @@ import io.millrace.model.StreamException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
   private boolean progress;
   private @Nullable Remainder remainder;
   private Runnable whenInactive = this::giveUp;
+
+  /** Null once a frame has begun. */
+  private @Nullable Consumer<ForeignProtocol> whenForeign;
 
   /** The receiver of the frames that outlive the channel and its pipeline. */
   private record Remainder(Consumer<ByteBuf> frames, Runnable whenDone) {}
@@ -210,6 +214,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
     int max = maxFrameBytes.getAsInt();
     if (frameBytes <= 0 || frameBytes > max) {
       broken = true;
+      Optional<ForeignProtocol> foreign = ForeignProtocol.of(frameBytes);
+      if (whenForeign != null && foreign.isPresent()) {
+        whenForeign.accept(foreign.get());
+        return false;
+      }
       onMalformed.accept(
           frameBytes > 0
               ? new StreamException(
@@ -223,8 +232,14 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
                       + " followed by that many bytes"));
       return false;
     }
+    whenForeign = null;
     length = frameBytes;
     return memory.begin(frameBytes);
+  }
+
+  /** Sets the action for a connection that begins with another protocol, which must close it. */
+  void onForeign(Consumer<ForeignProtocol> action) {
+    whenForeign = action;
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.millrace.endpoint;
 
 import io.millrace.bus.Ticks;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ListenerSettings;
@@ -132,6 +133,7 @@ public abstract class FrameListener extends ListenerVerticle {
     FrameDecoder decoder =
         new FrameDecoder(
             socket, services.memory().incoming(), handler::maxFrameBytes, handler::onMalformed);
+    decoder.onForeign(protocol -> refuseForeign(handler, peer, protocol));
     socket.decodedBy(decoder);
     if (!connection.isSsl()) {
       channel
@@ -215,6 +217,14 @@ public abstract class FrameListener extends ListenerVerticle {
       handler.onMalformed(e);
       return null;
     }
+  }
+
+  private void refuseForeign(FrameHandler handler, String peer, ForeignProtocol protocol) {
+    String mistake =
+        "sent %s to the %s port"
+            .formatted(protocol, listener == Listener.KAFKA ? "Kafka" : "stream protocol's");
+    services.logins().journal().refusals().onWrongProtocol(peer, mistake, protocol.explanation);
+    handler.onMalformed(new StreamException(ErrorCode.INVALID_REQUEST, "the client " + mistake));
   }
 
   private void onRefused(String peer, String reason) {

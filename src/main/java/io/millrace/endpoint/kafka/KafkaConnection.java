@@ -372,9 +372,7 @@ public final class KafkaConnection implements FrameHandler {
     String text = String.valueOf(reason.getMessage());
     if (reason.code() == ErrorCode.FRAME_TOO_LARGE) {
       String setting = mustLogIn() ? "handshake.max.bytes" : loop.limits().requestSetting();
-      String hint =
-          phase == Phase.HANDSHAKE ? "; TLS or HTTP sent to this port looks the same" : "";
-      refuse("%s (%s)%s".formatted(text, setting, hint));
+      refuse("%s (%s)".formatted(text, setting));
     } else if (LimitErrors.namesLimit(text)) {
       refuse(text);
     } else {
