@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
@@ -136,7 +137,10 @@ final class HttpErrors {
 
   private static boolean wantsEvents(HttpServerRequest request) {
     String accept = request.getHeader(HttpHeaders.ACCEPT);
-    return accept != null && accept.toLowerCase(Locale.ROOT).contains(EVENT_STREAM);
+    // A sender would take the status 200 of a stream for success.
+    return request.method().equals(HttpMethod.GET)
+        && accept != null
+        && accept.toLowerCase(Locale.ROOT).contains(EVENT_STREAM);
   }
 
   /**

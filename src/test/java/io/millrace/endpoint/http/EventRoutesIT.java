@@ -207,6 +207,10 @@ class EventRoutesIT {
         post(admin, topic, "", TEXT, gzip(mebibyte.repeat(8), "x")), 413, "after decompression");
     assertAccepted(post(limited, topic, "", TEXT, gzip(mebibyte)));
     assertAnswer(post(limited, topic, "", TEXT, utf8("x")), 429, "QUOTA_EXCEEDED");
+    assertAnswer(
+        post(limited, topic, "", TEXT, utf8("x")).header("Accept", "text/event-stream"),
+        429,
+        "QUOTA_EXCEEDED");
     assertThat(admin.partition(topic).get("endOffset").asInt()).isEqualTo(9 * 1_024);
   }
 
