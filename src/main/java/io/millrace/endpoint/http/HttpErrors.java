@@ -31,6 +31,7 @@ final class HttpErrors {
   private static final String EVENT_STREAM = "text/event-stream";
   private static final Pattern STRAY_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
   private static final int EVENTS_RETRY_MS = 1_000;
+  private static final String FULL_DISK_RETRY_SECONDS = "10";
 
   /** Errors with the status 409. */
   private static final Set<ErrorCode> CONFLICTS =
@@ -94,6 +95,11 @@ final class HttpErrors {
       return;
     }
     int code = statusOf(error.code(), status);
+    if (code == 507) {
+      response.putHeader(HttpHeaders.RETRY_AFTER, FULL_DISK_RETRY_SECONDS);
+      // Shippers such as Logstash drop a batch after 507.
+      code = Beacons.isForEvents(context) ? 503 : code;
+    }
     if (TEMPORARY.contains(code) && wantsEvents(context.request())) {
       retryEvents(context.response(), error);
       return;

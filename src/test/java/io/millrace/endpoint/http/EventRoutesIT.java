@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.bus.MemoryBudget;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
 import io.millrace.testing.Await;
@@ -393,6 +394,24 @@ class EventRoutesIT {
           .containsExactlyInAnyOrder(json("ann={'as':'<b>text'}"), json("ann={'as':'<b>blob'}"));
     } finally {
       site.stop(0);
+    }
+  }
+
+  @Test
+  void shouldAskAShipperToRetryWhileTheDiskIsFull() throws IOException {
+    try (HttpFixture node = HttpFixture.ready()) {
+      // given
+      Http client = Http.at(node.port());
+      client.post("/v1/topics/t", "{}");
+      node.partitions.failWith(ErrorCode.DISK_FULL);
+
+      // when
+      HttpResponse<String> answer = Http.send(post(client, "t", "", TEXT, utf8("a")));
+
+      // then
+      assertThat(answer.statusCode()).isEqualTo(503);
+      assertThat(answer.body()).contains("DISK_FULL");
+      assertThat(answer.headers().firstValue("Retry-After")).contains("10");
     }
   }
 

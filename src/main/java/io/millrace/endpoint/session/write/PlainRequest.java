@@ -199,23 +199,24 @@ public final class PlainRequest {
 
   private StreamException failure(PlainPart failed) {
     int appended = parts.values().stream().mapToInt(PlainPart::appendedCount).sum();
+    boolean mayHaveWritten =
+        appended > 0
+            || parts.values().stream().anyMatch(part -> part.error() == ErrorCode.UNKNOWN_OUTCOME);
+    // A partition's reason speaks of one batch, and the reply of the whole request.
+    String reason =
+        mayHaveWritten ? failed.reason().replace("; nothing was written", "") : failed.reason();
     String text =
         "partition "
             + failed.partition
             + " of '"
             + topic.name()
             + "': "
-            + failed.reason()
+            + reason
             + (appended == 0
                 ? ""
                 : " (" + appended + " of " + message.getRecords().size() + " records are written)");
     // The id makes a retry safe, and its sender must not conclude that nothing is written.
-    boolean isOpen =
-        messageId != null
-            && failed.error().retriable()
-            && (appended > 0
-                || parts.values().stream()
-                    .anyMatch(part -> part.error() == ErrorCode.UNKNOWN_OUTCOME));
+    boolean isOpen = messageId != null && failed.error().retriable() && mayHaveWritten;
     return new StreamException(isOpen ? ErrorCode.UNKNOWN_OUTCOME : failed.error(), text);
   }
 
