@@ -32,6 +32,7 @@ final class Beacons {
   private static final Pattern TICKET_LINE =
       Pattern.compile("(eyJ[\\w-]*+\\.[\\w-]++\\.[\\w-]*+)\\r?\\n?");
 
+  private static final String ORIGIN_CHECK = "originCheck";
   private static final String NO_TICKET =
       "a page authenticates with a ticket, as the first line of the body or as Authorization: Bearer";
 
@@ -47,6 +48,21 @@ final class Beacons {
 
   static boolean isForEvents(RoutingContext context) {
     return ROUTE.matcher(context.normalizedPath()).matches();
+  }
+
+  static boolean isPostOrPreflight(RoutingContext context) {
+    HttpMethod method = context.request().method();
+    return (method.equals(HttpMethod.POST) || method.equals(HttpMethod.OPTIONS))
+        && isForEvents(context);
+  }
+
+  /**
+   * Defers the check of an origin. A valid ticket replaces it, since a foreign page has none.
+   *
+   * @param originCheck throws the refusal
+   */
+  static void checkUnlessTicket(RoutingContext context, Runnable originCheck) {
+    context.put(ORIGIN_CHECK, originCheck);
   }
 
   /** Whether the request is anonymous until {@link #authenticate} has seen its body. */
@@ -71,7 +87,7 @@ final class Beacons {
 
   /** Whether the body would be read for a client that has yet to prove that it may send any. */
   boolean isUnproven(RoutingContext context) {
-    return isLoginRequired && isBeacon(context);
+    return (isLoginRequired || context.get(ORIGIN_CHECK) != null) && isBeacon(context);
   }
 
   /**
@@ -80,7 +96,12 @@ final class Beacons {
   void authenticate(RoutingContext context) {
     HttpServerRequest request = context.request();
     String ticket = isFromPage(request) ? takeTicket(BodyReader.bytes(context)) : "";
-    if (!ticket.isEmpty() && (logins.hasUsers() || logins.acceptsTokens())) {
+    boolean checksTickets = logins.hasUsers() || logins.acceptsTokens();
+    Runnable originCheck = context.get(ORIGIN_CHECK);
+    if (originCheck != null && (!checksTickets || (ticket.isEmpty() && !hasBearer(request)))) {
+      originCheck.run();
+    }
+    if (!ticket.isEmpty() && checksTickets) {
       check(context, ticket);
     } else if (!isFromPage(request) || hasBearer(request)) {
       context.next();

@@ -78,6 +78,11 @@ final class OriginPolicy {
     }
   }
 
+  /** Whether the browser withholds the page's origin, and that is not allowed as such. */
+  boolean isWithheld(List<String> origins) {
+    return origins.equals(List.of("null")) && !allowedOrigins.contains("null");
+  }
+
   private void checkHost(String host, String ownAddress) {
     if (!HOST.matcher(host).matches()
         || !(isLoopback(nameOf(host))

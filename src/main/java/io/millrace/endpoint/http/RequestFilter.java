@@ -52,7 +52,10 @@ final class RequestFilter implements Handler<RoutingContext> {
     proxies.peerOf(request).attachTo(context);
     boolean health = context.normalizedPath().startsWith(HEALTH);
     List<String> origins = request.headers().getAll(HttpHeaders.ORIGIN);
-    if (!health || !origins.isEmpty()) {
+    if (policy.isWithheld(origins) && Beacons.isPostOrPreflight(context)) {
+      checkOrigin(request, List.of());
+      Beacons.checkUnlessTicket(context, () -> checkOrigin(request, origins));
+    } else if (!health || !origins.isEmpty()) {
       // Health probes may use an address that is not this node's own, and the answer is not
       // secret.
       checkOrigin(request, origins);

@@ -415,6 +415,47 @@ class EventRoutesIT {
     }
   }
 
+  @Test
+  void shouldLetTheTicketDecideIfTheOriginIsWithheld() throws IOException {
+    // given
+    String topic = topic("");
+    String ticket = ticket(topic, "");
+    Http bearer = ANONYMOUS.as("Bearer " + ticket);
+
+    // when
+    assertAccepted(post(ANONYMOUS, topic, "", TEXT, utf8(ticket + "\na")).header("Origin", "null"));
+    assertAccepted(post(bearer, topic, "", TEXT, utf8("b")).header("Origin", "null"));
+    assertAnswer(
+        post(admin, topic, "", TEXT, utf8("c")).header("Origin", "null"),
+        403,
+        "ORIGIN_NOT_ALLOWED");
+    assertAnswer(
+        post(admin, topic, "", TEXT, utf8(ticket + "x\nd")).header("Origin", "null"),
+        401,
+        "AUTHENTICATION_FAILED");
+    assertAnswer(admin.request("/v1/topics").header("Origin", "null"), 403, "ORIGIN_NOT_ALLOWED");
+
+    // then
+    assertThat(stored(topic)).containsExactly("null=a", "null=b");
+  }
+
+  @Test
+  void shouldRefuseAWithheldOriginWhereTicketsAreNotChecked() throws IOException {
+    try (HttpFixture node = HttpFixture.ready()) {
+      // given
+      Http client = Http.at(node.port());
+      client.post("/v1/topics/t", "{}");
+
+      // when // then
+      for (Http page : List.of(client, client.as("Bearer eyJ.a.b"))) {
+        assertAnswer(
+            post(page, "t", "", TEXT, utf8("eyJ.a.b\na")).header("Origin", "null"),
+            403,
+            "ORIGIN_NOT_ALLOWED");
+      }
+    }
+  }
+
   private static HttpServer serve(Map<String, String> pages) throws IOException {
     HttpServer site =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
