@@ -230,6 +230,9 @@
 # Maximum size of a frame or HTTP body; if it is set, also the default of kafka.request.max.bytes. [int, bytes, 1024 to 1073741824]
 #socket.request.max.bytes: 8388608
 
+# Maximum size of a request with events, after decompression; if only socket.request.max.bytes is set, that applies. [int, bytes, 1024 to 1073741824]
+#http.events.max.bytes: 16777216
+
 # Timeout for receiving the rest of a frame after its length prefix. [int, ms, 100 to 3600000]
 #socket.request.receive.timeout.ms: 120000
 

@@ -7,6 +7,7 @@ import io.millrace.input.EventFormat;
 import io.millrace.input.Gzip;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.DecodeLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -25,6 +26,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>Threading: one event loop.
  */
 final class EventBodies {
+  private static final int LIMIT_BYTES_PER_EVENT = 64;
+
   private final RequestBodies bodies;
   private final DecodeMemory decodeMemory;
   private final BodyLimit limit;
@@ -41,6 +44,11 @@ final class EventBodies {
     this.bodies = bodies;
     this.decodeMemory = decodeMemory;
     this.limit = limit;
+  }
+
+  /** The most events in one body. Each takes heap, however short it is. */
+  int maxEvents() {
+    return Math.max(DecodeLimits.DEFAULT.maxItems(), limit.bytes() / LIMIT_BYTES_PER_EVENT);
   }
 
   /** Refuses a request by its headers, before its body is read. */

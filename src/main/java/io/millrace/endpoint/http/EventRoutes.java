@@ -23,7 +23,7 @@ final class EventRoutes implements HttpRoutes {
   private final EventWrites writes;
 
   EventRoutes(SessionLoop loop, RequestBodies bodies, ClientLogins logins, SettingValues settings) {
-    BodyLimit limit = BodyLimit.of(settings, ListenerSettings.SOCKET_REQUEST_MAX_BYTES);
+    BodyLimit limit = limitOf(settings, bodies.memory().limitBytes());
     BodyLimit beforeLogin = BodyLimit.of(settings, ListenerSettings.HANDSHAKE_MAX_BYTES);
     this.reader = new BodyReader(bodies, limit);
     this.readerBeforeLogin =
@@ -35,6 +35,18 @@ final class EventRoutes implements HttpRoutes {
             settings.get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE);
     this.writes =
         new EventWrites(loop, new EventBodies(bodies, loop.services().decodeMemory(), limit));
+  }
+
+  /** The default is above that of other requests, since Vector's batches have 10 MB. */
+  private static BodyLimit limitOf(SettingValues settings, long memoryBytes) {
+    BodyLimit general = BodyLimit.of(settings, ListenerSettings.SOCKET_REQUEST_MAX_BYTES);
+    BodyLimit own = BodyLimit.of(settings, ListenerSettings.HTTP_EVENTS_MAX_BYTES);
+    if (settings.given().containsKey(general.name()) && !settings.given().containsKey(own.name())) {
+      return general;
+    }
+    // Room for another request remains.
+    long most = Math.max(general.bytes(), memoryBytes - general.bytes());
+    return own.bytes() <= most ? own : new BodyLimit((int) most, "a share of request.memory.bytes");
   }
 
   @Override

@@ -13,7 +13,6 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.protocol.stream.ContentDecoder;
-import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.netty.buffer.ByteBuf;
@@ -98,7 +97,7 @@ final class EventWrites {
   }
 
   private List<Event> split(byte[] body, Options options) {
-    int maxEvents = DecodeLimits.DEFAULT.maxItems();
+    int maxEvents = bodies.maxEvents();
     return loop.services()
         .decodeMemory()
         .decode(

@@ -116,6 +116,10 @@ public final class ListenerSettings {
       Setting.integer("socket.request.max.bytes", 8_388_608, 1_024, 1_073_741_824)
           .doc(
               "Maximum size of a frame or HTTP body; if it is set, also the default of kafka.request.max.bytes.");
+  public static final Setting<Integer> HTTP_EVENTS_MAX_BYTES =
+      Setting.integer("http.events.max.bytes", 16_777_216, 1_024, 1_073_741_824)
+          .doc(
+              "Maximum size of a request with events, after decompression; if only socket.request.max.bytes is set, that applies.");
   public static final Setting<Integer> SOCKET_REQUEST_RECEIVE_TIMEOUT_MS =
       Setting.integer("socket.request.receive.timeout.ms", 120_000, 100, 3_600_000)
           .doc("Timeout for receiving the rest of a frame after its length prefix.");

@@ -205,7 +205,7 @@ class EventRoutesIT {
     // when // then
     assertAccepted(post(admin, topic, "", TEXT, gzip(mebibyte.repeat(8))));
     assertAnswer(
-        post(admin, topic, "", TEXT, gzip(mebibyte.repeat(8), "x")), 413, "after decompression");
+        post(admin, topic, "", TEXT, gzip(mebibyte.repeat(16), "x")), 413, "after decompression");
     assertAccepted(post(limited, topic, "", TEXT, gzip(mebibyte)));
     assertAnswer(post(limited, topic, "", TEXT, utf8("x")), 429, "QUOTA_EXCEEDED");
     assertAnswer(
@@ -454,6 +454,20 @@ class EventRoutesIT {
             "ORIGIN_NOT_ALLOWED");
       }
     }
+  }
+
+  @Test
+  void shouldTakeADefaultBatchOfVector() throws IOException {
+    // given
+    String topic = topic("");
+    byte[] batch = utf8(("x".repeat(99) + "\n").repeat(100_000));
+
+    // when
+    assertAccepted(post(admin, topic, "", TEXT, batch));
+    assertAnswer(post(admin, topic, "", TEXT, utf8("x\n".repeat(262_145))), 413, "262144 events");
+
+    // then
+    assertThat(admin.partition(topic).get("endOffset").asInt()).isEqualTo(100_000);
   }
 
   private static HttpServer serve(Map<String, String> pages) throws IOException {
