@@ -51,6 +51,14 @@ final class EventBodies {
     return Math.max(DecodeLimits.DEFAULT.maxItems(), limit.bytes() / LIMIT_BYTES_PER_EVENT);
   }
 
+  /** Applies the size limit to a body together with the bytes that are repeated for each event. */
+  void requireFits(long sizeBytes) {
+    if (sizeBytes > limit.bytes()) {
+      throw new BodyLimit(limit.bytes(), limit.name() + ", with the key and subject of each event")
+          .exceeded();
+    }
+  }
+
   /** Refuses a request by its headers, before its body is read. */
   static void requireSupported(HttpServerRequest request) {
     format(request);

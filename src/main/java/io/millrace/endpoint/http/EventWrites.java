@@ -112,6 +112,10 @@ final class EventWrites {
       Options options,
       List<Event> events,
       ByteBuf frame) {
+    long repeatedBytes =
+        (long) RecordRules.stampBytes(access, topic)
+            + (options.key() == null ? 0 : options.key().remaining());
+    bodies.requireFits(frame.readableBytes() + repeatedBytes * events.size());
     List<PlainRecord> plain = new ArrayList<>(events.size());
     for (Event event : events) {
       ByteBuffer key = options.key() == null ? event.key() : options.key().duplicate();

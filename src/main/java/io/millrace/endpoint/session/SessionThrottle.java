@@ -49,7 +49,7 @@ public final class SessionThrottle {
             || message instanceof SetPresence
             || message instanceof ProduceTransaction;
     if (isWrite) {
-      quotas.use(PRODUCER_BYTE_RATE, sizeBytes);
+      quotas.use(PRODUCER_BYTE_RATE, (double) Math.max(sizeBytes, WrittenBytes.of(message)));
     }
     // A single request cannot pause; the next one is refused.
     if (session.transport().isLasting()) {

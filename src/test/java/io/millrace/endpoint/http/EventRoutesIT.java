@@ -470,6 +470,31 @@ class EventRoutesIT {
     assertThat(admin.partition(topic).get("endOffset").asInt()).isEqualTo(100_000);
   }
 
+  private static Http limited(String topic, String subject) throws IOException {
+    return ANONYMOUS.as(
+        "Bearer " + ticket(topic, ",'subject':'" + subject + "','producerByteRate':10000"));
+  }
+
+  @Test
+  void shouldCountTheKeyAndTheSubjectOfEachEvent() throws IOException {
+    // given
+    String topic = topic("'ticket.subject.header':'from'");
+    String longKey = "?key=" + "k".repeat(3_000);
+    byte[] lines = utf8("1\n".repeat(4_000));
+    Http keyed = limited(topic, "keyed");
+    Http stamped = limited(topic, "s".repeat(120));
+
+    // when
+    assertAnswer(post(admin, topic, longKey, TEXT, utf8("1\n".repeat(6_000))), 413, "with the key");
+    assertAccepted(post(keyed, topic, "?key=short", TEXT, utf8("1\n".repeat(100))));
+    assertAccepted(post(keyed, topic, longKey, TEXT, utf8("1\n".repeat(500))));
+    assertAccepted(post(stamped, topic, "", TEXT, lines));
+
+    // then
+    assertAnswer(post(keyed, topic, "", TEXT, utf8("1")), 429, "QUOTA_EXCEEDED");
+    assertAnswer(post(stamped, topic, "", TEXT, utf8("1")), 429, "QUOTA_EXCEEDED");
+  }
+
   private static HttpServer serve(Map<String, String> pages) throws IOException {
     HttpServer site =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

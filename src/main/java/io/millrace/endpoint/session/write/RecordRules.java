@@ -23,6 +23,14 @@ public final class RecordRules {
 
   private RecordRules() {}
 
+  /** The size of the header with a ticket's subject, if the client's records get one. */
+  public static int stampBytes(ClientAccess access, TopicImage topic) {
+    return topic.settings().get(TopicSettings.TICKET_SUBJECT_HEADER).isEmpty()
+            || !access.identity().holder().isNamed()
+        ? 0
+        : SubjectStamp.sizeBytes(topic, access.identity().holder());
+  }
+
   /**
    * Checks that the client may write each record, and that the topic takes it.
    *
