@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
 
 /**
  * The formats and the decompression of bodies with events. A decompressed body counts with its full
@@ -122,8 +123,10 @@ final class EventBodies {
 
   /**
    * The content of the body that was read. A beacon cannot declare gzip, so it is also detected.
+   *
+   * @param onInflated gets the size of each attempt to decompress, also of one that fails
    */
-  Content content(RoutingContext context) {
+  Content content(RoutingContext context, IntConsumer onInflated) {
     ByteBuf body = BodyReader.bytes(context);
     byte[] sent = ByteBufUtil.getBytes(body);
     if (!Gzip.isAtStartOf(sent) && !(isDeclaredGzip(context.request()) && sent.length > 0)) {
@@ -131,8 +134,12 @@ final class EventBodies {
     }
     int claimed = (int) Math.min(limit.bytes(), Gzip.claimedBytes(sent));
     byte[] bytes =
-        decompress(sent, claimed)
-            .or(() -> claimed < limit.bytes() ? decompress(sent, limit.bytes()) : Optional.empty())
+        decompress(sent, claimed, onInflated)
+            .or(
+                () ->
+                    claimed < limit.bytes()
+                        ? decompress(sent, limit.bytes(), onInflated)
+                        : Optional.empty())
             .orElseThrow(
                 () ->
                     new BodyLimit(limit.bytes(), limit.name() + ", after decompression")
@@ -143,8 +150,8 @@ final class EventBodies {
         new ReservedFrame(bodies.allocator(), Unpooled.wrappedBuffer(bytes), memory));
   }
 
-  private Optional<byte[]> decompress(byte[] sent, int maxBytes) {
-    return decodeMemory.decode(maxBytes, () -> Gzip.decompress(sent, maxBytes));
+  private Optional<byte[]> decompress(byte[] sent, int maxBytes, IntConsumer onInflated) {
+    return decodeMemory.decode(maxBytes, () -> Gzip.decompress(sent, maxBytes, onInflated));
   }
 
   /**

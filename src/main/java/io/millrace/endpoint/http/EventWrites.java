@@ -23,6 +23,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -83,16 +84,23 @@ final class EventWrites {
     Options options = Options.of(context.request());
     TopicImage topic = TopicRoutes.topic(context, Operation.WRITE, access.filteringKeys());
     access.quotas().require(QuotaKey.PRODUCER_BYTE_RATE);
-    EventBodies.Content content = bodies.content(context);
+    // Only a write is charged by its session.
+    AtomicInteger unchargedBytes = new AtomicInteger(BodyReader.bytes(context).readableBytes());
+    EventBodies.Content content = null;
     try {
+      content = bodies.content(context, bytes -> unchargedBytes.accumulateAndGet(bytes, Math::max));
       List<Event> events = split(content.bytes().array(), options);
       if (events.isEmpty()) {
         JsonReply.send(context, 200, new JsonObject().put("results", List.of()));
       } else {
         write(context, access, topic, options, events, content.frame());
+        unchargedBytes.set(0);
       }
     } finally {
-      content.frame().release();
+      access.quotas().use(QuotaKey.PRODUCER_BYTE_RATE, unchargedBytes.get());
+      if (content != null) {
+        content.frame().release();
+      }
     }
   }
 
@@ -137,7 +145,11 @@ final class EventWrites {
               writes.writeRecords(context, access, topic, message, frame);
               return message;
             })
-        .onFailure(cause -> context.fail(namingLine(cause, options.format(), events)))
+        .onFailure(
+            cause -> {
+              access.quotas().use(QuotaKey.PRODUCER_BYTE_RATE, frame.readableBytes());
+              context.fail(namingLine(cause, options.format(), events));
+            })
         .onComplete(passedOn -> frame.release());
   }
 

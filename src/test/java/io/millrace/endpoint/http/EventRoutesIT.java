@@ -24,6 +24,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
@@ -493,6 +494,23 @@ class EventRoutesIT {
     // then
     assertAnswer(post(keyed, topic, "", TEXT, utf8("1")), 429, "QUOTA_EXCEEDED");
     assertAnswer(post(stamped, topic, "", TEXT, utf8("1")), 429, "QUOTA_EXCEEDED");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 1, 0, 200", "{, 1, 0, 400", "{}, 1, 0, 400", "'', 1, 1, 400", "'', 17, 0, 413"})
+  void shouldChargeABodyThatStoresNothing(String lastLine, int mebibytes, int cutBytes, int status)
+      throws IOException {
+    // given
+    String topic = topic("'cleanup.policy':'compact'");
+    Http sender = limited(topic, topic);
+    byte[] body = gzip("\n".repeat(mebibytes << 20) + lastLine);
+
+    // when
+    assertAnswer(
+        post(sender, topic, "", NDJSON, Arrays.copyOf(body, body.length - cutBytes)), status, "{");
+
+    // then
+    assertAnswer(post(sender, topic, "", NDJSON, body), 429, "QUOTA_EXCEEDED");
   }
 
   private static HttpServer serve(Map<String, String> pages) throws IOException {
