@@ -34,6 +34,9 @@
 # Memory for the message ids of the partitions that this node leads, 64 bytes each; beyond it new ids are throttled. 0 for 1/8 of the heap. [long, bytes, 0 or more]
 #message.id.memory.bytes: 0
 
+# Message ids that one ticket subject may send through this node at once, and then in each message.id.window.ms; more are throttled. [int, 1 to 2147483647]
+#message.id.max.per.subject: 20000
+
 # Memory for requests that are being received or processed; beyond it sockets pause. 0 for 1/4 of direct memory, at least 32 MiB. [long, bytes, 0 or more]
 #request.memory.bytes: 0
 
@@ -689,6 +692,9 @@
 
 # Maximum number of presence rows of one connection. [int, 1 to 1000000]
 #presence.max.rows.per.connection: 100
+
+# Maximum number of presence rows of one ticket subject or user on this node. [int, 1 to 2147483647]
+#presence.max.rows.per.subject: 2000
 
 # Heap for tracking the presence rows of this node's connections. [long, bytes, 1024 or more]
 #presence.memory.bytes: 33554432

@@ -307,6 +307,17 @@ const CASES = {
     await shows('ann=1');
   },
 
+  /** A subject may have one row. */
+  async shares() {
+    await create();
+    const [ann, otherTab, bob] = ['ann', 'ann', 'bob'].map((subject) => pageOf(subject));
+    const first = await ann.enter(topic, 'lobby');
+    await assert.rejects(otherTab.enter(topic, 'lobby'), { name: 'LIMIT_EXCEEDED', message: /presence.max.rows.per.subject/ });
+    await bob.enter(topic, 'lobby');
+    await first.leave();
+    await otherTab.enter(topic, 'lobby');
+  },
+
   /** The node has memory for one row. */
   async memory() {
     await create();

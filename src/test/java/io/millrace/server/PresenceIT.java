@@ -124,4 +124,11 @@ class PresenceIT {
         broker.password(),
         name);
   }
+
+  @Test
+  void shouldLimitTheRowsOfEachSubject(@TempDir Path own) throws Exception {
+    try (GuardedBroker limited = new GuardedBroker(own, "presence.max.rows.per.subject", "1")) {
+      run(limited, "shares");
+    }
+  }
 }

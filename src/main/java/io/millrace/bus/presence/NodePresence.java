@@ -8,6 +8,8 @@ import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StreamSettings;
 import io.millrace.model.image.ClusterImage;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -21,7 +23,8 @@ public final class NodePresence {
   private final SettingValues settings;
   private final String processId;
   private final AtomicLong serials = new AtomicLong();
-  private final AtomicLong usedBytes = new AtomicLong();
+  private final Map<String, Integer> rowsByPerson = new HashMap<>();
+  private long usedBytes;
 
   /**
    * @param processId random; the epoch of a single node, whose registration names no process
@@ -59,20 +62,32 @@ public final class NodePresence {
   }
 
   /**
+   * Counts a row.
+   *
+   * @param person its issuer and subject; empty for an anonymous client, which can take any name
    * @throws StreamException LIMIT_EXCEEDED
    */
-  public void reserve(long bytes) {
+  public synchronized void reserve(String person, long bytes) {
+    int mostRows = get(StreamSettings.PRESENCE_MAX_ROWS_PER_SUBJECT);
+    if (!person.isEmpty() && rowsByPerson.getOrDefault(person, 0) >= mostRows) {
+      throw new StreamException(
+          ErrorCode.LIMIT_EXCEEDED,
+          "this subject has %s presence rows (presence.max.rows.per.subject); leave a room first"
+              .formatted(mostRows));
+    }
     long most = get(StreamSettings.PRESENCE_MEMORY_BYTES);
-    if (usedBytes.addAndGet(bytes) > most) {
-      release(bytes);
+    if (usedBytes + bytes > most) {
       throw new StreamException(
           ErrorCode.LIMIT_EXCEEDED,
           "the presence rows of this node fill its %s bytes; raise presence.memory.bytes"
               .formatted(most));
     }
+    usedBytes += bytes;
+    rowsByPerson.merge(person, 1, Integer::sum);
   }
 
-  public void release(long bytes) {
-    usedBytes.addAndGet(-bytes);
+  public synchronized void release(String person, long bytes) {
+    usedBytes -= bytes;
+    rowsByPerson.computeIfPresent(person, (same, rows) -> rows == 1 ? null : rows - 1);
   }
 }

@@ -39,6 +39,10 @@ public final class ServerSettings {
       Setting.longInteger("message.id.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(
               "Memory for the message ids of the partitions that this node leads, 64 bytes each; beyond it new ids are throttled. 0 for 1/8 of the heap.");
+  public static final Setting<Integer> MESSAGE_ID_MAX_PER_SUBJECT =
+      Setting.integer("message.id.max.per.subject", 20_000, 1, Integer.MAX_VALUE)
+          .doc(
+              "Message ids that one ticket subject may send through this node at once, and then in each message.id.window.ms; more are throttled.");
   public static final Setting<Long> REQUEST_MEMORY_BYTES =
       Setting.longInteger("request.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(

@@ -57,6 +57,9 @@ public final class StreamSettings {
   public static final Setting<Integer> PRESENCE_MAX_ROWS_PER_CONNECTION =
       Setting.integer("presence.max.rows.per.connection", 100, 1, 1_000_000)
           .doc("Maximum number of presence rows of one connection.");
+  public static final Setting<Integer> PRESENCE_MAX_ROWS_PER_SUBJECT =
+      Setting.integer("presence.max.rows.per.subject", 2_000, 1, Integer.MAX_VALUE)
+          .doc("Maximum number of presence rows of one ticket subject or user on this node.");
   public static final Setting<Long> PRESENCE_MEMORY_BYTES =
       Setting.longInteger("presence.memory.bytes", 33_554_432, 1_024, Long.MAX_VALUE)
           .doc("Heap for tracking the presence rows of this node's connections.");

@@ -72,6 +72,8 @@ class EventRoutesIT {
                     folder.resolve("data"),
                     "http.port",
                     "" + PORT,
+                    "message.id.max.per.subject",
+                    "1",
                     "kafka.port",
                     "-1",
                     "http.allowed.origins",
@@ -511,6 +513,24 @@ class EventRoutesIT {
 
     // then
     assertAnswer(post(sender, topic, "", NDJSON, body), 429, "QUOTA_EXCEEDED");
+  }
+
+  @Test
+  void shouldLimitTheMessageIdsOfEachSubject() throws IOException {
+    // given
+    String topic = topic("'message.id.window.ms':'3600000'");
+    Http busy = limited(topic, "busy");
+
+    // when
+    assertAccepted(post(busy, topic, "", TEXT, utf8("a")).header("Idempotency-Key", "1"));
+
+    // then
+    assertAnswer(
+        post(busy, topic, "", TEXT, utf8("b")).header("Idempotency-Key", "2"),
+        429,
+        "message.id.max.per.subject");
+    assertAccepted(
+        post(limited(topic, "quiet"), topic, "", TEXT, utf8("c")).header("Idempotency-Key", "2"));
   }
 
   private static HttpServer serve(Map<String, String> pages) throws IOException {

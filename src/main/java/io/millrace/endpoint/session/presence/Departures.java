@@ -76,7 +76,7 @@ final class Departures {
     } else if (row.isInDoubt() && !departure.isSecondLook) {
       schedule(new Departure(row, true), LATE_WRITE_MS);
     } else {
-      node.release(row.sizeBytes());
+      node.release(row.person, row.sizeBytes());
     }
     startMore();
   }

@@ -20,12 +20,16 @@ final class HeldRow {
   final PartitionId partition;
   final RowOwner owner;
 
+  /** The person in whose share the row counts; empty for an anonymous client. */
+  final String person;
+
   /** The last change, with its offset. Each change waits for the one before it. */
   private Future<Long> last = Future.succeededFuture(-1L);
 
   private boolean isInDoubt;
 
-  HeldRow(RowName name, TopicImage topic, RowOwner owner) {
+  HeldRow(RowName name, TopicImage topic, RowOwner owner, boolean isAnonymous) {
+    this.person = isAnonymous ? "" : name.person();
     this.name = name;
     this.topic = topic;
     this.partition = name.partitionIn(topic);

@@ -116,7 +116,7 @@ public final class LoopPresence {
           if (row.isInDoubt()) {
             drop(session, row);
           } else if (forget(session, row)) {
-            node.release(row.sizeBytes());
+            node.release(row.person, row.sizeBytes());
           }
         });
   }
@@ -134,8 +134,10 @@ public final class LoopPresence {
               .formatted(most));
     }
     NodeId self = new NodeId(loop.services().nodeId().getAsInt());
-    HeldRow row = new HeldRow(name, topic, node.newOwner(loop.image(), self, topic.id()));
-    node.reserve(row.sizeBytes());
+    boolean isAnonymous = session.access(Needs.NOTHING, "").identity().isAnonymous();
+    HeldRow row =
+        new HeldRow(name, topic, node.newOwner(loop.image(), self, topic.id()), isAnonymous);
+    node.reserve(row.person, row.sizeBytes());
     held.computeIfAbsent(session, first -> new HashMap<>(2)).put(name, row);
     session.liveness.setPresenceTimeout(node.get(StreamSettings.PRESENCE_TIMEOUT_MS));
     return row;

@@ -122,8 +122,12 @@ record RowName(String topic, String room, String issuer, String subject, String 
     return image.partitionId(KeyHash.partitionFor(utf8(room), image.partitions().size()));
   }
 
+  String person() {
+    return escaped(issuer) + "/" + escaped(subject);
+  }
+
   ByteBuffer key() {
-    return utf8(room + "/@" + escaped(issuer) + "/" + escaped(subject) + "/" + escaped(instance));
+    return utf8(room + "/@" + person() + "/" + escaped(instance));
   }
 
   List<RecordHeader> headers(RowOwner owner) {

@@ -33,6 +33,10 @@ public final class EndpointProducers {
     this.loop = loop;
   }
 
+  MessageIdShares messageIds() {
+    return node.messageIds;
+  }
+
   EndpointProducer of(PartitionId partition) {
     return byPartition.computeIfAbsent(
         partition, missing -> new EndpointProducer(loop, this, missing, false));

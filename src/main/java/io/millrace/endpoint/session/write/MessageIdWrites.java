@@ -39,6 +39,16 @@ public final class MessageIdWrites {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "produceWithId has no records");
     }
     MessageId id = MessageId.of(access.identity(), message.getMessageId());
+    if (access.identity().holder().isNamed()) {
+      var share =
+          new MessageIdShares.Share(
+              access.identity().principal().name(),
+              access.identity().holder().subject(),
+              topic.settings().get(TopicSettings.MESSAGE_ID_WINDOW_MS));
+      // An id takes memory in each partition that its records may go to.
+      int ids = Math.min(records.size(), topic.partitions().size());
+      producers.messageIds().take(share, ids, session.loop().nowNanos());
+    }
     records.forEach(MessageIdWrites::removeCopiedStamps);
     if (message.getIfKeyOffset() != null || message.getIfEndOffset() != null) {
       new ConditionalRequest(session, producers, conditional(message), access).begin(frame, id);

@@ -5,6 +5,7 @@ import io.millrace.model.MessageIdProducers;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StreamSettings;
 import java.util.ArrayDeque;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeProducers {
   private static final long MIN_DEFAULT_BYTES = 32L << 20;
 
+  final MessageIdShares messageIds;
   private final long limitBytes;
   private final AtomicLong waitingBytes = new AtomicLong();
   private final Map<TopicId, OfTopic> topics = new ConcurrentHashMap<>();
@@ -54,6 +56,7 @@ public final class NodeProducers {
   }
 
   public NodeProducers(SettingValues settings) {
+    this.messageIds = new MessageIdShares(settings.get(ServerSettings.MESSAGE_ID_MAX_PER_SUBJECT));
     int given = settings.get(StreamSettings.STREAM_BATCH_BUFFER_BYTES);
     this.limitBytes =
         given > 0 ? given : Math.max(MIN_DEFAULT_BYTES, Runtime.getRuntime().maxMemory() / 8);
