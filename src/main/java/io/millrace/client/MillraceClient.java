@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.model.StreamException;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.vertx.core.Future;
