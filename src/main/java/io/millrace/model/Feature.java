@@ -110,6 +110,8 @@ public enum Feature {
   /** Topics may have a window for message ids, and leaders check those. */
   MESSAGE_IDS(10),
 
+  /** Streams read followers, whose fetches ask for each new high watermark at once. */
+  REPLICA_STREAMS(11),
   /** The metadata log has the unfinished balancing, which a new controller continues. */
   BALANCE_INTENT(11);
 

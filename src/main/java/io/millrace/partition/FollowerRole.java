@@ -29,6 +29,7 @@ final class FollowerRole {
   private final Cut divergence;
   private Optional<String> newCopyReason = Optional.empty();
   private long leadersHighWatermark;
+  private boolean hasMatched;
 
   FollowerRole(
       NodeId leader,
@@ -42,6 +43,11 @@ final class FollowerRole {
     this.tail = tail;
     this.divergence = leaderUnclean ? Cut.UNCLEAN : Cut.DIVERGED;
     this.replica = new FollowerReplica(leaderEpoch, leaderUnclean, new LogView(log), highWatermark);
+  }
+
+  /** Whether this epoch's leader has accepted the log, so that no truncation is pending. */
+  boolean hasMatched() {
+    return hasMatched;
   }
 
   NodeId leader() {
@@ -172,6 +178,7 @@ final class FollowerRole {
             new FollowerAction.BackOff(refused.error() + ": " + refused.reason()));
       }
     }
+    hasMatched = true;
     return new Result.Appended(bytes, replica.onAppended(answer.highWatermark()));
   }
 

@@ -95,7 +95,7 @@ public final class Partition {
     this.tier = new PartitionTier(this);
     this.repair = new ReplicaRepair(this, environment);
     this.flush = new FlushState(log, settings);
-    this.reader = new PartitionReader(this, log);
+    this.reader = new PartitionReader(this, log, time);
     this.appender = new PartitionAppender(this, environment, acknowledgements);
     this.role = new ReplicaRole(id, environment, opened);
     this.closedProgress = progress();

@@ -9,11 +9,13 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.LogDescription;
 import io.millrace.model.OffsetResult;
+import io.millrace.model.TimeSource;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The read side of a partition: fetches and offset lookups, which change nothing. Consumers see
@@ -26,12 +28,18 @@ public final class PartitionReader {
   static final String NOT_LEADING =
       "this broker does not lead the partition; refresh the metadata and retry";
 
+  /** Longer than the wait of a stream's fetch, so that a waiting reader counts. */
+  private static final long READER_NANOS = TimeUnit.SECONDS.toNanos(40);
+
   private final Partition partition;
   private final PartitionLog log;
+  private final TimeSource time;
+  private OptionalLong followerReadNanos = OptionalLong.empty();
 
-  PartitionReader(Partition partition, PartitionLog log) {
+  PartitionReader(Partition partition, PartitionLog log, TimeSource time) {
     this.partition = partition;
     this.log = log;
+    this.time = time;
   }
 
   /**
@@ -95,6 +103,9 @@ public final class PartitionReader {
     if (refused.isPresent()) {
       return refused;
     }
+    if (!isLeading()) {
+      followerReadNanos = OptionalLong.of(time.monotonicNanos());
+    }
     if (!isLeading() && maxBytes > 0 && offset > log.endOffset()) {
       // The leader may have the offset: the reader must not reset its position (KIP-392).
       return Optional.of(
@@ -104,6 +115,19 @@ public final class PartitionReader {
     return maxBytes <= 0 || offset == end || (!isLeading() && offset > partition.highWatermark())
         ? Optional.of(ready(ErrorCode.NONE, "", Optional.empty()))
         : Optional.empty();
+  }
+
+  /** Whether a consumer has read this replica lately while it followed. */
+  public boolean isReadAsFollower(long nowNanos) {
+    return followerReadNanos.isPresent() && nowNanos - followerReadNanos.getAsLong() < READER_NANOS;
+  }
+
+  /** The epoch whose leader is known to have this replica's committed records; -1 for none. */
+  private int servedEpoch() {
+    FollowerRole following = partition.following();
+    return isLeading() || (following != null && following.hasMatched())
+        ? partition.leaderEpoch()
+        : -1;
   }
 
   private boolean isLeading() {
@@ -161,7 +185,7 @@ public final class PartitionReader {
         slice,
         isLeading() || isFollowing() ? partition.highWatermark() : -1,
         partition.logStartOffset(),
-        isLeading() ? partition.leaderEpoch() : -1);
+        servedEpoch());
   }
 
   /** The error for a reader that cannot be served now, if there is one. */

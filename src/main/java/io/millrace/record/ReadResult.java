@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param highWatermark one more than the last offset that consumers may see, as the replying
  *     replica knows it; -1 if it neither leads nor follows
  * @param logStartOffset the first offset that exists
- * @param leaderEpoch the leader epoch of the replying leader, -1 if the replica does not lead
+ * @param leaderEpoch the leader epoch of the replying leader, or of a follower whose log that
+ *     leader has accepted; otherwise -1
  * @param lastStableOffset where a read of committed records ends: the first offset of the first
  *     transaction that is undecided; for other reads the high watermark
  * @param aborted the transactions whose records in the batches a reader of committed records must

@@ -296,7 +296,8 @@ class SlowBusIT {
             1,
             now,
             now + 4 * SECOND,
-            List.of(new ReplicaFetchRequest.Entry(PARTITION, 1, 0, 0, -1, 0)));
+            List.of(new ReplicaFetchRequest.Entry(PARTITION, 1, 0, 0, -1, 0)),
+            false);
     context.runOnContext(there -> new ReplicaClient(loop).fetch(LEADER, question, listener));
     BusNode.until(() -> carried.get() > 100_000);
     return size.future();

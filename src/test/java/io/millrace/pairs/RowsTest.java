@@ -85,6 +85,7 @@ class RowsTest {
               Feature.SETTING_HINTS,
               Feature.NAMED_LISTENERS,
               Feature.LIVE_ID_EXPIRY,
+              Feature.REPLICA_STREAMS,
               Feature.ROW_LISTS,
               Feature.DISK_REPORTS,
               Feature.BALANCE_INTENT,

@@ -57,10 +57,20 @@ final class LeadingShards implements ShardPorts {
     return leader == null || localOnly ? NOBODY : localCount() + leader.value();
   }
 
-  /** The local shard, which refuses the request itself if it has no replica. */
+  /**
+   * The local shard, which refuses the request itself if it has no replica. If other nodes may be
+   * asked, a replica that is not in sync yields to the leader, also for a fetch that waits.
+   */
   @Override
   public int portOfReplica(PartitionId partition) {
-    return localOnly ? local.portOf(partition) : portOf(partition);
+    return localOnly
+            || image
+                .get()
+                .partition(partition)
+                .filter(known -> known.isInSyncFollower(self))
+                .isPresent()
+        ? local.portOf(partition)
+        : portOf(partition);
   }
 
   @Override

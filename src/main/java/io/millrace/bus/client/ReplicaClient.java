@@ -40,7 +40,8 @@ public final class ReplicaClient {
       int maxBytes,
       long waitUntilNanos,
       long deadlineNanos,
-      List<ReplicaFetchRequest.Entry> entries) {}
+      List<ReplicaFetchRequest.Entry> entries,
+      boolean hasReaders) {}
 
   /** The receiver of a fetch's replies. */
   public interface Listener {
@@ -69,7 +70,8 @@ public final class ReplicaClient {
             question.maxBytes(),
             question.waitUntilNanos(),
             question.deadlineNanos(),
-            question.entries());
+            question.entries(),
+            question.hasReaders());
     Sender<ReplicaFetchRequest> sender =
         senders.computeIfAbsent(leader, node -> loop.bus().sender(Addresses.replicas(node)));
     if (!sender.send(request)) {

@@ -48,8 +48,7 @@ public record FetchRequest(
    * @param currentLeaderEpoch the leader epoch that the reader knows, -1 if it sends none (KIP-320)
    * @param maxBytes the maximum number of bytes from this partition
    * @param fromFollower whether this node's replica may answer although another node leads
-   *     (KIP-392); only for a client of {@link io.millrace.bus.client.BusPartitionClient#ofLeader},
-   *     since requests to other nodes go to the leader
+   *     (KIP-392); a client of the whole cluster asks it only while it is in sync
    * @param isolation which records of transactions the reader wants; COMMITTED is sent to other
    *     nodes, so only once all know transactions
    * @param hint only once all nodes know key histories

@@ -17,6 +17,8 @@ import java.util.List;
  *     least one batch
  * @param waitUntilNanos monotonic: how long a shard without new records waits for some
  * @param deadlineNanos monotonic; a request that is read later is not executed
+ * @param hasReaders whether consumers read the follower, and so wait for each new high watermark;
+ *     only once all nodes know {@code Feature.REPLICA_STREAMS}
  */
 public record ReplicaFetchRequest(
     long correlationId,
@@ -27,7 +29,8 @@ public record ReplicaFetchRequest(
     int maxBytes,
     long waitUntilNanos,
     long deadlineNanos,
-    List<Entry> entries)
+    List<Entry> entries,
+    boolean hasReaders)
     implements BusMessage {
   /** The size of a reply that flow control always allows. */
   public static final int BASE_BYTES = 128 * 1024;
@@ -37,6 +40,30 @@ public record ReplicaFetchRequest(
 
   public ReplicaFetchRequest {
     entries = List.copyOf(entries);
+  }
+
+  /** The fetch of a follower that no consumer reads. */
+  public ReplicaFetchRequest(
+      long correlationId,
+      Address<ReplyBatch> replyTo,
+      NodeId replica,
+      long brokerEpoch,
+      long imageVersion,
+      int maxBytes,
+      long waitUntilNanos,
+      long deadlineNanos,
+      List<Entry> entries) {
+    this(
+        correlationId,
+        replyTo,
+        replica,
+        brokerEpoch,
+        imageVersion,
+        maxBytes,
+        waitUntilNanos,
+        deadlineNanos,
+        entries,
+        false);
   }
 
   @Override
@@ -72,6 +99,7 @@ public record ReplicaFetchRequest(
         theirMaxBytes,
         waitUntilNanos,
         deadlineNanos,
-        some);
+        some,
+        hasReaders);
   }
 }

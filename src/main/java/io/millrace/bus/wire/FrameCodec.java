@@ -148,6 +148,8 @@ final class FrameCodec {
     } else if (sent instanceof ShardReply.Shared shared
         && shared.results().stream().anyMatch(result -> result.fetched().isLastAttempt())) {
       return WireKind.ATTEMPT_SHARED;
+    } else if (sent instanceof ReplicaFetchRequest fetch && fetch.hasReaders()) {
+      return WireKind.SERVING_REPLICA_FETCH;
     }
     return KINDS.get(sent.getClass());
   }

@@ -114,6 +114,9 @@ enum WireKind {
   BACKUP_REQUEST(122, "BackupRequest", BackupRequest.class),
   BACKUP_REPLY(123, "BackupReply", BackupReply.class),
 
+  // Fetches of followers with consumers; earlier releases do not know it.
+  SERVING_REPLICA_FETCH(117, "ServingReplicaFetch", ReplicaFetchRequest.class),
+
   /** Replaces a message that its sender could not encode. */
   VOID(127);
 

@@ -205,4 +205,9 @@ public record PartitionImage(
   public boolean isLedBy(NodeId node) {
     return leader.isPresent() && leader.get().equals(node);
   }
+
+  /** Whether this node is in sync while another one leads. */
+  public boolean isInSyncFollower(NodeId node) {
+    return leader.isPresent() && !leader.get().equals(node) && inSyncReplicas.contains(node);
+  }
 }

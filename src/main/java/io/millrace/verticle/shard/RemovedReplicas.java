@@ -191,7 +191,8 @@ final class RemovedReplicas {
           1,
           nowNanos,
           nowNanos + QUERY_TIMEOUT_NANOS,
-          entries);
+          entries,
+          false);
     }
 
     @Override

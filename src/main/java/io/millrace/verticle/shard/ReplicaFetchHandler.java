@@ -128,7 +128,7 @@ final class ReplicaFetchHandler {
         }
       }
       long now = time.monotonicNanos();
-      hasNews |= followersServeReads && readNewHighWatermark;
+      hasNews |= servesReads() && readNewHighWatermark;
       if (hasNews || !mayWait || now - request.waitUntilNanos() >= 0) {
         int heldMs = (int) ((now - begunNanos) / 1_000_000);
         deletions.onReply(request.replica(), results);
@@ -140,6 +140,10 @@ final class ReplicaFetchHandler {
       }
     }
 
+    private boolean servesReads() {
+      return followersServeReads || request.hasReaders();
+    }
+
     boolean hasNewHighWatermark() {
       return readNewHighWatermark || watch.filter(FetchWatch::hasChanges).isPresent();
     }
@@ -148,7 +152,7 @@ final class ReplicaFetchHandler {
       // A move of a high watermark counts as one byte, a batch as its header at least.
       FetchWatch news =
           new FetchWatch(
-              followersServeReads ? 1 : BatchHeader.SIZE_BYTES,
+              servesReads() ? 1 : BatchHeader.SIZE_BYTES,
               () -> {
                 waiting.remove(this);
                 // After the event, so that several appends in one event wake a follower once.

@@ -4,6 +4,7 @@ import io.millrace.bus.client.ReplicaClient;
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.model.ByteRateLimit;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.PeerTraffic;
@@ -11,6 +12,7 @@ import io.millrace.model.ReplyRoute;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.partition.PartitionReplication;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +53,7 @@ final class ReplicaFetcher implements ShardListener {
   private final ReplicaPeers peers;
   private final FollowerReplyHandler steps;
   private final LongSupplier brokerEpoch;
+  private final Supplier<ClusterImage> latestImage;
   private final LongSupplier imageVersion;
   private final SettingValues settings;
   private final long timeoutNanos;
@@ -66,7 +70,8 @@ final class ReplicaFetcher implements ShardListener {
       ShardEnvironment environment,
       ReplicaPeers peers,
       FollowerReplyHandler steps,
-      LongSupplier imageVersion) {
+      LongSupplier imageVersion,
+      Supplier<ClusterImage> latestImage) {
     this.environment = environment;
     this.windows = environment.limits().fetchWindows();
 
@@ -76,6 +81,7 @@ final class ReplicaFetcher implements ShardListener {
     this.steps = steps;
     this.brokerEpoch = environment.replication().brokerEpoch();
     this.imageVersion = imageVersion;
+    this.latestImage = latestImage;
     this.settings = environment.settings();
     this.timeoutNanos = settings.get(ReplicationSettings.REPLICA_FETCH_TIMEOUT_MS) * NANOS_PER_MS;
     this.backoffNanos = settings.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MS) * NANOS_PER_MS;
@@ -267,6 +273,10 @@ final class ReplicaFetcher implements ShardListener {
     }
 
     void send(ReplyRoute route) {
+      long nowNanos = time.monotonicNanos();
+      boolean hasReaders =
+          latestImage.get().supports(Feature.REPLICA_STREAMS)
+              && fetch.has(each -> each.hosted().partition().reader().isReadAsFollower(nowNanos));
       peers.fetch(
           leader.id,
           new ReplicaClient.Question(
@@ -277,7 +287,8 @@ final class ReplicaFetcher implements ShardListener {
               maxBytes,
               fetch.waitUntilNanos(),
               fetch.waitUntilNanos() + timeoutNanos,
-              entries),
+              entries,
+              hasReaders),
           this);
     }
 

@@ -93,7 +93,9 @@ final class Shard {
     ShardMaintenance upkeep = new ShardMaintenance(environment, tasks, flushes);
     KeyIndexScheduler keyIndexes = KeyIndexScheduler.of(environment, tasks, partitions, upkeep);
     FollowerReplyHandler replies = new FollowerReplyHandler(logs, flushes, upkeep);
-    this.fetcher = new ReplicaFetcher(environment, peers, replies, partitions::imageVersion);
+    this.fetcher =
+        new ReplicaFetcher(
+            environment, peers, replies, partitions::imageVersion, partitions::latestImage);
     this.turns = new AppendTurns(tasks, afterOthers, time);
     this.appends = new AppendHandler(environment, partitions, flushes, outbox, turns, onWrite);
     this.reads =

@@ -356,7 +356,7 @@ final class WireSamples {
       case CONTROLLER_REFUSAL ->
           new ControllerReply.Refused(
               17, ErrorCode.NOT_CONTROLLER, "not this node", Optional.of(NODE));
-      case REPLICA_FETCH ->
+      case REPLICA_FETCH, SERVING_REPLICA_FETCH ->
           new ReplicaFetchRequest(
               18,
               LOOP,
@@ -366,7 +366,8 @@ final class WireSamples {
               131_072,
               DEADLINE_NANOS / 4,
               DEADLINE_NANOS,
-              List.of(new ReplicaFetchRequest.Entry(PARTITION, 3, 100, 90, 2, 95)));
+              List.of(new ReplicaFetchRequest.Entry(PARTITION, 3, 100, 90, 2, 95)),
+              kind == WireKind.SERVING_REPLICA_FETCH);
       case REPLICA_FETCHED -> new ReplicaFetchReply(19, 250, List.of(fetched()));
       case RAFT_MAIL -> new RaftEnvelope("3@directory", bytes("letter"));
       case METADATA_FETCH -> new MetadataFetchRequest(20, LOOP, bytes("question"));

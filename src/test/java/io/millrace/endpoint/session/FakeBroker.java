@@ -72,7 +72,7 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
   /** One partition's log. */
   public static final class Log {
     public final List<ByteBuffer> batches = new ArrayList<>();
-    long start;
+    public long start;
     public long end;
     public int leaderEpoch = EPOCH;
 
@@ -142,6 +142,9 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
 
   /** Whether questions for offsets wait for {@link #answerOffsets}. */
   public boolean holdsOffsets;
+
+  /** The log that answers reads from a follower, after {@link #follow}. */
+  public final Log replica = new Log();
 
   private final ArrayDeque<Runnable> heldOffsets = new ArrayDeque<>();
   private final List<Waiter> waiters = new ArrayList<>();
@@ -223,6 +226,18 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
             .toList(),
         TopicSettings.of(Map.of()),
         false);
+  }
+
+  /** Makes the node of the sessions a follower of the only partition. */
+  public void follow(boolean isInSync) {
+    List<NodeId> nodes = List.of(new NodeId(0), new NodeId(5));
+    PartitionImage partition =
+        new PartitionImage(
+            0, Optional.of(nodes.get(0)), EPOCH, 0, nodes, nodes.subList(0, isInSync ? 2 : 1));
+    topics.replaceAll(
+        topic ->
+            new TopicImage(topic.id(), topic.name(), List.of(partition), topic.settings(), false));
+    publish();
   }
 
   /** Lets everybody hear of the epochs that the leaders have. */
@@ -346,7 +361,10 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
     if (image.topic(entry.partition().topicId()).isEmpty()) {
       return ReadResult.failed(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "gone");
     }
-    Log log = logs.computeIfAbsent(entry.partition(), missing -> new Log());
+    Log log =
+        entry.fromFollower()
+            ? replica
+            : logs.computeIfAbsent(entry.partition(), missing -> new Log());
     int epoch = entry.currentLeaderEpoch();
     if (epoch >= 0 && epoch != log.leaderEpoch) {
       ErrorCode error =

@@ -86,7 +86,7 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
   private final WireFormat format;
   private final MessageCodec codec = new MessageCodec(DecodeLimits.DEFAULT);
   private final List<ByteBuf> frames = new ArrayList<>();
-  boolean hasLease = true;
+  public boolean hasLease = true;
 
   final FakeRestores restores = new FakeRestores();
   long leaseLapsedMs;

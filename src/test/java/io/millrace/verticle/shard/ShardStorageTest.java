@@ -144,7 +144,8 @@ final class ShardStorageTest {
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     replies = new FollowerReplyHandler(logs, flushes, upkeep);
     ReplicaFetcher idle =
-        new ReplicaFetcher(environment, (leader, question, listener) -> {}, replies, () -> 1);
+        new ReplicaFetcher(
+            environment, (leader, question, listener) -> {}, replies, () -> 1, ClusterImage::empty);
     partitions =
         new ShardPartitions(
             environment,

@@ -50,6 +50,9 @@ public final class StreamCursor {
   /** Whether it waits until this node learns of another leader epoch. */
   public boolean fenced;
 
+  /** Whether its next read goes to the leader, since this node's replica had no records for it. */
+  boolean asksLeader;
+
   /** The number of consecutive failed reads. */
   int failures;
 

@@ -14,6 +14,7 @@ import io.millrace.model.Backoff;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
+import io.millrace.model.keys.KeyHint;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
@@ -118,14 +119,16 @@ final class StreamReader {
     Isolation isolation = loop.readIsolation(stream.session().isolation());
     StreamFilter filter = stream.filter();
     for (StreamCursor cursor : cursors) {
+      Optional<KeyHint> hint = filter == null ? Optional.empty() : filter.hint(cursor);
       entries.add(
           new FetchRequest.Entry(
               cursor.partition,
               cursor.position,
               loop.leaderEpoch(cursor.partition),
               cursor.table == null ? maxBytes : cursor.table.readBytes(cursor.position, maxBytes),
+              hint.isEmpty() && mayReadReplica(cursor),
               isolation,
-              filter == null ? Optional.empty() : filter.hint(cursor)));
+              hint));
     }
     long deadline = loop.requestDeadline();
     FetchRequest request = new FetchRequest(entries, 0, maxBytes, loop.image().version(), deadline);
@@ -136,6 +139,25 @@ final class StreamReader {
     if (fetching) {
       fetch = waiting;
     }
+  }
+
+  /**
+   * The leader serves a table, whose rows its key index names, and a cursor that skips to its end.
+   * It also gives a filtered cursor the end at which that has caught up.
+   */
+  private boolean mayReadReplica(StreamCursor cursor) {
+    return !cursor.asksLeader
+        && cursor.table == null
+        && !(cursor.slow && stream.options().skipWhenSlow())
+        && (stream.filter() == null || cursor.position < cursor.endOffset)
+        && ReplicaReads.areAllowed(loop, cursor.partition);
+  }
+
+  /** Whether a follower has answered with neither usable records nor a full fetch. */
+  private boolean needsLeader(FetchRequest.Entry entry, ReadResult result, boolean anySlice) {
+    boolean hasRecords =
+        result.slice().isPresent() || (anySlice && result.isOmitted(entry.offset()));
+    return entry.fromFollower() && (!hasRecords || ReplicaReads.isRejected(loop, entry, result));
   }
 
   /** Takes the cursors that have waited longest. */
@@ -185,8 +207,9 @@ final class StreamReader {
           cursor.state == StreamCursor.State.BEHIND
               && cursor.position == before
               && !stream.isPaused(cursor);
-      if (current) {
-        take(cursor, result, anySlice, isCrowded);
+      cursor.asksLeader = needsLeader(entries.get(i), result, anySlice);
+      if (current && !cursor.asksLeader) {
+        take(cursor, result, entries.get(i).fromFollower(), anySlice, isCrowded);
       } else {
         result.slice().ifPresent(RecordSlice::release);
       }
@@ -202,7 +225,12 @@ final class StreamReader {
     pump();
   }
 
-  private void take(StreamCursor cursor, ReadResult result, boolean anySlice, boolean isCrowded) {
+  private void take(
+      StreamCursor cursor,
+      ReadResult result,
+      boolean fromFollower,
+      boolean anySlice,
+      boolean isCrowded) {
     if (cursor.precedes(result.leaderEpoch())
         && (result.error() == ErrorCode.NONE || result.error() == ErrorCode.OFFSET_OUT_OF_RANGE)) {
       result.releaseRecords();
@@ -217,7 +245,7 @@ final class StreamReader {
     cursor.leaderEpoch = Math.max(cursor.leaderEpoch, result.leaderEpoch());
     StreamFilter filter = stream.filter();
     if (filter != null) {
-      cursor.endOffset = result.lastStableOffset();
+      cursor.endOffset = Math.max(fromFollower ? cursor.endOffset : 0, result.lastStableOffset());
     }
     if (result.slice().isPresent()) {
       takeRecords(cursor, result, result.slice().get(), isCrowded);

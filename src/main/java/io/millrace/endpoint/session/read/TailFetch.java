@@ -39,20 +39,33 @@ final class TailFetch {
    *     records
    */
   void begin(long offset, int maxBytes, Consumer<ReadResult> onResult) {
+    begin(offset, maxBytes, ReplicaReads.areAllowed(loop, partition), onResult);
+  }
+
+  private void begin(
+      long offset, int maxBytes, boolean fromFollower, Consumer<ReadResult> onResult) {
     Isolation readAs = loop.readIsolation(isolation);
+    FetchRequest.Entry entry =
+        new FetchRequest.Entry(
+            partition, offset, loop.leaderEpoch(partition), maxBytes, fromFollower, readAs);
     FetchRequest request =
-        new FetchRequest(
-            List.of(
-                new FetchRequest.Entry(
-                    partition, offset, loop.leaderEpoch(partition), maxBytes, readAs)),
-            1,
-            maxBytes,
-            loop.image().version(),
-            loop.inMs(WAIT_MS));
+        new FetchRequest(List.of(entry), 1, maxBytes, loop.image().version(), loop.inMs(WAIT_MS));
     isWaiting = true;
     PartitionClient.Waiting waiting =
-        loop.partitions().fetch(request, reply -> onResult.accept(usable(reply, readAs)));
-    if (isWaiting) {
+        loop.partitions()
+            .fetch(
+                request,
+                reply -> {
+                  ReadResult result = usable(reply, readAs);
+                  if (fromFollower && ReplicaReads.isRejected(loop, entry, result)) {
+                    result.releaseRecords();
+                    begin(offset, maxBytes, false, onResult);
+                  } else {
+                    onResult.accept(result);
+                  }
+                });
+    // An immediate reply may have begun the next fetch already.
+    if (isWaiting && fetch == null) {
       fetch = waiting;
     }
   }
