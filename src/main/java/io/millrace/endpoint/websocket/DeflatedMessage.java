@@ -79,7 +79,8 @@ final class DeflatedMessage {
     } catch (DataFormatException e) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
-          "a compressed message is corrupt, or refers to an earlier one: " + e.getMessage(),
+          "a compressed message is corrupt, or refers to an earlier one (offer both client_no_context_takeover and server_no_context_takeover): "
+              + e.getMessage(),
           e);
     } finally {
       inflater.end();

@@ -83,6 +83,16 @@ public record ResumeToken(String clusterId, List<Position> positions) {
         : topic.toString().compareTo(other.partition().topicId().toString());
   }
 
+  /**
+   * The name under which a token holds the end of a table's snapshot in this partition. It has the
+   * complement of the topic's id, so an earlier release ignores it as an unknown topic.
+   */
+  public static PartitionId snapshotOf(PartitionId partition) {
+    TopicId id = partition.topicId();
+    return new PartitionId(
+        new TopicId(~id.mostSignificantBits(), ~id.leastSignificantBits()), partition.partition());
+  }
+
   /** This token with another offset in one of its partitions. */
   public ResumeToken movedTo(PartitionId partition, long nextOffset) {
     List<Position> moved = new ArrayList<>(positions);

@@ -233,9 +233,13 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
 
   /** A reader by URL of the topic t, on the same loop. */
   public Client byUrl(String start, Query query, UrlOptions options) {
+    return byUrl(subscribe(1, "t", start), query, options);
+  }
+
+  public Client byUrl(Subscribe subscribe, Query query, UrlOptions options) {
     FakeTransport other = new FakeTransport(format);
     Client client = new Client(other, loop.open(other, format, access(), "other"));
-    client.session.subscribeByUrl(subscribe(1, "t", start), query, List.of(), options);
+    client.session.subscribeByUrl(subscribe, query, List.of(), options);
     return client;
   }
 

@@ -1,18 +1,20 @@
 package io.millrace.endpoint.websocket;
 
-import io.vertx.core.json.JsonObject;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.millrace.testing.ScrapedMetrics;
-import io.millrace.testing.Http;
-import io.millrace.testing.TestNodes;
-import java.nio.file.Path;
-import java.net.URI;
-import java.util.Map;
-import io.millrace.testing.Await;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.concurrent.Callable;
+
 import io.millrace.endpoint.Listener;
+import io.millrace.testing.Await;
+import io.millrace.testing.Http;
+import io.millrace.testing.ScrapedMetrics;
+import io.millrace.testing.TestNodes;
+import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** A reader by URL on a node that follows the partition. */
 final class ReplicaStreamsIT {
   @Test
@@ -28,30 +30,36 @@ final class ReplicaStreamsIT {
       // when // then
       try (SocketClient live = SocketClient.open(topic)) {
         live.next("caughtUp");
-        awaitServedBy(port, () -> {
-          http.tree("POST", "/v1/topics/t/records", "{'value':'boarding'}");
-          return live.next("records");
-        });
+        awaitServedBy(
+            port,
+            () -> {
+              http.tree("POST", "/v1/topics/t/records", "{'value':'boarding'}");
+              return live.next("records");
+            });
       }
-      awaitServedBy(port, () -> {
-        try (SocketClient late = SocketClient.open(URI.create(topic + "?from=earliest"))) {
-          return late.next("records");
-        }
-      });
+      awaitServedBy(
+          port,
+          () -> {
+            try (SocketClient late = SocketClient.open(URI.create(topic + "?from=earliest"))) {
+              return late.next("records");
+            }
+          });
     }
   }
 
   /** Repeats a read until this node has served it. The leader does until the replica is in sync. */
   private static void awaitServedBy(int port, Callable<JsonObject> read) {
-    Await.until(() -> {
-      double before = served(port);
-      assertThat(read.call().encode()).contains("boarding");
-      Await.require(served(port) > before, "the leader has served the read");
-      return true;
-    });
+    Await.until(
+        () -> {
+          double before = served(port);
+          assertThat(read.call().encode()).contains("boarding");
+          Await.require(served(port) > before, "the leader has served the read");
+          return true;
+        });
   }
 
   private static double served(int port) throws Exception {
-    return ScrapedMetrics.values(port).getOrDefault("millrace_topic_messages_out_total{topic=\"t\"}", 0.0);
+    return ScrapedMetrics.values(port)
+        .getOrDefault("millrace_topic_messages_out_total{topic=\"t\"}", 0.0);
   }
 }

@@ -94,7 +94,7 @@ public final class RecordStream {
   /** Tells the client that the stream is open, and the positions that it has. */
   public void open() {
     opened = true;
-    if (filter != null || tokens.isPeriodic()) {
+    if (filter != null || tokens.isPeriodic() || options.skipWhenSlow()) {
       shared.progressRounds.add(this, session.loop().nowNanos());
     }
     tokens.sendSubscribed();
@@ -120,6 +120,12 @@ public final class RecordStream {
   void onRound() {
     if (filter != null) {
       filter.onRound();
+    }
+    if (options.skipWhenSlow() && !pace().hasRoom()) {
+      // A burst holds back a fast reader too, but not for a whole round.
+      cursors
+          .all()
+          .forEach(cursor -> cursor.slow |= cursor.heldRounds > 0 && cursor.heldRounds++ > 1);
     }
     if (tokens.onRound()) {
       // At the end of the log, caughtUp is that message.
@@ -238,7 +244,7 @@ public final class RecordStream {
 
   public ResumeToken resumeToken() {
     settle();
-    return cursors.resumeToken(session.loop().image().clusterId());
+    return cursors.resumeToken(session.loop().image().clusterId(), session.urlOptions() != null);
   }
 
   private void settle() {
@@ -290,22 +296,17 @@ public final class RecordStream {
     return isReady() && pace().hasRoom();
   }
 
-  Pace pace() {
+  private Pace pace() {
     return session.transport().pace();
   }
 
-  /** A stream that skips records does so only when its socket is full, so no pace holds it back. */
-  Pace paceAtEnd() {
-    return options.skipWhenSlow() ? Pace.UNLIMITED : pace();
-  }
-
   /** The limit of a JSON body in a message of this size; in Avro, of the whole message. */
-  int bodyMaxBytes(int messageMaxBytes, Pace pace) {
+  int bodyMaxBytes(int messageMaxBytes) {
     if (session.format() == WireFormat.AVRO) {
       return messageMaxBytes;
     }
     int roomBytes = messageMaxBytes - RecordsEncoder.MAX_PREFIX_BYTES - tokens.reservedBytes();
-    return Math.max(0, Math.min(roomBytes, pace.messageBytes()));
+    return Math.max(0, Math.min(roomBytes, pace().messageBytes()));
   }
 
   private boolean isReady() {
@@ -381,12 +382,13 @@ public final class RecordStream {
    * instead. Moving past records that the client does not see needs no credit.
    */
   boolean offer(StreamCursor cursor, TailBatch batch) {
-    boolean fits =
-        isReady()
-            && paceAtEnd().hasRoomAtEnd(batch.laterBytes())
-            && credit.covers(batch.records(), batch.sizeBytes());
+    boolean fits = isReady() && credit.covers(batch.records(), batch.sizeBytes());
     if (!fits && batch.sizeBytes() > 0) {
       cursor.slow = true;
+      return false;
+    }
+    if (batch.sizeBytes() > 0 && !pace().hasRoomAtEnd(batch.laterBytes())) {
+      cursor.heldRounds = 1;
       return false;
     }
     if (batch.sizeBytes() == 0 && tellsOfHidden() && !session.isWritable()) {
@@ -449,6 +451,7 @@ public final class RecordStream {
   void toTailing(StreamCursor cursor) {
     cursor.state = StreamCursor.State.TAILING;
     cursor.slow = false;
+    cursor.heldRounds = 0;
   }
 
   /** Lets the stream itself read for this cursor. */

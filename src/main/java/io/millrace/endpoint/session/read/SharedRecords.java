@@ -55,7 +55,7 @@ final class SharedRecords implements AutoCloseable {
     }
     WireFormat format = stream.session().format();
     RecordSchemas.View own = stream.session().decoder(stream.id());
-    int bodyMaxBytes = stream.bodyMaxBytes(stream.session().messageMaxBytes(), stream.paceAtEnd());
+    int bodyMaxBytes = stream.bodyMaxBytes(stream.session().messageMaxBytes());
     Form form = new Form(format, own != null, bodyMaxBytes);
     TailBatch batch = encoded.get(form);
     if (batch == null && encoded.size() == MAX_FORMS) {

@@ -47,6 +47,9 @@ public final class StreamCursor {
   /** Whether the tailer stopped reading for it because its client did not keep up. */
   boolean slow;
 
+  /** The progress rounds in which its client's pace has kept it from returning to the end. */
+  int heldRounds;
+
   /** Whether it waits until this node learns of another leader epoch. */
   public boolean fenced;
 

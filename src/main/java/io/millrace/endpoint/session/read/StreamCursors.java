@@ -128,11 +128,20 @@ public final class StreamCursors {
     return byPartition.values().stream().map(StreamCursor::toMessage).toList();
   }
 
-  ResumeToken resumeToken(String clusterId) {
-    return new ResumeToken(
-        clusterId,
-        byPartition.values().stream()
-            .map(c -> new ResumeToken.Position(c.partition, c.position, c.leaderEpoch))
-            .toList());
+  /**
+   * @param withSnapshots whether it also has the ends of a table's unfinished first passes
+   */
+  ResumeToken resumeToken(String clusterId, boolean withSnapshots) {
+    List<ResumeToken.Position> positions = new ArrayList<>(byPartition.size());
+    for (StreamCursor cursor : byPartition.values()) {
+      positions.add(
+          new ResumeToken.Position(cursor.partition, cursor.position, cursor.leaderEpoch));
+      if (withSnapshots && cursor.table != null && cursor.isInFirstPass()) {
+        positions.add(
+            new ResumeToken.Position(
+                ResumeToken.snapshotOf(cursor.partition), cursor.table.endOffset(), -1));
+      }
+    }
+    return new ResumeToken(clusterId, positions);
   }
 }

@@ -70,6 +70,16 @@ final class TableCursor {
     return new TableCursor(loop, topic, partition, 0, null);
   }
 
+  /** A table whose first pass was interrupted. A truncation may have lowered its end since. */
+  static Future<TableCursor> interrupted(
+      SessionLoop loop, Supplier<TopicImage> topic, int partition, long endOffset) {
+    return find(loop, topic, partition, List.of())
+        .map(
+            found ->
+                new TableCursor(
+                    loop, topic, partition, Math.min(endOffset, found.indexedEndOffset()), null));
+  }
+
   /**
    * A table that begins now.
    *

@@ -11,6 +11,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
@@ -88,7 +89,29 @@ public final class TableStart {
     for (StreamCursor cursor : cursors) {
       cursor.table = TableCursor.resumed(loop, topicOf(cursor), cursor.partition.partition());
     }
-    return found;
+    return from instanceof StartSpec.Resume resume
+        ? found.compose(positions -> continueSnapshots(resume, cursors).map(positions))
+        : found;
+  }
+
+  private Future<List<TableCursor>> continueSnapshots(
+      StartSpec.Resume from, Collection<StreamCursor> cursors) {
+    Map<StreamCursor, Long> ends = new HashMap<>();
+    for (StreamCursor cursor : cursors) {
+      ResumeToken.Position end = from.positions().get(ResumeToken.snapshotOf(cursor.partition));
+      if (end != null) {
+        ends.put(cursor, end.nextOffset());
+      }
+    }
+    return BoundedCalls.forEach(
+        List.copyOf(ends.entrySet()),
+        PARTITIONS_AT_ONCE,
+        end -> {
+          StreamCursor cursor = end.getKey();
+          return TableCursor.interrupted(
+                  loop, topicOf(cursor), cursor.partition.partition(), end.getValue())
+              .onSuccess(table -> cursor.table = table);
+        });
   }
 
   /** Follows the settings of the topics. */

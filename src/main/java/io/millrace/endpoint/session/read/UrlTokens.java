@@ -88,6 +88,11 @@ final class UrlTokens {
     }
     ByteBuf message = session.encode(new Subscribed(stream.id(), List.of()));
     writeMember(token(), reopened(message));
+    // A table's reader discards its rows when the topic has another id.
+    stream.positions().stream()
+        .findFirst()
+        .ifPresent(
+            any -> ByteBufUtil.writeAscii(message, ",\"topicId\":\"" + any.getTopicId() + "\""));
     session.transport().write(message.writeByte('}'));
   }
 

@@ -13,6 +13,8 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Credit;
+import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -148,10 +150,39 @@ final class UrlStreamTest {
   }
 
   @Test
-  void shouldKeepABurstInTheLogUntilThePaceHasRoom() {
+  void shouldContinueATablesSnapshotWithoutReplacedValues() {
+    // given
+    TopicImage topic = fixture.broker.indexedTopic("t", 2);
+    fixture.broker.appendKeyed(topic, 0, "a=1", "a=2");
+    fixture.broker.appendKeyed(topic, 1, "b=1", "b=2");
+    UrlOptions options = new UrlOptions(MAX_BYTES, Tokens.EACH_MESSAGE);
+    FakeTransport first = fixture.byUrl("table", Query.EVERYTHING, options).transport;
+    fixture.tasks.runAll();
+    List<String> texts = first.takeText();
+    fixture.broker.appendKeyed(topic, 0, "a=3", "a=4");
+
+    // when
+    Subscribe again = SessionFixture.subscribe(1, "t", "table");
+    again.put("resumeToken", new JsonObject(texts.get(1)).getString("resumeToken"));
+    FakeTransport second = fixture.byUrl(again, Query.EVERYTHING, options).transport;
+    fixture.tasks.runAll();
+
+    // then
+    assertThat(new JsonObject(texts.get(0)).getString("topicId")).isEqualTo(topic.id().toString());
+    assertThat(second.takeText())
+        .flatMap(text -> Http.objects(new JsonObject(text), "records"))
+        .map(record -> record.getString("key") + "=" + record.getString("value"))
+        .containsExactlyInAnyOrder("a=3", "a=4", "b=2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"wait,2,300", "skip,1,300", "skip,2,0"})
+  void shouldKeepABurstInTheLogUntilThePaceHasRoom(String onSlow, int rounds, int records) {
     // given
     TopicImage topic = fixture.broker.topic("t", 1);
-    var reader = fixture.byUrl("latest", null, new UrlOptions(MAX_BYTES, Tokens.PERIODIC));
+    Subscribe subscribe = SessionFixture.subscribe(1, "t", "latest");
+    subscribe.put("onSlow", onSlow);
+    var reader = fixture.byUrl(subscribe, null, new UrlOptions(MAX_BYTES, Tokens.EACH_MESSAGE));
     reader.transport.takeText();
     reader.transport.pace =
         new Pace() {
@@ -166,6 +197,7 @@ final class UrlStreamTest {
           }
         };
     fixture.broker.append(topic, 0, values(300));
+    IntStream.range(0, rounds).forEach(round -> fixture.pass(ProgressRounds.ROUND_MS));
     List<String> held = reader.transport.takeText();
 
     // when
@@ -175,7 +207,7 @@ final class UrlStreamTest {
     // then
     assertThat(held).isEmpty();
     assertThat(reader.transport.takeText().stream().mapToInt(UrlStreamTest::countRecords).sum())
-        .isEqualTo(300);
+        .isEqualTo(records);
   }
 
   @Test
