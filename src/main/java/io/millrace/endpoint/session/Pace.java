@@ -20,6 +20,11 @@ public interface Pace {
     return true;
   }
 
+  /** Runs writes that use none of its room. */
+  default void exempt(Runnable writes) {
+    writes.run();
+  }
+
   /** The size of the JSON messages that suit the client now. */
   default int messageBytes() {
     return Integer.MAX_VALUE;

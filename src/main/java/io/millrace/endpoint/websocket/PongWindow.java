@@ -50,6 +50,7 @@ final class PongWindow implements Pace {
   private final LongSupplier elapsedMs;
   private final Consumer<ByteBuffer> pings;
   private long windowBytes = INITIAL_BYTES;
+  private boolean isExempt;
   private long sentBytes;
   private long pingedBytes;
   private long confirmedBytes;
@@ -69,9 +70,19 @@ final class PongWindow implements Pace {
 
   /** Counts a message, at its size without compression. */
   void onSent(long sizeBytes) {
-    sentBytes += sizeBytes;
+    sentBytes += isExempt ? 0 : sizeBytes;
     if (sentBytes - pingedBytes >= (windowBytes + AT_END_BYTES) / 2) {
       ping();
+    }
+  }
+
+  @Override
+  public void exempt(Runnable writes) {
+    isExempt = true;
+    try {
+      writes.run();
+    } finally {
+      isExempt = false;
     }
   }
 

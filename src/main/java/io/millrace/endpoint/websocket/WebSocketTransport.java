@@ -189,13 +189,15 @@ final class WebSocketTransport implements SessionTransport {
     unpingedBytes += sizeBytes;
     if (window != null) {
       window.onSent(sizeBytes);
-    } else if (unpingedBytes >= PING_EVERY_BYTES) {
+    }
+    if (unpingedBytes >= PING_EVERY_BYTES) {
       ping();
     }
   }
 
   /** The server's pings do not count as traffic. */
   private void writePing(ByteBuffer payload) {
+    unpingedBytes = 0;
     ByteBuf frame = newFrame(payload.remaining()).writeBytes(payload);
     FrameHeader.prepend(frame, FrameHeader.PING, frame.readableBytes());
     writeUncounted(frame);
@@ -332,7 +334,6 @@ final class WebSocketTransport implements SessionTransport {
 
   @Override
   public void ping() {
-    unpingedBytes = 0;
     if (window == null) {
       writePing(ByteBuffer.allocate(0));
     } else {

@@ -266,8 +266,9 @@ final class FilteredTailer {
       return;
     }
     Map<Long, SharedRecords> byStart = new HashMap<>(2);
+    var members = audience.members();
     try {
-      for (Audiences.Follower follower : audience.members()) {
+      for (Audiences.Follower follower : members) {
         StreamCursor cursor = follower.cursor;
         if (cursor.tailer == this && cursor.position <= audience.lastMatch()) {
           settle(cursor);
@@ -275,7 +276,12 @@ final class FilteredTailer {
               byStart.computeIfAbsent(
                   cursor.position,
                   from ->
-                      new SharedRecords(loop, audience.matches(from, scanned), from, leaderEpoch));
+                      new SharedRecords(
+                          loop,
+                          audience.matches(from, scanned),
+                          from,
+                          leaderEpoch,
+                          members.size()));
           if (!follower.filter.offer(cursor, records)) {
             follower.filter.dismiss(cursor, true);
           }

@@ -35,7 +35,7 @@ final class JsonDelivery {
             slice.nextOffset(),
             loop.decompressionBudgetBytes(),
             schemas == null ? null : schemas.of(cursor.topic))) {
-      int bodyMaxBytes = stream.bodyMaxBytes(stream.session().recordsMaxBytes());
+      int bodyMaxBytes = stream.bodyMaxBytes(stream.session().recordsMaxBytes(), true);
       while (stream.mayRead() && records.hasMore()) {
         deliverOne(stream, cursor, records, bodyMaxBytes, slice.sizeBytes());
       }

@@ -301,12 +301,12 @@ public final class RecordStream {
   }
 
   /** The limit of a JSON body in a message of this size; in Avro, of the whole message. */
-  int bodyMaxBytes(int messageMaxBytes) {
+  int bodyMaxBytes(int messageMaxBytes, boolean isPaced) {
     if (session.format() == WireFormat.AVRO) {
       return messageMaxBytes;
     }
     int roomBytes = messageMaxBytes - RecordsEncoder.MAX_PREFIX_BYTES - tokens.reservedBytes();
-    return Math.max(0, Math.min(roomBytes, pace().messageBytes()));
+    return Math.max(0, isPaced ? Math.min(roomBytes, pace().messageBytes()) : roomBytes);
   }
 
   private boolean isReady() {
@@ -381,13 +381,13 @@ public final class RecordStream {
    * Writes what the tailer read if this cursor can take it; false if the stream must read for it
    * instead. Moving past records that the client does not see needs no credit.
    */
-  boolean offer(StreamCursor cursor, TailBatch batch) {
+  boolean offer(StreamCursor cursor, TailBatch batch, boolean isPaced) {
     boolean fits = isReady() && credit.covers(batch.records(), batch.sizeBytes());
     if (!fits && batch.sizeBytes() > 0) {
       cursor.slow = true;
       return false;
     }
-    if (batch.sizeBytes() > 0 && !pace().hasRoomAtEnd(batch.laterBytes())) {
+    if (isPaced && batch.sizeBytes() > 0 && !pace().hasRoomAtEnd(batch.laterBytes())) {
       cursor.heldRounds = 1;
       return false;
     }
@@ -395,7 +395,11 @@ public final class RecordStream {
       return false;
     }
     cursor.leaderEpoch = batch.leaderEpoch();
-    batch.writeTo(this, cursor);
+    if (isPaced) {
+      batch.writeTo(this, cursor);
+    } else {
+      pace().exempt(() -> batch.writeTo(this, cursor));
+    }
     return true;
   }
 

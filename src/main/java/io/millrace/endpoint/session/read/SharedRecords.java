@@ -25,10 +25,18 @@ final class SharedRecords implements AutoCloseable {
   /** URLs can ask for any size of message, and each form takes memory. */
   private static final int MAX_FORMS = 16;
 
+  /**
+   * The most readers of the same records that are paced. A reader that its pace holds back reads
+   * and encodes the records for itself. One hiccup of the loop would make a whole crowd do that,
+   * and the extra work would keep all of them behind.
+   */
+  static final int MAX_PACED_READERS = 32;
+
   private final SessionLoop loop;
   private final RecordSlice slice;
   private final long fromOffset;
   private final int leaderEpoch;
+  private final boolean isPaced;
   private final Map<Form, TailBatch> encoded = new HashMap<>(2);
   private RecordSchemas.@Nullable View schemas;
 
@@ -36,12 +44,15 @@ final class SharedRecords implements AutoCloseable {
 
   /**
    * @param slice stays the caller's
+   * @param readers the number of streams that follow these records
    */
-  SharedRecords(SessionLoop loop, RecordSlice slice, long fromOffset, int leaderEpoch) {
+  SharedRecords(
+      SessionLoop loop, RecordSlice slice, long fromOffset, int leaderEpoch, int readers) {
     this.loop = loop;
     this.slice = slice;
     this.fromOffset = fromOffset;
     this.leaderEpoch = leaderEpoch;
+    this.isPaced = readers <= MAX_PACED_READERS;
   }
 
   /**
@@ -55,7 +66,7 @@ final class SharedRecords implements AutoCloseable {
     }
     WireFormat format = stream.session().format();
     RecordSchemas.View own = stream.session().decoder(stream.id());
-    int bodyMaxBytes = stream.bodyMaxBytes(stream.session().messageMaxBytes());
+    int bodyMaxBytes = stream.bodyMaxBytes(stream.session().messageMaxBytes(), isPaced);
     Form form = new Form(format, own != null, bodyMaxBytes);
     TailBatch batch = encoded.get(form);
     if (batch == null && encoded.size() == MAX_FORMS) {
@@ -75,7 +86,7 @@ final class SharedRecords implements AutoCloseable {
       return false;
     }
     // A client that may not see one of the schemas reads these records for itself.
-    return (own == null || own.covers(schemas())) && stream.offer(cursor, batch);
+    return (own == null || own.covers(schemas())) && stream.offer(cursor, batch, isPaced);
   }
 
   private RecordSchemas.View schemas() {

@@ -212,7 +212,7 @@ final class StreamFilter {
   /** The same for the changes of a live view. */
   boolean offerChanges(StreamCursor cursor, Filtered changes, int leaderEpoch) {
     try (SharedRecords records =
-        new SharedRecords(loop, changes.slice(), changes.fromOffset(), leaderEpoch)) {
+        new SharedRecords(loop, changes.slice(), changes.fromOffset(), leaderEpoch, 1)) {
       if (!offer(cursor, records)) {
         return false;
       }

@@ -199,7 +199,8 @@ final class Tailer {
   }
 
   private void handOut(List<Follower> some, RecordSlice slice, long from, int leaderEpoch) {
-    try (SharedRecords records = new SharedRecords(loop, slice, from, leaderEpoch)) {
+    try (SharedRecords records =
+        new SharedRecords(loop, slice, from, leaderEpoch, followers.size())) {
       for (Follower follower : some) {
         StreamCursor cursor = follower.cursor;
         if (cursor.precedes(leaderEpoch)) {

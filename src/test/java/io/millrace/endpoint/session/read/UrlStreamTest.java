@@ -28,6 +28,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The sizes and the resume tokens of the messages that a reader by URL gets. */
 final class UrlStreamTest {
   private static final int MAX_BYTES = 8_192;
+  private static final Pace FULL =
+      new Pace() {
+        @Override
+        public boolean hasRoom() {
+          return false;
+        }
+
+        @Override
+        public boolean hasRoomAtEnd(long sizeBytes) {
+          return sizeBytes < MAX_BYTES;
+        }
+      };
 
   @AutoClose private final SessionFixture fixture = SessionFixture.greeted(WireFormat.JSON);
 
@@ -184,18 +196,7 @@ final class UrlStreamTest {
     subscribe.put("onSlow", onSlow);
     var reader = fixture.byUrl(subscribe, null, new UrlOptions(MAX_BYTES, Tokens.EACH_MESSAGE));
     reader.transport.takeText();
-    reader.transport.pace =
-        new Pace() {
-          @Override
-          public boolean hasRoom() {
-            return false;
-          }
-
-          @Override
-          public boolean hasRoomAtEnd(long sizeBytes) {
-            return sizeBytes < MAX_BYTES;
-          }
-        };
+    reader.transport.pace = FULL;
     fixture.broker.append(topic, 0, values(300));
     IntStream.range(0, rounds).forEach(round -> fixture.pass(ProgressRounds.ROUND_MS));
     List<String> held = reader.transport.takeText();
@@ -208,6 +209,26 @@ final class UrlStreamTest {
     assertThat(held).isEmpty();
     assertThat(reader.transport.takeText().stream().mapToInt(UrlStreamTest::countRecords).sum())
         .isEqualTo(records);
+  }
+
+  @Test
+  void shouldKeepACrowdOnItsSharedMessagesWhenItsPongsAreLate() {
+    // given
+    TopicImage topic = fixture.broker.topic("t", 1);
+    List<FakeTransport> crowd =
+        IntStream.rangeClosed(0, SharedRecords.MAX_PACED_READERS)
+            .mapToObj(i -> read("latest", Tokens.PERIODIC))
+            .toList();
+    crowd.forEach(reader -> reader.pace = FULL);
+
+    // when
+    fixture.broker.append(topic, 0, values(300));
+
+    // then
+    assertThat(crowd)
+        .allSatisfy(
+            reader ->
+                assertThat(reader.sharedBodies).isNotEmpty().isEqualTo(crowd.get(0).sharedBodies));
   }
 
   @Test
