@@ -34,6 +34,7 @@ release() {
   client kafka-tools
   long_run 47-manual 20
   long_run 49-websocket-libraries 15
+  long_run 91-vertx 10
   long_run 51-log-shippers 5
   long_run 93-dashboard 5
   long_run 89-chart 10
