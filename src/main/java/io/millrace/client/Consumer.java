@@ -43,6 +43,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   private final ConsumerDelivery delivery;
   private final ConsumerStream stream;
   private final KeyRequests keys;
+  private final HandlerWatch watch;
   private final SettingValues settings;
   private final RandomGenerator random;
   private final Promise<Void> closed = Promise.promise();
@@ -59,6 +60,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     this.stream = new ConsumerStream(settings, loop, opener, random);
     this.delivery = stream.delivery();
     this.keys = new KeyRequests(settings, loop, stream.connection());
+    this.watch = new HandlerWatch(settings, loop, stream);
     run(stream.connection()::start);
   }
 
@@ -122,6 +124,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
         .onFailure(failure -> delivery.handlers().tellEnd())
         .onComplete(ended -> closed.tryComplete());
     runner = made;
+    run(watch::close);
     run(made::attach);
     return callbacks().forCaller(made.ended());
   }
@@ -136,6 +139,9 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
       throw secondHandler();
     }
     hadHandler |= handler != null;
+    if (handler != null && isPiped && !isInGroup()) {
+      run(delivery.writes()::forgetAll); // The application reads on, past any failed write.
+    }
   }
 
   /** As {@link #pipeTo}, with options. */
@@ -147,12 +153,12 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     isPiped = true;
     Pipe<ConsumerRecord> pipe = ReadStream.super.pipe();
     waitThroughRestarts();
-    return isInGroup() ? new ConsumerPipe(this, pipe) : pipe;
+    return new ConsumerPipe(this, pipe);
   }
 
   /**
    * Writes the records to a stream. A member of a group commits a record only when its write, and
-   * those before it, have succeeded.
+   * those before it, have succeeded. With a {@link MillraceClient}, {@link #close} ends the pipe.
    *
    * @return fails with the first write that fails; a member then moves back to that record
    */
@@ -180,6 +186,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     return onLoop(
         (Promise<Void> done) -> {
           if (processing == null) {
+            watch.begin();
             stream.subscribe(subscription, done);
           } else {
             processing.subscribe(subscription).onComplete(done);
@@ -195,6 +202,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
           if (processing != null) {
             processing.unsubscribe();
           }
+          watch.end();
           stream.unsubscribe();
           done.complete();
         });
@@ -207,6 +215,8 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    *     StreamException, and reading goes on as before
    */
   public Future<Void> seek(StartPosition position) {
+    GroupRunner held = runner;
+    Runnable release = held == null ? () -> {} : held.hold();
     return onLoop(
         (Promise<Void> done) ->
             stream.seek(
@@ -216,21 +226,40 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
                   if (processing != null && failure == null) {
                     processing.onSought(position);
                   }
+                  release.run();
                   done.complete(null, failure);
                 }));
   }
 
   /**
    * The position of each partition: the offset from which reading continues after the last record
-   * that was handled.
+   * that was handled. It does not pass an unfinished write of a pipe.
    */
   public Future<Map<TopicPartition, Long>> positions() {
-    return onLoop((Promise<Map<TopicPartition, Long>> done) -> done.complete(handled().offsets()));
+    boolean isOwnCall = delivery.isOwnCall();
+    return onLoop(
+        (Promise<Map<TopicPartition, Long>> done) -> done.complete(handled(isOwnCall).offsets()));
   }
 
-  private ConsumerPositions handled() {
+  /** A handler that asks sees its own record as handled, as it would on the loop. */
+  private ConsumerPositions handled(boolean isOwnCall) {
     GroupRunner processing = runner;
-    return processing == null ? delivery.delivered() : delivery.delivered().asProcessed(processing);
+    if (processing != null) {
+      return delivery.delivered().asProcessed(processing);
+    }
+    return delivery
+        .delivered()
+        .asProcessed(
+            new OffsetCommitter.Processed() {
+              @Override
+              public long position(TopicPartition partition, ConsumerPositions.Place delivered) {
+                return Math.min(
+                    delivered.nextOffset(),
+                    isOwnCall
+                        ? delivery.writes().unfinishedOffset(partition)
+                        : delivery.unfinishedOffset(partition));
+              }
+            });
   }
 
   /**
@@ -239,10 +268,11 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    * {@link #subscribe} is complete.
    */
   public Future<String> resumeToken() {
+    boolean isOwnCall = delivery.isOwnCall();
     return onLoop(
         (Promise<String> done) -> {
           if (stream.isEstablished()) {
-            done.complete(stream.resumeToken(handled()));
+            done.complete(stream.resumeToken(handled(isOwnCall)));
           } else {
             done.fail(ClientExceptions.closed("subscription"));
           }
@@ -352,7 +382,10 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     } else if (processing != null) {
       processing.stop();
       run(() -> processing.giveUpAfter(patienceMs));
+    } else if (!isInGroup() && !callbacks().followsContexts()) {
+      run(this::leave); // No commit depends on the writes of its pipe.
     } else {
+      run(watch::close);
       run(
           () -> {
             delivery.stop();
@@ -367,8 +400,15 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
       isClosing = true;
       GroupMembership group = stream.group();
       Future<Void> committed = group == null ? Future.succeededFuture() : group.leave();
-      committed.onComplete(ended -> stream.leaveAndClose(closed::tryComplete));
+      committed.onComplete(ended -> stream.leaveAndClose(this::onClosed));
     }
+  }
+
+  private void onClosed() {
+    if (isPiped && callbacks().followsContexts()) {
+      delivery.handlers().tellEnd();
+    }
+    closed.tryComplete();
   }
 
   Future<Void> closed() {
@@ -392,7 +432,8 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   }
 
   /**
-   * Commits, for each assigned partition, the offset after the last record that was handled.
+   * Commits, for each assigned partition, the offset after the last record that was handled. In
+   * {@link #process}, that leaves out a record whose future has not succeeded yet.
    *
    * <p>It waits for a broker. Partitions that the consumer has lost are left out, and their records
    * are delivered again.

@@ -9,6 +9,7 @@ import io.vertx.core.Handler;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -132,6 +133,20 @@ final class ConsumerDelivery {
     if (present != null) {
       present.finishOwnCall();
     }
+  }
+
+  /** Whether the present thread is in a handler's call off the loop. Any thread. */
+  boolean isOwnCall() {
+    HandlerRun present = run;
+    return present != null && present.isOwnCall();
+  }
+
+  /** For how long the loop has waited for a handler on another thread. */
+  long msInHandler() {
+    HandlerRun present = run;
+    return present == null
+        ? 0
+        : TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - present.postedNanos);
   }
 
   /** The lowest delivered offset that a handler or a pipe has not finished; else Long.MAX_VALUE. */
@@ -266,7 +281,7 @@ final class ConsumerDelivery {
   private void deliverWhole(RecordChunk chunk) {
     chunk.requireCodecs(); // The position moves before the handler reads the records.
     if (handlers.areOffLoop()) {
-      handOver(new HandlerRun(chunk, List.of()));
+      handOver(new HandlerRun(chunk, List.of(), loop.nanoTime()));
     } else {
       take(chunk.recordCountBound());
       finish(chunk);
@@ -286,7 +301,7 @@ final class ConsumerDelivery {
         pass(chunk, records);
         polls.add(records);
       } else if (handlers.areOffLoop()) {
-        handOver(new HandlerRun(chunk, cursor.next(room(), RUN_BYTES)));
+        handOver(new HandlerRun(chunk, cursor.next(room(), RUN_BYTES), loop.nanoTime()));
       } else {
         ConsumerRecord record = cursor.next();
         take(1);
@@ -382,6 +397,7 @@ final class ConsumerDelivery {
   private void finish(RecordChunk chunk) {
     queue.remove();
     delivered.pass(chunk);
+    credit.onDelivered(chunk.sizeBytes());
   }
 
   private void tell(ConsumerEvent event) {
@@ -426,6 +442,14 @@ final class ConsumerDelivery {
     queue.drop(partitions);
     if (queue.peek() != null) {
       scheduleTurn();
+    }
+  }
+
+  /** A seek of these partitions begins. */
+  void onSeek(Predicate<TopicPartition> partitions) {
+    drop(partitions);
+    if (prefetches) {
+      credit.restartSmall();
     }
   }
 

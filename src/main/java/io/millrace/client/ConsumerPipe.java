@@ -10,9 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pipe of a group member. It is Vert.x's pipe, with the writes noted in {@link PipeWrites}.
- * After a failed write the consumer moves back, so that its next pipe or handler gets that record
- * again.
+ * The pipe of a consumer. It is Vert.x's pipe, with the writes noted in {@link PipeWrites}. After a
+ * failed write a group member moves back, so that its next pipe or handler gets that record again.
  *
  * <p>Threading: any.
  */
@@ -93,7 +92,7 @@ final class ConsumerPipe implements Pipe<ConsumerRecord> {
       return written.andThen(
           done -> {
             writes.end(write, done.succeeded());
-            if (done.failed()) {
+            if (done.failed() && consumer.isInGroup()) {
               consumer.run(ConsumerPipe.this::rewind);
             }
           });
@@ -101,7 +100,8 @@ final class ConsumerPipe implements Pipe<ConsumerRecord> {
 
     @Override
     public Future<Void> end() {
-      return target.end();
+      // Vert.x may have closed the target along with the consumer.
+      return consumer.loop().isOwnerClosing() ? Future.succeededFuture() : target.end();
     }
 
     @Override

@@ -56,7 +56,7 @@ final class ConsumerSeeks {
     Seek next = current == null && stream.isOpen() ? waiting.poll() : null;
     if (next != null) {
       current = next;
-      stream.delivery().drop(next::moves);
+      stream.delivery().onSeek(next::moves);
       int ofStream = stream.streamId();
       connection.request(
           id -> StartFields.of(next.target).seek(id, ofStream),

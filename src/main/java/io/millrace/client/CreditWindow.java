@@ -11,12 +11,19 @@ final class CreditWindow {
   /** Paused partitions leave the others at least one in so many parts of the window. */
   private static final int PARTS = 8;
 
+  /** The window after a seek. Each byte that the application takes adds {@link #GROWTH} to it. */
+  private static final int RESTART_BYTES = 32 << 10;
+
+  private static final int GROWTH = 4;
+
   private final long windowRecords;
   private final long windowBytes;
   private long grantedRecords; // Not used by the broker yet; below 0 if it has overdrawn.
   private long grantedBytes;
   private long heldRecords; // Here, not delivered yet.
   private long heldBytes;
+  private boolean isGrowing;
+  private long deliveredBytes; // Since the last seek.
 
   /** An amount of credit; both 0 for none. */
   record Grant(long records, long bytes) {
@@ -40,6 +47,16 @@ final class CreditWindow {
   void onNewStream() {
     grantedRecords = 0;
     grantedBytes = 0;
+  }
+
+  /** Shrinks the window, since the next seek may drop whatever is prefetched. */
+  void restartSmall() {
+    isGrowing = true;
+    deliveredBytes = 0;
+  }
+
+  void onDelivered(long bytes) {
+    deliveredBytes += bytes;
   }
 
   void onReceived(long records, long bytes) {
@@ -81,6 +98,11 @@ final class CreditWindow {
     }
     long wantedRecords = Math.min(left(windowRecords, paused.records()), demand);
     long wantedBytes = left(windowBytes, paused.bytes());
+    if (isGrowing) {
+      long grownBytes = RESTART_BYTES + GROWTH * Math.max(0, deliveredBytes - buffered.bytes());
+      isGrowing = grownBytes < windowBytes;
+      wantedBytes = Math.min(wantedBytes, grownBytes);
+    }
     long records = wantedRecords - grantedRecords - heldRecords - buffered.records();
     long bytes = wantedBytes - grantedBytes - heldBytes - buffered.bytes();
     boolean worthwhile = 2 * records >= wantedRecords || 2 * bytes >= wantedBytes;

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +59,7 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
   private final Map<WorkerPartition, Turn> running = new HashMap<>();
   private final Set<WorkerPartition> paused = new HashSet<>();
   private final Promise<Void> ended = Promise.promise();
+  private final AtomicInteger holds = new AtomicInteger();
   private EventLoop.Timer tick = () -> {};
   private @Nullable StreamException lastFailure;
   private @Nullable Throwable fatal;
@@ -184,8 +186,25 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
   void pause(boolean isOn) {
     isPaused = isOn;
     if (!isOn) {
-      loop.execute(() -> List.copyOf(partitions.values()).forEach(this::offer));
+      offerAll();
     }
+  }
+
+  /** Lets no further handler call begin until the returned task has run. Any thread. */
+  Runnable hold() {
+    holds.incrementAndGet();
+    return () -> {
+      holds.decrementAndGet();
+      offerAll();
+    };
+  }
+
+  private void offerAll() {
+    loop.execute(() -> List.copyOf(partitions.values()).forEach(this::offer));
+  }
+
+  private boolean mayCall() {
+    return !isStopping && !isPaused && holds.get() == 0;
   }
 
   /** Makes a runner that is stopping give up on the calls that still run after this time. */
@@ -222,6 +241,11 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
   public void onAssigned(Map<TopicPartition, Long> positions) {
     LOG.info("Assigned: {}", positions);
     awaitsPartitions = false;
+    if (loop.callbacks().isOffLoop()) {
+      // The application's listener is told next, and the release waits in line behind it.
+      Runnable release = hold();
+      loop.execute(() -> loop.callbacks().inOrder(release));
+    }
     for (TopicPartition name : positions.keySet()) {
       partition(name).onAssigned(Objects.requireNonNull(stream.delivery().delivered().place(name)));
     }
@@ -270,10 +294,7 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
     if (offered.isReady()) {
       ready.add(offered);
     }
-    while (!isStopping
-        && !isPaused
-        && running.size() < handling.concurrency()
-        && !ready.isEmpty()) {
+    while (mayCall() && running.size() < handling.concurrency() && !ready.isEmpty()) {
       WorkerPartition next = ready.iterator().next();
       ready.remove(next);
       if (next.isReady()) {
@@ -288,7 +309,7 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
     turn.thread = Thread.currentThread();
     long startNanos = loop.nanoTime();
     Future<Boolean> call = Future.succeededFuture(true);
-    while (isSuccess(call) && turn.mayContinue && !isStopping && !isPaused) {
+    while (isSuccess(call) && mayCall() && turn.mayContinue) {
       if (loop.nanoTime() - startNanos >= EventLoop.SLICE_NANOS) {
         threads.execute(() -> run(partition, turn)); // The thread may be a verticle's.
         return;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandlerRun {
   final RecordChunk chunk;
+  final long postedNanos;
 
   /** Empty if the handler takes the whole chunk. */
   final List<ConsumerRecord> records;
@@ -24,8 +25,9 @@ final class HandlerRun {
   private boolean isRecalled;
   private @Nullable Thread working;
 
-  HandlerRun(RecordChunk chunk, List<ConsumerRecord> records) {
+  HandlerRun(RecordChunk chunk, List<ConsumerRecord> records, long postedNanos) {
     this.chunk = chunk;
+    this.postedNanos = postedNanos;
     this.records = records;
   }
 
@@ -51,9 +53,13 @@ final class HandlerRun {
     return !isRecalled;
   }
 
+  synchronized boolean isOwnCall() {
+    return Thread.currentThread().equals(working);
+  }
+
   /** Counts the call that the present thread is in as finished. */
   synchronized void finishOwnCall() {
-    if (Thread.currentThread().equals(working)) {
+    if (isOwnCall()) {
       working = null;
     }
   }

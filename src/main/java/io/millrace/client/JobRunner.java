@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ final class JobRunner implements WorkerStream.Taker {
   private int concurrency;
   private int withoutLock;
   private long lastBegunNanos;
+  private boolean isPosted; // A job waits for its context.
   private boolean isFinishing;
   private boolean isStopped;
 
@@ -137,9 +139,13 @@ final class JobRunner implements WorkerStream.Taker {
 
   private void beginWaiting() {
     long nowNanos = loop.nanoTime();
-    while (running.size() < concurrency && !waiting.isEmpty()) {
+    while (hasRoom() && !waiting.isEmpty()) {
       QueueRecord record = waiting.remove();
-      if (record.lock().give(nowNanos)) {
+      if (loop.callbacks().isOffLoop() && record.lock().isWaiting()) {
+        isPosted = true;
+        lastBegunNanos = nowNanos;
+        threads.execute(() -> beginPosted(record));
+      } else if (record.lock().give(nowNanos)) {
         Job job = new Job(record, nowNanos);
         running.put(record, job);
         lastBegunNanos = nowNanos;
@@ -148,9 +154,38 @@ final class JobRunner implements WorkerStream.Taker {
     }
   }
 
+  private boolean hasRoom() {
+    return !isPosted && running.size() < concurrency;
+  }
+
+  /**
+   * Begins a job on a verticle's thread. That runs one task at a time, so only one job waits for
+   * it, and can be returned until now.
+   */
+  private void beginPosted(QueueRecord record) {
+    if (ended().isComplete()) {
+      return;
+    }
+    long nowNanos = loop.nanoTime();
+    Job job = record.lock().give(nowNanos) ? new Job(record, nowNanos) : null;
+    loop.execute(
+        () -> {
+          isPosted = false;
+          if (job != null) {
+            running.put(record, job);
+          }
+          beginWaiting();
+        });
+    if (job != null) {
+      job.run();
+    }
+  }
+
   private void onReturned(Job job, @Nullable Throwable failure) {
     QueueRecord record = job.record;
-    running.remove(record);
+    if (running.remove(record) == null) {
+      return; // It was given up.
+    }
     withoutLock -= job.isWithoutLock ? 1 : 0;
     (failure == null ? metrics().handled : metrics().errors).incrementAndGet();
     if (failure != null) {
@@ -184,9 +219,14 @@ final class JobRunner implements WorkerStream.Taker {
           .toList()
           .forEach(job -> onReturned(job, new IllegalStateException("System.exit was called")));
     }
-    for (Job job : running.values()) {
+    for (Job job : List.copyOf(running.values())) {
       if (TimeUnit.NANOSECONDS.toMillis(nowNanos - job.begunNanos) >= timeoutMs) {
         job.cancel("the job has run for job.timeout.ms, " + timeoutMs + " ms");
+        if (observer != null) {
+          // No interrupt ends a future, so it would keep its place for ever.
+          onReturned(job, new TimeoutException(job.cancellation));
+          continue;
+        }
       }
       if (job.cancellation == null) {
         job.record.lock().needFrom(nowNanos);
@@ -198,6 +238,7 @@ final class JobRunner implements WorkerStream.Taker {
     }
     updateLimit();
     if (isFinishing
+        && !stream.hasGivenRecords()
         && running.keySet().stream().noneMatch(each -> each.lock().isNeeded(nowNanos))) {
       idle.tryComplete();
     }
@@ -232,9 +273,7 @@ final class JobRunner implements WorkerStream.Taker {
 
   @Override
   public long absentMs() {
-    return running.size() < concurrency
-        ? 0
-        : TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - lastBegunNanos);
+    return hasRoom() ? 0 : TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - lastBegunNanos);
   }
 
   @Override

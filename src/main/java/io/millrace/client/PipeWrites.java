@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The writes of a group member's pipe that have not succeeded. No commit passes them.
+ * The writes of a consumer's pipe that have not succeeded. No commit or position passes them.
  *
  * <p>Threading: any.
  */
@@ -67,6 +67,10 @@ final class PipeWrites {
 
   synchronized boolean hasFailed(TopicPartition partition) {
     return of(partition).stream().anyMatch(write -> write.hasFailed);
+  }
+
+  synchronized void forgetAll() {
+    open.clear();
   }
 
   /** Forgets the writes of a partition whose position an assignment or a seek has set. */

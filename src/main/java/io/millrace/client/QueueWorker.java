@@ -146,7 +146,9 @@ public final class QueueWorker {
   /**
    * Sends the acknowledgements that were made, releases all other records, and closes the
    * connection. A record that the application was not given keeps its attempt. The running jobs of
-   * {@link #process} are finished first, so they must not wait for this future.
+   * {@link #process} are finished first, so they must not wait for this future. A worker of a
+   * {@link MillraceClient} waits up to five seconds for the answers to the records that {@link
+   * #subscribe} has given out.
    */
   public Future<Void> close() {
     return closed().isComplete()
@@ -157,15 +159,23 @@ public final class QueueWorker {
               if (runner != null && stream.isWanted()) {
                 runner.stop();
                 finished = stream.ended();
+              } else if (stream.isWanted() && loop.callbacks().followsContexts()) {
+                closeAfterGrace();
+                stream.stop();
+                finished = stream.ended();
               }
               return finished.compose(done -> stream.close()).andThen(done -> closed.tryComplete());
             });
   }
 
   private void closeWithOwner() {
+    closeAfterGrace();
+    close();
+  }
+
+  private void closeAfterGrace() {
     EventLoop.Timer limit = loop.schedule(ClientOwner.GRACE_MS, stream::close);
     closed().onComplete(done -> limit.cancel());
-    close();
   }
 
   Future<Void> closed() {
@@ -234,6 +244,8 @@ public final class QueueWorker {
   /** Passes events on to the application's handlers. */
   private final class Handlers implements WorkerStream.Taker {
     private final Handler<QueueRecord> onRecord;
+    private final Promise<Void> idle = Promise.promise();
+    private boolean isFinishing; // The loop's.
 
     // Guarded by this.
     private boolean isInHandler;
@@ -257,6 +269,27 @@ public final class QueueWorker {
                   }
                 });
       }
+    }
+
+    @Override
+    public Future<Void> finish() {
+      if (!loop.callbacks().followsContexts()) {
+        return Future.succeededFuture();
+      }
+      isFinishing = true;
+      return idle.future();
+    }
+
+    @Override
+    public void onTick(long nowNanos) {
+      if (isFinishing && !stream.hasGivenRecords() && !delaysUndeployment()) {
+        idle.tryComplete();
+      }
+    }
+
+    /** Any other close does not wait for the handler to return, since that may be its caller. */
+    private synchronized boolean delaysUndeployment() {
+      return isInHandler && loop.isOwnerClosing();
     }
 
     private void noteAnswers() {

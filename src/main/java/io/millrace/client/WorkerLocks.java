@@ -101,6 +101,14 @@ final class WorkerLocks {
     }
   }
 
+  /** Whether the program has a record that it may still answer for. */
+  boolean hasGiven() {
+    long nowNanos = loop.nanoTime();
+    return records.stream()
+        .map(QueueRecord::lock)
+        .anyMatch(lock -> !lock.isWaiting() && !lock.isSettled() && lock.isNeeded(nowNanos));
+  }
+
   /** Returns the records that the program was not given. */
   void returnWaiting() {
     records.forEach(this::returnIfWaiting);

@@ -227,6 +227,10 @@ final class WorkerStream implements Connection.Listener {
     acknowledgements.onNewStream();
   }
 
+  boolean hasGivenRecords() {
+    return locks.hasGiven();
+  }
+
   int maxRecords() {
     return maxRecords;
   }

@@ -17,6 +17,7 @@ import io.millrace.record.BatchHeader;
 import io.millrace.record.BrokenCodec;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,6 +113,56 @@ class ConsumerTest {
     // then
     assertThat(events).isEmpty();
     assertThat(consumer.stream().delivery().credit().heldBytes() / 1_000).isEqualTo(skips ? 0 : 10);
+  }
+
+  @Test
+  void shouldPrefetchLittleAfterASeekAndMoreAsItIsRead() {
+    // given
+    for (int i = 0; i < 400; i++) {
+      broker.write(TOPIC, 0, List.of("x".repeat(900)));
+    }
+    Consumer consumer = consumer("fetch.max.bytes", "200000").pause().handler(record -> {});
+    CreditWindow credit = consumer.stream().delivery().credit();
+    settled(consumer.subscribe(Subscription.topics(TOPIC)));
+    loop.runFor(5_000);
+
+    // when
+    settled(consumer.seek(StartPosition.earliest()));
+    loop.runFor(5_000);
+
+    // then
+    assertThat(credit.heldBytes()).isBetween(30_000L, 40_000L);
+    consumer.fetch(100);
+    loop.runFor(5_000);
+    assertThat(credit.heldBytes()).isBetween(100_000L, 201_000L);
+  }
+
+  @Test
+  void shouldResumeAtTheFirstUnfinishedWriteOfAPipe() {
+    // given
+    broker.write(TOPIC, 0, List.of("a", "b", "c"));
+    Consumer consumer = consumer();
+    consumer.pipeTo(
+        new RecordSink(
+            record ->
+                record.offset() == 1
+                    ? Promise.<Void>promise().future()
+                    : Future.succeededFuture()));
+    settled(consumer.subscribe(Subscription.topics(TOPIC)));
+    loop.runFor(1_000);
+
+    // when
+    String token = settled(consumer.resumeToken()).result();
+
+    // then
+    assertThat(settled(consumer.positions()).result().values()).containsExactly(1L);
+    assertThat(loop.runUntil(consumer.close()::isComplete, 100)).isTrue();
+    events.clear();
+    consumer()
+        .handler(record -> events.add(record.valueText()))
+        .subscribe(Subscription.topics(TOPIC).from(StartPosition.resume(token)));
+    loop.runFor(1_000);
+    assertThat(events).containsExactly("b", "c", "caught up");
   }
 
   @Test

@@ -21,6 +21,7 @@ import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -287,6 +288,28 @@ class QueueWorkerTest {
         .contains("interrupted " + isLost)
         .filteredOn("accept 0"::equals)
         .hasSize(isLost ? 0 : 1);
+  }
+
+  @Test
+  void shouldGiveThePlaceOfAFutureThatTimesOutToTheNextJob() {
+    // given
+    Promise<Void> lost = Promise.promise();
+    reactive("max.locked.records", "1", "job.timeout.ms", "500")
+        .process(
+            List.of("t"),
+            job -> job.record().offset() == 0 ? lost.future() : Future.succeededFuture());
+    assertThat(heardIn(2_000)).containsExactly("subscribe 1");
+
+    // when
+    deliver(0, 0);
+    loop.runFor(600);
+    deliver(1, 1);
+
+    // then
+    assertThat(heardIn(10))
+        .containsExactly("release 0 the job has run for job.timeout.ms, 500 ms", "accept 1");
+    lost.complete();
+    assertThat(heardIn(100)).isEmpty();
   }
 
   @Test

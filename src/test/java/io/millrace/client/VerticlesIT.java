@@ -461,6 +461,176 @@ class VerticlesIT {
     assertThat(sent.future().succeeded()).isTrue();
   }
 
+  @ParameterizedTest
+  @MethodSource("models")
+  void shouldWaitForTheAnswerToAJobWhenItIsUndeployed(ThreadingModel model) throws Exception {
+    // given
+    load(0, 1, 1);
+    Promise<QueueWorker> made = Promise.promise();
+    Promise<QueueRecord> given = Promise.promise();
+    String id =
+        deploy(
+            model,
+            context -> {
+              made.complete(millrace.queueWorker(Map.of()));
+              return made.future().result().subscribe(List.of(topic), given::complete);
+            });
+    QueueRecord job = given.future().await();
+
+    // when
+    Future<Void> undeployed = vertx.undeploy(id);
+    await(made.future().result().loop()::isOwnerClosing);
+    job.renew().await();
+
+    // then
+    job.accept().await();
+    undeployed.await();
+  }
+
+  @Test
+  void shouldReturnTheJobsThatABlockedWorkerHasNotBegun() throws Exception {
+    // given
+    load(0, 5, 1);
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    Promise<QueueWorker> blocked = Promise.promise();
+    deploy(
+        ThreadingModel.WORKER,
+        context -> {
+          QueueWorker worker = millrace.queueWorker(Map.of());
+          return Future.succeededFuture(
+              worker.process(
+                  List.of(topic),
+                  job -> {
+                    offsets.add(job.record().offset());
+                    blocked.tryComplete(worker);
+                    return Future.succeededFuture(gate.join());
+                  }));
+        });
+    QueueWorker worker = blocked.future().await();
+
+    // when
+    Future<Void> closed = worker.close();
+    worker.flush().await();
+    gate.complete(null);
+    closed.await();
+
+    // then
+    assertThat(offsets).containsExactly(0L);
+    List<Integer> attempts = new CopyOnWriteArrayList<>();
+    millrace
+        .queueWorker(Map.of())
+        .process(List.of(topic), job -> Future.succeededFuture(attempts.add(job.deliveryCount())));
+    await(() -> attempts.size() >= 4);
+    assertThat(attempts).containsExactly(1, 1, 1, 1);
+  }
+
+  @ParameterizedTest
+  @MethodSource("models")
+  void shouldProcessNothingBeforeTheSeekOfItsListener(ThreadingModel model) throws Exception {
+    // given
+    load(0, 10, 1);
+
+    // when
+    deploy(
+        model,
+        context -> {
+          Consumer consumer = millrace.consumer();
+          consumer.rebalanceListener(
+              new RebalanceListener() {
+                @Override
+                public void onAssigned(Map<TopicPartition, Long> positions) {
+                  if (model != ThreadingModel.EVENT_LOOP) {
+                    await(() -> received(consumer) == 10);
+                  }
+                  if (model == ThreadingModel.VIRTUAL_THREAD) {
+                    consumer.positions().await();
+                  }
+                  consumer.seek(StartPosition.offsets(Map.of(first, 8L)));
+                }
+              });
+          consumer.process(record -> Future.succeededFuture(offsets.add(record.offset())));
+          return consumer.subscribe(Subscription.topics(topic));
+        });
+    await(() -> offsets.contains(9L));
+
+    // then
+    assertThat(offsets).containsExactly(8L, 9L);
+  }
+
+  private long received(Consumer consumer) {
+    return CompletableFuture.supplyAsync(
+            () -> consumer.stream().receiver().positions().offsets().get(first), consumer::run)
+        .join();
+  }
+
+  @Test
+  void shouldLeaveItsGroupWhileAPlainHandlerHangs() throws Exception {
+    // given
+    load(0, 3, 1);
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+
+    // when
+    deploy(
+        ThreadingModel.WORKER,
+        context ->
+            Future.succeededFuture(
+                millrace
+                    .consumer(Map.of("max.poll.interval.ms", "2000"))
+                    .handler(
+                        record -> {
+                          offsets.add(record.offset());
+                          if (record.offset() == 1) {
+                            gate.join();
+                          }
+                        })
+                    .subscribe(Subscription.topics(topic))));
+
+    // then
+    try {
+      await(() -> offsets.contains(1L) && admin.describeGroup(topic).members().isEmpty());
+      assertThat(committed()).isEqualTo(1);
+    } finally {
+      gate.complete(null);
+    }
+    await(() -> committed() == 3);
+    assertThat(offsets).containsExactly(0L, 1L, 1L, 2L);
+  }
+
+  @Test
+  void shouldEndAPipeWhenItsConsumerCloses() {
+    // given
+    Consumer consumer = millrace.consumer();
+    Future<Void> piped = consumer.pipeTo(new RecordSink(record -> Future.succeededFuture()));
+
+    // when
+    consumer.close().await();
+
+    // then
+    await(piped::succeeded);
+  }
+
+  @Test
+  void shouldCommitTheCurrentRecordOfProcessOnlyByItsOffset() throws Exception {
+    // given
+    load(0, 1, 1);
+    Consumer consumer = millrace.consumer(Map.of("enable.auto.commit", "false"));
+
+    // when
+    consumer.process(
+        record ->
+            consumer
+                .commit()
+                .map(done -> offsets.add(done.get(first).offset()))
+                .compose(
+                    done ->
+                        consumer.commit(Map.of(first, CommittedOffset.at(record.offset() + 1)))));
+    consumer.subscribe(Subscription.topics(topic)).await();
+
+    // then
+    await(() -> committed() == 1);
+    assertThat(offsets).containsExactly(0L);
+  }
+
   @Test
   void shouldLetAWorkerBlockOnAFactorysFutureOrInABlockingClient() {
     // when
@@ -528,10 +698,7 @@ class VerticlesIT {
       }
 
       // then
-      Promise<Long> received = Promise.promise();
-      reactive.run(
-          () -> received.complete(reactive.stream().receiver().positions().offsets().get(first)));
-      assertThat(received.future().await() - 30).isLessThan(20);
+      assertThat(received(reactive) - 30).isLessThan(20);
       assertThat(offsets).isEqualTo(LongStream.range(0, 30).boxed().toList());
     }
   }
