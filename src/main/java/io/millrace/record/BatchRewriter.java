@@ -168,6 +168,56 @@ public final class BatchRewriter {
   }
 
   /**
+   * A producer's batch as a topic stores it that changes forwarded markers.
+   *
+   * @throws io.millrace.model.StreamException if the records cannot be read
+   */
+  public static ByteBuffer ordinary(
+      ByteBuffer batch,
+      int at,
+      ForwardedMarkers markers,
+      CompressionType target,
+      long decompressionBudgetBytes) {
+    RecordOutput output = new RecordOutput(target, BatchHeader.sizeBytes(batch, at));
+    int count = 0;
+    try (RecordReader reader = RecordReader.of(batch, at, decompressionBudgetBytes)) {
+      while (reader.advance()) {
+        if (!markers.drops(reader)) {
+          write(
+              output,
+              markers.strips(reader)
+                  ? withHeaders(reader, ForwardedMarkers.otherHeaders(reader))
+                  : reader.body());
+          count++;
+        }
+      }
+    } catch (RuntimeException e) {
+      output.close();
+      throw e;
+    }
+    if (count > 0) {
+      return finish(output, batch, at, count, target);
+    }
+    output.close();
+    // Unlike the batch that compaction leaves, it may begin a transaction.
+    return finish(
+        new RecordOutput(CompressionType.NONE, BatchHeader.SIZE_BYTES),
+        batch,
+        at,
+        0,
+        CompressionType.NONE);
+  }
+
+  private static ByteBuffer withHeaders(RecordReader reader, List<RecordHeader> headers) {
+    ByteBuffer start = reader.bodyBeforeHeaders();
+    byte[] bytes =
+        new byte[Math.addExact(start.remaining(), RecordBatchBuilder.headersSize(headers))];
+    start.get(0, bytes, 0, start.remaining());
+    return ByteBuffer.wrap(
+        bytes, 0, RecordBatchBuilder.writeHeaders(bytes, start.remaining(), headers));
+  }
+
+  /**
    * The batch with converted keys and values, without headers and compression.
    *
    * @param decompressionBudgetBytes as for {@link RecordReader#of}

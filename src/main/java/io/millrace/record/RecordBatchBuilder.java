@@ -248,7 +248,7 @@ public final class RecordBatchBuilder implements AutoCloseable {
     return Math.addExact(Varints.sizeOf(size), size);
   }
 
-  private static int headersSize(List<RecordHeader> headers) {
+  static int headersSize(List<RecordHeader> headers) {
     int size = Varints.sizeOf(headers.size());
     for (RecordHeader header : headers) {
       int keySize = header.key().getBytes(StandardCharsets.UTF_8).length;
@@ -268,7 +268,7 @@ public final class RecordBatchBuilder implements AutoCloseable {
     return next + size;
   }
 
-  private static int writeHeaders(byte[] bytes, int from, List<RecordHeader> headers) {
+  static int writeHeaders(byte[] bytes, int from, List<RecordHeader> headers) {
     int next = Varints.write(bytes, from, headers.size());
     for (RecordHeader header : headers) {
       ByteBuffer key = ByteBuffer.wrap(header.key().getBytes(StandardCharsets.UTF_8));

@@ -267,6 +267,11 @@ public final class RecordReader implements AutoCloseable {
     return data.slice(bodyAt, end - bodyAt);
   }
 
+  /** The part of {@link #body()} before the number of headers. */
+  ByteBuffer bodyBeforeHeaders() {
+    return data.slice(bodyAt, valueAt + Math.max(valueSize, 0) - bodyAt);
+  }
+
   /** The part of {@link #body()} after the timestamp delta. */
   ByteBuffer bodyAfterTimestamp() {
     return data.slice(afterTimestampAt, end - afterTimestampAt);

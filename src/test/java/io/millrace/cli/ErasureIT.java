@@ -322,8 +322,10 @@ final class ErasureIT {
 
     // then
     assertThat(readAll("typed", "&select=n")).containsExactly("0:null", "1:{key:ann}");
-    assertThat(http.send("POST", "/v1/topics/typed/records", imitation).statusCode())
-        .isEqualTo(400);
+    http.post("/v1/topics/typed/records", imitation);
+    assertThat(http.text("GET", "/v1/topics/typed/records?offset=2"))
+        .contains("bob")
+        .doesNotContain("erase");
     List<ConsumerRecord> records = new ArrayList<>();
     try (BlockingConsumer consumer =
         BlockingConsumer.open(

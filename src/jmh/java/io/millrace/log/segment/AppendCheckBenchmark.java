@@ -65,6 +65,6 @@ public class AppendCheckBenchmark {
   /** Of a batch whose header cannot be trusted. */
   @Benchmark
   public Object records() {
-    return RecordValidator.check(batch, config, NOW_MS, DECOMPRESSION_BYTES);
+    return new RecordValidator(config, NOW_MS).check(batch, DECOMPRESSION_BYTES);
   }
 }

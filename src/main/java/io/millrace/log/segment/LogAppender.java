@@ -117,6 +117,9 @@ final class LogAppender {
     BatchHeader.setBaseOffset(batch, at, base);
     BatchHeader.setLeaderEpoch(batch, at, leaderEpoch);
     store(batch);
+    if (BatchHeader.recordCount(batch, at) == 0) {
+      state.emptyBatchAppended(last);
+    }
     return new Appended(base, last, appendTimeMs);
   }
 

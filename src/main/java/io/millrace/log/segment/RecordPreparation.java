@@ -5,7 +5,10 @@ import io.millrace.log.Preparation;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.RequestSizes;
+import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
+import io.millrace.record.CompressionType;
+import io.millrace.record.ForwardedMarkers;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -58,9 +61,10 @@ final class RecordPreparation implements Preparation {
   /** Does the work for a batch of valid structure, unless it is done; null if the batch passes. */
   @Nullable Refused finish() {
     if (!isDone) {
-      refusal = RecordValidator.check(batch, config, nowMs, limits.decompressionBytes());
-      if (refusal == null && recompresses()) {
-        refusal = recompress();
+      RecordValidator records = new RecordValidator(config, nowMs);
+      refusal = records.check(batch, limits.decompressionBytes());
+      if (refusal == null && (recompresses() || records.forwarded() != null)) {
+        refusal = recompress(records.forwarded());
       }
       isDone = true;
     }
@@ -72,15 +76,16 @@ final class RecordPreparation implements Preparation {
     return recompressed == null ? batch : recompressed;
   }
 
-  private @Nullable Refused recompress() {
+  private @Nullable Refused recompress(@Nullable ForwardedMarkers forwarded) {
+    int at = batch.position();
+    CompressionType target =
+        config.compression().orElse(CompressionType.ofId(BatchHeader.compressionId(batch, at)));
     ByteBuffer result;
     try {
       result =
-          BatchRewriter.compressed(
-              batch,
-              batch.position(),
-              config.compression().orElseThrow(),
-              limits.decompressionBytes());
+          forwarded == null
+              ? BatchRewriter.compressed(batch, at, target, limits.decompressionBytes())
+              : BatchRewriter.ordinary(batch, at, forwarded, target, limits.decompressionBytes());
     } catch (StreamException e) {
       return new Refused(e.code(), String.valueOf(e.getMessage()));
     }

@@ -6,8 +6,7 @@ import io.millrace.model.RecordError;
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressedFrame;
-import io.millrace.record.ErasureMarker;
-import io.millrace.record.RecordHeader;
+import io.millrace.record.ForwardedMarkers;
 import io.millrace.record.RecordReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,17 +35,17 @@ final class RecordValidator {
   private static final String NO_KEY =
       "has no key; the topic is compacted (cleanup.policy), so every record needs one";
 
-  private static final String RESERVED_HEADER =
-      "has the header " + ErasureMarker.HEADER + ", which only the broker writes to this topic";
-
   private final LogConfig config;
   private final long nowMs;
   private final List<RecordError> errors = new ArrayList<>(0);
   private ErrorCode error = ErrorCode.INVALID_RECORD;
   private int refused;
+  private final ForwardedMarkers forwarded;
+  private boolean hasForwarded;
   private long newestMs = Segment.NO_TIMESTAMP;
 
-  private RecordValidator(LogConfig config, long nowMs) {
+  RecordValidator(LogConfig config, long nowMs) {
+    this.forwarded = new ForwardedMarkers(config.isErasable(), config.compaction().compacts());
     this.config = config;
     this.nowMs = nowMs;
   }
@@ -82,23 +81,21 @@ final class RecordValidator {
   }
 
   /** Checks all records; null if they are valid, and then the header has their newest timestamp. */
-  static @Nullable Refused check(
-      ByteBuffer batch, LogConfig config, long nowMs, long decompressionBytes) {
+  @Nullable Refused check(ByteBuffer batch, long decompressionBytes) {
     int at = batch.position();
-    RecordValidator records = new RecordValidator(config, nowMs);
     try (RecordReader reader = RecordReader.of(batch, at, decompressionBytes)) {
-      records.readAll(reader);
+      readAll(reader);
     } catch (StreamException e) {
       return new Refused(
           e.code() == ErrorCode.CORRUPT_MESSAGE ? ErrorCode.INVALID_RECORD : e.code(),
           e.getMessage()
               + (e.code() == ErrorCode.MESSAGE_TOO_LARGE ? " (decompression.max.bytes)" : ""));
     }
-    if (records.refused > 0) {
-      return records.refusal();
+    if (refused > 0) {
+      return refusal();
     }
-    if (!config.logAppendTime() && records.newestMs != BatchHeader.maxTimestampMs(batch, at)) {
-      BatchHeader.setMaxTimestamp(batch, at, records.newestMs);
+    if (!config.logAppendTime() && newestMs != BatchHeader.maxTimestampMs(batch, at)) {
+      BatchHeader.setMaxTimestamp(batch, at, newestMs);
     }
     return null;
   }
@@ -108,10 +105,10 @@ final class RecordValidator {
     for (int index = 0; reader.advance(); index++) {
       long timestampMs = reader.timestampMs();
       newestMs = Math.max(newestMs, timestampMs);
-      if (config.compaction().compacts() && reader.keySizeBytes() < 0) {
+      boolean isDropped = forwarded.drops(reader);
+      hasForwarded |= isDropped || forwarded.strips(reader);
+      if (config.compaction().compacts() && reader.keySizeBytes() < 0 && !isDropped) {
         refuse(index, NO_KEY);
-      } else if (config.isErasable() && hasErasureHeader(reader)) {
-        refuse(index, RESERVED_HEADER);
       } else if (!config.logAppendTime() && !isAllowed(timestampMs, config, nowMs)) {
         error = ErrorCode.INVALID_TIMESTAMP;
         refuse(index, outOfBounds(timestampMs, config, nowMs));
@@ -119,14 +116,9 @@ final class RecordValidator {
     }
   }
 
-  /** Such a record would erase nothing, but Kafka's consumers could not tell it from a marker. */
-  private static boolean hasErasureHeader(RecordReader reader) {
-    for (RecordHeader header : reader.headers()) {
-      if (header.key().equals(ErasureMarker.HEADER)) {
-        return true;
-      }
-    }
-    return false;
+  /** The change that the checked batch needs; null if it has no forwarded marker. */
+  @Nullable ForwardedMarkers forwarded() {
+    return hasForwarded ? forwarded : null;
   }
 
   private void refuse(int index, String reason) {

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -303,12 +304,10 @@ final class ErasureRunTest {
     log.reopen();
 
     // then
-    assertThat(before).isInstanceOf(AppendOutcome.Appended.class);
-    assertThat(List.of(after, whole))
-        .extracting(outcome -> ((AppendOutcome.Refused) outcome).error())
-        .containsOnly(ErrorCode.INVALID_RECORD);
+    assertThat(List.of(before, after)).hasOnlyElementsOfType(AppendOutcome.Appended.class);
+    assertThat(((AppendOutcome.Refused) whole).error()).isEqualTo(ErrorCode.INVALID_RECORD);
     assertThat(log.log().erasures().pending()).isEmpty();
-    assertThat(records()).containsExactly("0:ann=1", "1:ann");
+    assertThat(records()).containsExactly("0:ann=1", "1:ann", "2:ann");
   }
 
   private ByteBuffer imitation() {
@@ -341,5 +340,44 @@ final class ErasureRunTest {
     // then
     assertThat(log.log().compactedEndOffset()).isGreaterThan(4);
     assertThat(records()).containsExactly("0:room=1", "2:marker", "3:marker", "4:ann=new");
+  }
+
+  @ParameterizedTest
+  @EnumSource(CompressionType.class)
+  void shouldStoreForwardedMarkersAsOrdinaryRecords(CompressionType compression)
+      throws IOException {
+    // given
+    log.log()
+        .configure(TopicSettings.of(Map.of("cleanup.policy", "compact", "erasure.enable", "true")));
+
+    // when
+    forward(compression, 0, "ann", "", "bob");
+    forward(compression, 3, "");
+    log.reopenWithoutAnyCheckpoint();
+
+    // then
+    assertThat(forward(compression, 3, "")).isInstanceOf(AppendOutcome.Duplicate.class);
+    assertThat(forward(compression, 4, "cy")).isInstanceOf(AppendOutcome.Appended.class);
+    assertThat(records()).containsExactly("0:ann", "2:bob", "4:cy");
+    var first = (ReadOutcome.Batches) Batches.read(log.log(), 0, 1, Long.MAX_VALUE);
+    try (RecordReader record = RecordReader.of(Batches.bytesOf(first.slice()), 0, 1 << 20)) {
+      assertThat(record.advance()).isTrue();
+      assertThat(record.headers()).containsExactly(RecordHeader.ofText("trace", "1"));
+    }
+  }
+
+  /** Writes markers in a transaction; an empty key stands for none. */
+  private AppendOutcome forward(CompressionType compression, int sequence, String... keys) {
+    List<RecordHeader> headers =
+        Stream.of(ErasureMarker.HEADER, "trace", ErasureMarker.KEY_HEADER)
+            .map(name -> RecordHeader.ofText(name, "1"))
+            .toList();
+    try (RecordBatchBuilder batch = new RecordBatchBuilder(compression, 128)) {
+      batch.producer(7, (short) 0, sequence).transactional();
+      for (String key : keys) {
+        batch.append(time.wallClockMs(), key.isEmpty() ? null : UTF_8.encode(key), null, headers);
+      }
+      return log.log().append(batch.build(), 0, AppendOrigin.VERIFIED_CLIENT);
+    }
   }
 }
