@@ -50,6 +50,13 @@ public final class BatchHeaderIterator {
     return true;
   }
 
+  /** A copy of the whole batch. */
+  ByteBuffer read() throws IOException {
+    ByteBuffer batch = ByteBuffer.allocate(sizeBytes);
+    slice.readFully(batch, position);
+    return batch.flip();
+  }
+
   /** Where the batch begins in the slice. */
   public int position() {
     return position;

@@ -56,16 +56,41 @@ public final class CommittedSlice implements RecordSlice {
   }
 
   /**
-   * The batches of a slice that have records. If none has, the last one stays, so that the reader
-   * moves past them all. References are shared with the slice.
+   * The batches of a slice that have records, without some erasure markers. If none is left, an
+   * empty one stands for the last, so that the reader moves past them all. The result takes over
+   * the slice.
    *
    * @throws IOException if the slice cannot be read; it stays the caller's
    */
-  public static RecordSlice withoutEmptyBatches(RecordSlice slice) throws IOException {
-    RecordSlice filled = only(slice, batch -> batch.recordCount() > 0);
-    return filled.sizeBytes() > 0
-        ? filled
-        : only(slice, batch -> batch.position() + batch.sizeBytes() == slice.sizeBytes());
+  public static RecordSlice withoutEmptyBatches(
+      RecordSlice slice, Predicate<ByteBuffer> isHiddenMarker) throws IOException {
+    RecordSlice filled =
+        only(
+            slice,
+            batch ->
+                batch.recordCount() > 0
+                    && !(batch.isErasureMarker() && isHiddenMarker.test(batch.read())));
+    if (filled.sizeBytes() > 0 || slice.sizeBytes() == 0) {
+      return filled;
+    }
+    RecordSlice last =
+        only(slice, batch -> batch.position() + batch.sizeBytes() == slice.sizeBytes());
+    ByteBuffer bytes = last.readAll();
+    if (!ErasureMarker.isAt(bytes, 0)) {
+      return last;
+    }
+    slice.release();
+    long offset = BatchHeader.baseOffset(bytes, 0);
+    return BufferSlice.of(
+        BatchRewriter.inPlaceOf(
+            offset,
+            offset,
+            BatchHeader.leaderEpoch(bytes, 0),
+            BatchHeader.maxTimestampMs(bytes, 0)));
+  }
+
+  private interface Visibility {
+    boolean test(BatchHeaderIterator batch) throws IOException;
   }
 
   private static RecordSlice withoutHidden(RecordSlice slice, List<AbortedTransaction> aborted)
@@ -82,8 +107,7 @@ public final class CommittedSlice implements RecordSlice {
                 && !batch.isControl());
   }
 
-  private static RecordSlice only(RecordSlice slice, Predicate<BatchHeaderIterator> isVisible)
-      throws IOException {
+  private static RecordSlice only(RecordSlice slice, Visibility isVisible) throws IOException {
     BatchHeaderIterator batches = new BatchHeaderIterator(slice);
     int[] ends = new int[4];
     int[] hiddenBefore = new int[4];

@@ -28,7 +28,10 @@ public interface RecordSlice {
     return nextOffset() - baseOffset();
   }
 
-  /** False if each batch is known to have a record. Compaction and links leave batches without. */
+  /**
+   * False if each batch is known to have a record other than an erasure marker. Compaction and
+   * links leave batches without.
+   */
   default boolean mayHaveEmptyBatches() {
     return true;
   }

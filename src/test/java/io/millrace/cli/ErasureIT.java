@@ -19,13 +19,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -606,5 +610,52 @@ final class ErasureIT {
 
     // then
     assertThat(answer.statusCode()).isEqualTo(400);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"compact, sink, 0", "delete, plain, 1", "compact, millrace-link-old, 3"})
+  void shouldHideKeylessMarkersFromKafkasConsumers(String policy, String client, int keyless)
+      throws IOException {
+    // given
+    create(client, 3);
+    http.post("/v1/topics/" + client + "/records", JsonObject.of("value", "1", "partition", 0));
+    write(client, "ann=1", "bob=2");
+    erase(client, JsonObject.of("partition", 0, "offset", 0));
+    http.call(
+        "PATCH",
+        "/v1/topics/" + client,
+        JsonObject.of("settings", JsonObject.of("cleanup.policy", policy)));
+
+    // when
+    String id = erase(client, JsonObject.of("key", "ann"));
+
+    // then
+    List<String> expected = new ArrayList<>(Collections.nCopies(keyless, "null=null"));
+    expected.addAll(List.of("ann=null", "bob=2"));
+    assertThat(fetchAll(client, client)).containsExactlyInAnyOrderElementsOf(expected);
+    complete(client, id);
+    assertThat(fetchAll(client, client)).containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  private static List<String> fetchAll(String topic, String clientId) {
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", broker.kafka(), "client.id", clientId, "fetch.max.wait.ms", 20);
+    try (var consumer =
+        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      List<TopicPartition> all =
+          consumer.partitionsFor(topic).stream()
+              .map(each -> new TopicPartition(topic, each.partition()))
+              .toList();
+      consumer.assign(all);
+      consumer.seekToBeginning(all);
+      Map<TopicPartition, Long> ends = consumer.endOffsets(all);
+      List<String> records = new ArrayList<>();
+      while (all.stream().anyMatch(each -> consumer.position(each) < ends.get(each))) {
+        consumer
+            .poll(Duration.ofMillis(50))
+            .forEach(each -> records.add(each.key() + "=" + each.value()));
+      }
+      return records;
+    }
   }
 }

@@ -63,7 +63,8 @@ final class SourceCluster implements Source, Runnable {
     // A larger batch could not be passed on to the other replicas.
     int maxReplyBytes = (int) Math.min(memory.limitBytes() / 2, RequestSizes.batchBytes(node));
     SourceLogin login = new SourceLogin(settings, directory, firstUsed);
-    this.network = new SourceNetwork("millrace-link-" + name, login::open, maxReplyBytes);
+    this.network =
+        new SourceNetwork(LinkSettings.CLIENT_ID_PREFIX + name, login::open, maxReplyBytes);
     this.metadata = new SourceMetadata(network, login::addresses);
     long rate = settings.get(LinkSettings.RATE_BYTES_PER_SECOND);
     this.fetcher =

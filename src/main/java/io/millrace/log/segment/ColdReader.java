@@ -5,6 +5,7 @@ import io.millrace.log.DiskFile;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.segment.BatchScanner.Step;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.ErasureMarker;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
@@ -138,6 +139,7 @@ final class ColdReader implements ColdRead {
       nextOffset = scanner.expectedOffset();
       end = scanner.endPosition();
       hasEmpty |= BatchHeader.recordCount(scanner.header(), 0) == 0;
+      hasEmpty |= ErasureMarker.isAt(scanner.header(), 0);
       hasMarkers |= BatchHeader.isControl(scanner.header(), 0);
       step =
           nextOffset > lastOffset || nextOffset == limitOffset

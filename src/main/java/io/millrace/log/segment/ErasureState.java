@@ -45,7 +45,7 @@ public final class ErasureState implements LogErasures {
   private final List<Erasure> pending = new ArrayList<>();
   private volatile long lastPendingOffset = -1;
   private long pendingBytes;
-  private long lastMarkerOffset = -1;
+  private volatile long lastMarkerOffset = -1;
   private long unlistedFrom = ALL_LISTED;
   private volatile boolean hasCheckpoint;
   private volatile long savedEnd;
@@ -265,7 +265,7 @@ public final class ErasureState implements LogErasures {
   }
 
   @Override
-  public synchronized long lastMarkerOffset() {
+  public long lastMarkerOffset() {
     return lastMarkerOffset;
   }
 }

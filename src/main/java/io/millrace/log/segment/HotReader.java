@@ -129,7 +129,8 @@ final class HotReader {
             start,
             size,
             nextOffset,
-            start.offset() <= state.lastEmptyOffset(),
+            start.offset()
+                <= Math.max(state.lastEmptyOffset(), state.erasures().lastMarkerOffset()),
             copies));
   }
 }

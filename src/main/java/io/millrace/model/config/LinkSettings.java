@@ -9,6 +9,9 @@ import java.util.regex.Pattern;
  * The settings of one link to another cluster. They hold no secret, since every node stores them.
  */
 public final class LinkSettings {
+  /** The beginning of a link's client id in every release, by which its source recognizes it. */
+  public static final String CLIENT_ID_PREFIX = "millrace-link-";
+
   private static final Pattern ADDRESS =
       Pattern.compile("([A-Za-z0-9._-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}]):(\\d{1,5})");
   private static final int MAX_ADDRESSES = 20;

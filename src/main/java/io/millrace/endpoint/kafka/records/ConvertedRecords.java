@@ -12,6 +12,7 @@ import io.millrace.record.RecordSlice;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,13 +50,13 @@ final class ConvertedRecords {
    * The result without its empty batches, which takes over the slice. A log fills each gap with
    * such batches, where Kafka's leaves the offsets out, and kafka-go panics at two in a row.
    */
-  static ReadResult withoutEmptyBatches(ReadResult result) {
+  static ReadResult withoutEmptyBatches(ReadResult result, Predicate<ByteBuffer> isHiddenMarker) {
     RecordSlice slice = result.slice().orElse(null);
     if (slice == null || !slice.mayHaveEmptyBatches()) {
       return result;
     }
     try {
-      return result.withRecords(CommittedSlice.withoutEmptyBatches(slice));
+      return result.withRecords(CommittedSlice.withoutEmptyBatches(slice, isHiddenMarker));
     } catch (IOException e) {
       slice.release();
       return unreadable(slice, e);

@@ -12,6 +12,8 @@ import io.millrace.endpoint.kafka.TopicLookup;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
+import io.millrace.model.config.TieredTopics;
+import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.kafka.SliceRecords;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
@@ -157,8 +159,18 @@ final class FetchResponseBuilder {
       refuse(slot(partition), Errors.TOPIC_AUTHORIZATION_FAILED);
       partition.onErrorReturned();
     } else {
-      add(partition, ConvertedRecords.withoutEmptyBatches(result));
+      add(
+          partition,
+          ConvertedRecords.withoutEmptyBatches(
+              result,
+              KeylessMarkers.hiddenFrom(call.head().clientId(), () -> isCompacted(partition))));
     }
+  }
+
+  private boolean isCompacted(FetchedPartition partition) {
+    TopicImage topic = topics.find(partition.key().topic(), partition.key().topicId());
+    return topic != null
+        && TieredTopics.isCompacted(call.connection().loop().settings().ofTopic(topic));
   }
 
   private boolean mayRead(FetchedPartition partition) {

@@ -1,0 +1,37 @@
+package io.millrace.endpoint.kafka.records;
+
+import io.millrace.model.config.LinkSettings;
+import io.millrace.record.Erasure;
+import io.millrace.record.ErasureMarker;
+import io.millrace.record.RecordReader;
+import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The erasure markers without a key that Kafka's consumers do not get, since tables and keyed sinks
+ * fail at them. For a whole key they get the tombstone in its own partition instead. The marker of
+ * one record has no such substitute, so only a compacted topic hides it.
+ */
+record KeylessMarkers(BooleanSupplier isCompacted) implements Predicate<ByteBuffer> {
+  /** The test whether a marker's batch is hidden from a client. Links need every marker. */
+  static Predicate<ByteBuffer> hiddenFrom(@Nullable String clientId, BooleanSupplier isCompacted) {
+    return clientId != null && clientId.startsWith(LinkSettings.CLIENT_ID_PREFIX)
+        ? marker -> false
+        : new KeylessMarkers(isCompacted);
+  }
+
+  @Override
+  public boolean test(ByteBuffer marker) {
+    Erasure erasure = ErasureMarker.read(marker, 0);
+    if (erasure == null) {
+      return false;
+    }
+    try (RecordReader record = RecordReader.of(marker, 0, 0)) {
+      return record.advance()
+          && record.keySizeBytes() < 0
+          && (erasure.isOfWholeKey() || isCompacted.getAsBoolean());
+    }
+  }
+}
