@@ -86,6 +86,16 @@ public final class KeyIndexFolder {
     };
   }
 
+  /**
+   * Durably deletes the files of a closed index, whose log is about to get other records; blocks.
+   */
+  public void discard(PartitionId id) throws IOException {
+    if (disk.exists(directoryOf(id))) {
+      disk.delete(directoryOf(id));
+      disk.syncDirectory(path);
+    }
+  }
+
   /** The free space of the disk; blocks. */
   public long usableBytes() {
     return disk.space(dataDirectory).usableBytes();

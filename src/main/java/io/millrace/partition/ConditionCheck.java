@@ -2,8 +2,10 @@ package io.millrace.partition;
 
 import io.millrace.log.AppendOutcome;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.keys.KeyVersion;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.KeyOffsets;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.record.BatchHeader;
@@ -83,5 +85,21 @@ record ConditionCheck(Partition partition, ClientCondition condition)
 
   private static AppendOutcome invalid(String reason) {
     return new AppendOutcome.Refused(ErrorCode.INVALID_REQUEST, reason);
+  }
+
+  /** The conflict if a key's version does not meet a condition; otherwise null. */
+  static @Nullable AppendOutcome compare(long condition, long version) {
+    boolean isDeleted = KeyVersion.isTombstone(version);
+    long actualOffset = isDeleted ? KeyOffsets.ABSENT : KeyVersion.offset(version);
+    return condition == KeyVersion.offset(version) || (isDeleted && condition < 0)
+        ? null
+        : new AppendOutcome.Conflict(
+            "the key was expected to be %s, but is %s; nothing was written"
+                .formatted(describe(condition), describe(actualOffset)),
+            actualOffset);
+  }
+
+  private static String describe(long offset) {
+    return offset < 0 ? "absent" : "at offset " + offset;
   }
 }

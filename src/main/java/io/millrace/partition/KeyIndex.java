@@ -19,7 +19,6 @@ import io.millrace.model.Isolation;
 import io.millrace.model.KeyIndexStatus;
 import io.millrace.model.KeyIndexStatus.State;
 import io.millrace.model.KeyIndexStatus.UnreadBatch;
-import io.millrace.model.KeyOffsets;
 import io.millrace.model.KeyPage;
 import io.millrace.model.KeyResult;
 import io.millrace.model.OffsetResult;
@@ -71,6 +70,7 @@ public final class KeyIndex {
   private final PendingKeys pending;
   private final KeyLookups waiting = new KeyLookups();
   private final Set<Path> corruptFiles = new HashSet<>();
+  private final MissingRecords missing = new MissingRecords();
   private KeyStore store;
   private long builtAtOffset;
   private long beganNanos;
@@ -281,6 +281,22 @@ public final class KeyIndex {
             isBuilt ? 0 : Math.max(0, builtAtOffset - store.endOffset()),
             store.unreadBatch(),
             store.writeFailure()));
+  }
+
+  /** Called when the log has no record at an offset that this index has named. */
+  public void onMissing(long offset) {
+    if (isBuilt
+        && offset >= log.startOffset()
+        && missing.isLasting(offset, time.monotonicNanos())) {
+      LOG.warn(
+          "building the key index again, since it names a missing record: topic={} partition={} offset={}",
+          partition.name().topic(),
+          partition.name().partition(),
+          offset);
+      corruptFiles.addAll(store.paths());
+      rebuild("it named a missing record");
+      host.whenUnblocked().run();
+    }
   }
 
   /** Called when a truncation of the log has ended. */
@@ -561,7 +577,7 @@ public final class KeyIndex {
     pending.continueAt(log.endOffset());
     PendingKeys.Latest latest = pending.latest(key, indexedEnd);
     if (latest != null) {
-      AppendOutcome conflict = compare(condition, latest.version());
+      AppendOutcome conflict = ConditionCheck.compare(condition, latest.version());
       // A batch that follows an uncommitted record is lost if that one is.
       boolean isDecided = conflict == null || latest.offset() < partition.lastStableOffset();
       return isDecided && !latest.isTransactional()
@@ -575,22 +591,7 @@ public final class KeyIndex {
       return behind("the key has to be read from disk");
     }
     AppendOutcome doubt = doubt(retained(version));
-    return doubt == null ? compare(condition, retained(version)) : doubt;
-  }
-
-  private static @Nullable AppendOutcome compare(long condition, long version) {
-    boolean isDeleted = KeyVersion.isTombstone(version);
-    long actualOffset = isDeleted ? KeyOffsets.ABSENT : KeyVersion.offset(version);
-    return condition == KeyVersion.offset(version) || (isDeleted && condition < 0)
-        ? null
-        : new AppendOutcome.Conflict(
-            "the key was expected to be %s, but is %s; nothing was written"
-                .formatted(describe(condition), describe(actualOffset)),
-            actualOffset);
-  }
-
-  private static String describe(long offset) {
-    return offset < 0 ? "absent" : "at offset " + offset;
+    return doubt == null ? ConditionCheck.compare(condition, retained(version)) : doubt;
   }
 
   /** The index as its store sees it. */

@@ -310,6 +310,10 @@ public final class KeyStore {
     return keys;
   }
 
+  public List<Path> paths() {
+    return files.all().stream().map(KeyFile::path).toList();
+  }
+
   public boolean hasFiles() {
     return !files.all().isEmpty();
   }

@@ -501,6 +501,7 @@ public final class StoredPartitions {
         directory.whyUnreadable(name).isPresent()
             || RecoveryEpochs.separate(lastEpoch(id), partition.leaderEpoch());
     String shelf = mayBeUnique ? KeptDirectories.STRAY : KeptDirectories.REPAIR;
+    directory.openKeyIndexes().discard(id); // The leader may have accepted a loss.
     Path former = disposal.setAside(shelf, id, name, Reason.REPLACED, isTorn(id));
     checkpoints.store();
     settle(id);
@@ -539,6 +540,7 @@ public final class StoredPartitions {
     long end = Math.max(known.recoveryPoint(), loss(id).map(RecordLoss::logEndOffset).orElse(0L));
     kept.strayRepairs(id, Reason.REPLACED);
     PartitionDirectory partition = directory.claimPartition(id, name);
+    directory.openKeyIndexes().discard(id);
     new LossAcceptance(disk, partition.path(), disposal.toStray(partition, Cut.ACCEPTED_LOSS))
         .run(known.logStartOffset(), end, leaderEpoch);
     settle(id);

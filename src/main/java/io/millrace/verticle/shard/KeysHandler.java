@@ -130,7 +130,13 @@ final class KeysHandler {
     tasks.run(
         Tasks.Pool.READ,
         () -> recordAt(StoredBatches.load(outcome).bytes(), offset, key),
-        record -> whenDone.accept(record.map(found::withBatch).orElse(REMOVED)),
+        record -> {
+          KeyIndex index = partition.keyIndex();
+          if (record.isEmpty() && index != null) {
+            index.onMissing(offset);
+          }
+          whenDone.accept(record.map(found::withBatch).orElse(REMOVED));
+        },
         failure -> {
           LOGGER.warn(
               "cannot read the record of a key: topic={} partition={} offset={} cause={}",

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -178,6 +179,7 @@ final class RowsHandler {
             if (found.containsKey(offset)) {
               proceed();
             } else {
+              Optional.ofNullable(partition.keyIndex()).ifPresent(index -> index.onMissing(offset));
               fail(
                   ErrorCode.KEY_INDEX_BEHIND,
                   "a record was removed after its key was listed; retry");
