@@ -1,6 +1,8 @@
 package io.millrace.partition;
 
+import io.millrace.model.KeyIndexStatus.UnreadBatch;
 import io.millrace.model.PartitionId;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,17 +29,26 @@ public final class NodeErasures {
    *     replica is responsible for them
    * @param obstacle why the next marker is not applied yet, as the rest of a sentence
    * @param storeObstacle the same for the objects
+   * @param unread a batch that is not served, because it cannot be filtered
    */
   public record Progress(
       long firstOffset,
       long erasedBelow,
       long storeErasedBelow,
       String obstacle,
-      String storeObstacle) {}
+      String storeObstacle,
+      Optional<UnreadBatch> unread) {}
 
   public void report(PartitionId id, Progress now) {
     progress.put(id, now);
     hurried.computeIfPresent(id, (same, left) -> left > 1 ? left - 1 : null);
+  }
+
+  /** The batches that replicas do not serve. */
+  public Map<PartitionId, UnreadBatch> unreadBatches() {
+    Map<PartitionId, UnreadBatch> all = new HashMap<>();
+    progress.forEach((id, now) -> now.unread().ifPresent(batch -> all.put(id, batch)));
+    return all;
   }
 
   /** Called when the replica is closed. */

@@ -16,6 +16,7 @@ import io.millrace.bus.report.UndoReport;
 import io.millrace.cli.ServerStarter;
 import io.millrace.diagnosis.BackupStatus;
 import io.millrace.diagnosis.ControllerProblems;
+import io.millrace.diagnosis.ErasureProblems;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.KeyIndexProblems;
 import io.millrace.diagnosis.KeyScanProblems;
@@ -470,6 +471,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(new ListenerProblems(metadataLog.self()));
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));
     sources.add(new StateNearBudget(memory, metadataLog::self));
+    sources.add(
+        new ErasureProblems(metadataLog.self(), data.partitions().erasures()::unreadBatches));
     sources.add(new KeyIndexProblems(metadataLog.self(), keys::statuses, keys.limitBytes()));
     sources.add(
         new KeyScanProblems(

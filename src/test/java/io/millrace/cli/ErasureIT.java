@@ -658,4 +658,44 @@ final class ErasureIT {
       return records;
     }
   }
+
+  @Test
+  void shouldWithholdABatchThatItCannotFilter(@TempDir Path own) throws Exception {
+    // given
+    try (CommandBroker before = new CommandBroker(own)) {
+      before.done(
+          "topic create big -p 1 -c erasure.enable=true -c compression.type=gzip -c key.history.enable=true"
+              .split(" "));
+      for (String line : List.of("bob:first", "ann:secret" + "x".repeat(200_000), "bob:last")) {
+        before.pass(CommandBroker.utf8(line), "produce", "big", "-K", ":");
+      }
+    }
+    try (CommandBroker limited = new CommandBroker(own, "decompression.max.bytes", "65536")) {
+      // when
+      limited.done("erase", "big", "--key", "ann");
+
+      // then
+      CommandResult read = limited.talk("consume", "big", "--format", "raw");
+      assertThat(read.out()).doesNotContain("secret");
+      assertThat(read.err()).contains("offsets 1 to 1 is not served", "decompression.max.bytes");
+      Http web = limited.web();
+      for (String path : List.of("records?offset=1", "history/ann", "find")) {
+        assertThat(web.send("GET", "/v1/topics/big/" + path).body())
+            .as(path)
+            .contains("is not served")
+            .doesNotContain("secret");
+      }
+      assertThat(describe(web.get(records("big", "")))).containsExactly("0:first");
+      assertThat(describe(web.get("/v1/topics/big/records?offset=2"))).contains("2:last");
+      Await.until(
+          () -> {
+            String why = web.why("topic big").encode();
+            Await.require(why.contains("does not serve the offsets 1 to 1"), why);
+            return why;
+          });
+    }
+    try (CommandBroker raised = new CommandBroker(own)) {
+      BackedUpBrokers.awaitValues(raised, "big", "first\nlast\n\n");
+    }
+  }
 }

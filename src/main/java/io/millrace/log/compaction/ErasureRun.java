@@ -184,7 +184,9 @@ public final class ErasureRun {
     } catch (StreamException e) {
       unreadable =
           "the batch at offset %s cannot be read, and may have erased records: %s"
-              .formatted(BatchHeader.baseOffset(buffer, at), e.getMessage());
+              .formatted(
+                  BatchHeader.baseOffset(buffer, at),
+                  log.erasures().onUnreadable(buffer, at, e).cause());
       return new Verdict.Keep();
     }
   }

@@ -4,7 +4,11 @@ import io.millrace.log.Disk;
 import io.millrace.log.LogErasures;
 import io.millrace.log.LogTask;
 import io.millrace.log.TransientDiskException;
+import io.millrace.model.KeyIndexStatus.UnreadBatch;
+import io.millrace.model.StreamException;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.record.BatchFault;
+import io.millrace.record.BatchHeader;
 import io.millrace.record.Erasure;
 import io.millrace.record.ErasureFilter;
 import io.millrace.record.ErasureMarker;
@@ -14,6 +18,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pending erasures of a {@link SegmentedLog}, and their {@link ErasureCheckpoint}.
@@ -52,6 +58,7 @@ public final class ErasureState implements LogErasures {
   private long unsavedBytes;
   private ErasureFilter filter = ErasureFilter.NONE;
   private int filteredCount;
+  private @Nullable UnreadBatch unread;
   private Runnable onMarker = () -> {};
 
   private ErasureState(Disk disk, Path directory) {
@@ -165,7 +172,27 @@ public final class ErasureState implements LogErasures {
     unsavedBytes = SAVE_EVERY_BYTES;
   }
 
+  /** Notes a batch that may have erased records, and cannot be filtered. */
+  public synchronized UnreadBatch onUnreadable(ByteBuffer batch, int at, StreamException failure) {
+    UnreadBatch found =
+        new UnreadBatch(
+            BatchHeader.baseOffset(batch, at),
+            BatchHeader.nextOffset(batch, at),
+            failure.getMessage()
+                + (BatchFault.of(failure) == BatchFault.TOO_LARGE
+                    ? " (decompression.max.bytes)"
+                    : ""));
+    unread = found;
+    return found;
+  }
+
+  /** The last such batch, while its markers are pending. */
+  public synchronized Optional<UnreadBatch> unreadBatch() {
+    return Optional.ofNullable(unread).filter(batch -> hasPendingAbove(batch.baseOffset()));
+  }
+
   private void onRemoved() {
+    unread = null;
     pendingBytes = pending.stream().mapToLong(ErasureState::sizeOf).sum();
     lastPendingOffset = pending.isEmpty() ? -1 : pending.get(pending.size() - 1).markerOffset();
     filter = ErasureFilter.NONE;

@@ -2,6 +2,7 @@ package io.millrace.verticle.shard;
 
 import io.millrace.log.LogErasures;
 import io.millrace.log.LogTask;
+import io.millrace.log.segment.ErasureState;
 import io.millrace.log.segment.SegmentedLog;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
@@ -44,7 +45,8 @@ final class ErasedReads implements LogTask<Map<Integer, ReadResult>> {
       RecordSlice slice,
       ErasureFilter filter,
       boolean isCommitted,
-      long decompressionBytes) {}
+      long decompressionBytes,
+      ErasureState erasures) {}
 
   /** Adds a result if a pending marker may name one of its records. */
   void add(int position, Partition partition, ReadResult read, RecordSlice slice) {
@@ -56,8 +58,16 @@ final class ErasedReads implements LogTask<Map<Integer, ReadResult>> {
     ErasureFilter filter =
         erasures.filter(isCommitted ? partition.highWatermark() : Long.MAX_VALUE);
     if (filter.nextCandidate(slice.baseOffset()) < slice.nextOffset()) {
-      long decompressionBytes = ((SegmentedLog) partition.log()).compactable().decompressionBytes();
-      planned.put(position, new Planned(read, slice, filter, isCommitted, decompressionBytes));
+      SegmentedLog log = (SegmentedLog) partition.log();
+      planned.put(
+          position,
+          new Planned(
+              read,
+              slice,
+              filter,
+              isCommitted,
+              log.compactable().decompressionBytes(),
+              log.erasures()));
     }
   }
 
@@ -98,7 +108,19 @@ final class ErasedReads implements LogTask<Map<Integer, ReadResult>> {
       }
       ByteBuffer batch = ByteBuffer.allocate(header.sizeBytes());
       slice.readFully(batch, header.position());
-      ByteBuffer rest = apply(plan, batch.flip());
+      ByteBuffer rest;
+      try {
+        rest = plan.filter().apply(batch.flip(), 0, plan.decompressionBytes());
+      } catch (StreamException e) {
+        String cause = plan.erasures().onUnreadable(batch, 0, e).cause();
+        if (header.position() == 0 || plan.read().indexed().isPresent()) {
+          return ReadResult.failed(
+              ErrorCode.CORRUPT_MESSAGE,
+              "the batch at offsets %s to %s is not served: it may have erased records, and the server cannot read it: %s"
+                  .formatted(baseOffset, header.nextOffset() - 1, cause));
+        }
+        return isChanged ? joined(plan, copied) : before(plan, header.position(), baseOffset);
+      }
       if (rest != null && !plan.isCommitted()) {
         return ReadResult.failed(
             ErrorCode.OFFSET_NOT_AVAILABLE,
@@ -107,20 +129,16 @@ final class ErasedReads implements LogTask<Map<Integer, ReadResult>> {
         copied.add(rest == null ? batch : rest);
         isChanged |= rest != null;
       } else if (rest != null) {
-        return plan.read()
-            .withRecords(
-                new SlicePart(slice, 0, header.position(), slice.baseOffset(), baseOffset));
+        return before(plan, header.position(), baseOffset);
       }
     }
     return isChanged ? joined(plan, copied) : null;
   }
 
-  private static @Nullable ByteBuffer apply(Planned plan, ByteBuffer batch) {
-    try {
-      return plan.filter().apply(batch, 0, plan.decompressionBytes());
-    } catch (StreamException e) {
-      return null; // Its reader meets the same fault, and the rewrite reports it.
-    }
+  /** The result with only the batches before a position, none of which has changed. */
+  private static ReadResult before(Planned plan, int position, long offset) {
+    return plan.read()
+        .withRecords(new SlicePart(plan.slice(), 0, position, plan.slice().baseOffset(), offset));
   }
 
   private static ReadResult joined(Planned plan, List<ByteBuffer> batches) {

@@ -352,7 +352,10 @@ final class ErasureScheduler implements ShardListener {
             isKnown ? erasures.erasedBelow(partition.highWatermark()) : 0,
             partition.tier().erasedBelow(),
             isKnown ? obstacle(replica) : "its log is corrupt or being truncated",
-            partition.tier().erasureObstacle()));
+            partition.tier().erasureObstacle(),
+            erasures
+                .unreadBatch()
+                .filter(batch -> batch.nextOffset() > partition.logStartOffset())));
   }
 
   private String obstacle(Replica replica) {
