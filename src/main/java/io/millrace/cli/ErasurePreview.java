@@ -43,7 +43,7 @@ final class ErasurePreview {
         && offset < offset(admin, partition, Admin.LATEST);
   }
 
-  private static long offset(Admin admin, TopicPartition partition, long which)
+  static long offset(Admin admin, TopicPartition partition, long which)
       throws InterruptedException {
     OffsetAnswer answer =
         Objects.requireNonNull(

@@ -9,8 +9,10 @@ import io.millrace.client.Subscription;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
+import io.millrace.record.Erasure;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +26,9 @@ final class RecordLookup implements AutoCloseable {
 
   /** The number of offsets that it reads past rather than subscribing anew. */
   private static final int NEAR = 100;
+
+  /** No record passes this filter, but every erasure marker does. */
+  private static final String ONLY_MARKERS = "timestamp < -1";
 
   private final Vertx vertx = CommandVertx.open();
   private final Admin admin;
@@ -82,6 +87,39 @@ final class RecordLookup implements AutoCloseable {
       }
     }
     return Optional.of(lastRead).filter(record -> record.offset() == offset);
+  }
+
+  /** The start or the end of a partition, as for {@link Admin#offsets}. */
+  long offset(TopicPartition partition, long which) throws InterruptedException {
+    return ErasurePreview.offset(admin, partition, which);
+  }
+
+  /** The erasure markers from an offset on, at least up to another. */
+  List<Erasure> erasures(TopicPartition partition, long fromOffset, long endOffset)
+      throws InterruptedException {
+    current = null;
+    consumer.subscribe(
+        Subscription.partitions(partition.topic().value(), partition.partition())
+            .from(StartPosition.offsets(Map.of(partition, fromOffset)))
+            .where(ONLY_MARKERS));
+    List<Erasure> found = new ArrayList<>();
+    long reached = -1;
+    long movedNanos = System.nanoTime();
+    while (true) {
+      long received = AdminSession.await(reader.positions()).getOrDefault(partition, -1L);
+      List<ConsumerRecord> polled = consumer.poll(POLL);
+      polled.forEach(record -> record.erasure().ifPresent(found::add));
+      if (polled.isEmpty() && received >= endOffset) {
+        return found;
+      } else if (received > reached) {
+        reached = received;
+        movedNanos = System.nanoTime();
+      } else if (System.nanoTime() - movedNanos > 3 * TIMEOUT_NANOS) {
+        throw new StreamException(
+            ErrorCode.REQUEST_TIMED_OUT,
+            "the search for erasures in %s has not advanced for 30 s".formatted(partition));
+      }
+    }
   }
 
   @Override

@@ -171,6 +171,8 @@ final class Requeue {
         return written(letter, origin, whole.record());
       } else if (found instanceof RequeueSource.Missing missing) {
         refuse(letter, ErrorCode.NOT_FOUND, missing.problem());
+      } else if (found instanceof RequeueSource.Erased) {
+        leaveOut(letter, "is of an erased record; erase it in that topic too");
       } else {
         leaveOut(letter, "is of an aborted transaction");
       }

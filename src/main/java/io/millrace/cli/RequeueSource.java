@@ -7,6 +7,8 @@ import io.millrace.client.TopicDetails;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.share.QueueHeaders;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +29,8 @@ final class RequeueSource implements AutoCloseable {
   private final Map<String, RecordLookup> lookups = new HashMap<>();
   private final Map<TopicName, Optional<TopicDetails>> topics = new HashMap<>();
 
+  private final ErasedOriginals erased;
+
   sealed interface Found {}
 
   record Whole(ConsumerRecord record) implements Found {}
@@ -39,6 +43,8 @@ final class RequeueSource implements AutoCloseable {
   /** A record that readers of committed records must never get. */
   record Aborted() implements Found {}
 
+  record Erased() implements Found {}
+
   /**
    * @param force whether a letter is taken whose original cannot be checked
    */
@@ -47,6 +53,7 @@ final class RequeueSource implements AutoCloseable {
     this.client = client;
     this.force = force;
     this.warn = warn;
+    this.erased = new ErasedOriginals(() -> lookup("read_uncommitted"), warn);
   }
 
   private Optional<TopicDetails> topicOf(Origin origin) throws InterruptedException {
@@ -86,6 +93,10 @@ final class RequeueSource implements AutoCloseable {
     } else if (topicOf(origin).isEmpty()) {
       return new Missing(
           "is of topic '%s', which does not exist".formatted(origin.partition().topic()));
+    }
+    Optional<Found> ofErasure = checkErasures(letter, origin);
+    if (ofErasure.isPresent()) {
+      return ofErasure.get();
     } else if (isWhole && isCommitted) {
       return new Whole(letter.copy());
     }
@@ -112,6 +123,36 @@ final class RequeueSource implements AutoCloseable {
         : new Whole(isWhole ? letter.copy() : original.get());
   }
 
+  /** Empty unless an erasure keeps the letter from being written. */
+  private Optional<Found> checkErasures(DeadLetter letter, Origin origin)
+      throws InterruptedException {
+    TopicDetails topic = topicOf(origin).orElseThrow();
+    boolean isErasable = topic.settings().containsKey(TopicSettings.ERASURE_ENABLE.name());
+    // A former mirror has the markers of its source, but not the setting.
+    boolean mayBeMirror = force && !isOfPresentTopic(origin);
+    TopicPartition partition = origin.partition();
+    if (!(isErasable || mayBeMirror) || partition.partition() >= topic.partitions().size()) {
+      return Optional.empty();
+    }
+    try {
+      boolean isErased =
+          !unreadable.contains(partition.topic())
+              && original(letter, origin).isEmpty()
+              && erased.includes(partition, origin.offset(), letter.copy().key());
+      if (isErased) {
+        return Optional.of(new Erased());
+      }
+    } catch (StreamException e) {
+      onRefused(partition.topic(), e);
+    }
+    return unreadable.contains(partition.topic()) && !force
+        ? Optional.of(
+            new Missing(
+                "may be of an erased record, and you may not read '%s'; --force writes it"
+                    .formatted(partition.topic())))
+        : Optional.empty();
+  }
+
   /** The original of a whole copy, which needs no right to read its topic. */
   private Optional<ConsumerRecord> originalIfReadable(DeadLetter letter, Origin origin)
       throws InterruptedException {
@@ -119,17 +160,21 @@ final class RequeueSource implements AutoCloseable {
     try {
       return unreadable.contains(topic) ? Optional.empty() : original(letter, origin);
     } catch (StreamException e) {
-      if (e.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
-        throw e;
-      }
-      unreadable.add(topic);
-      warn.accept(
-          "you may not read '%s', so its dead letters are not checked for aborted transactions"
-              .formatted(topic));
-      close(); // The refusal has ended the reader.
-      lookups.clear();
+      onRefused(topic, e);
       return Optional.empty();
     }
+  }
+
+  private void onRefused(TopicName topic, StreamException e) {
+    if (e.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+      throw e;
+    }
+    unreadable.add(topic);
+    warn.accept(
+        "you may not read '%s', so its dead letters are not checked for aborted transactions or erasures"
+            .formatted(topic));
+    close(); // The refusal has ended the reader.
+    lookups.clear();
   }
 
   /** Without a topic id, a record that is newer than the letter is taken for another one. */

@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -696,6 +698,54 @@ final class ErasureIT {
     }
     try (CommandBroker raised = new CommandBroker(own)) {
       BackedUpBrokers.awaitValues(raised, "big", "first\nlast\n\n");
+    }
+  }
+
+  @Test
+  void shouldNotRequeueAnErasedRecord() throws IOException {
+    // given
+    create("mails", 1);
+    write("mails", "ann=Yew Close", "bob=Yew Close", "bob=kept");
+    broker.talk(
+        "queue set senders share.auto.offset.reset=earliest --dead-letter-topic dead.mails"
+            .split(" "));
+    rejectAll();
+    erase("mails", JsonObject.of("key", "ann"));
+    erase("mails", JsonObject.of("partition", 0, "offset", 1));
+    write("mails", "cy=later");
+
+    // when
+    CommandResult result = broker.talk("queue", "requeue", "senders");
+
+    // then
+    assertThat(result.out()).as(result.err()).contains("requeued: 1");
+    assertThat(result.err().lines())
+        .filteredOn(line -> line.contains("is of an erased record"))
+        .hasSize(2);
+    BackedUpBrokers.awaitValues(broker, "mails", "kept\n\n\nlater\nkept\n");
+  }
+
+  private static void rejectAll() {
+    Map<String, Object> settings =
+        Map.of(
+            "bootstrap.servers",
+            broker.kafka(),
+            "group.id",
+            "senders",
+            "share.acknowledgement.mode",
+            "explicit");
+    try (var worker =
+        new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      worker.subscribe(List.of("mails"));
+      Await.until(
+          () -> {
+            worker
+                .poll(Duration.ofMillis(200))
+                .forEach(job -> worker.acknowledge(job, AcknowledgeType.REJECT));
+            worker.commitSync();
+            Await.require(broker.values("dead.mails").lines().count() == 3, "too few dead letters");
+            return true;
+          });
     }
   }
 }

@@ -15,6 +15,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.PartitionDescription;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.millrace.protocol.stream.message.TopicDescription;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -36,11 +37,16 @@ final class DescribedTopics {
             : forWriters(topic));
   }
 
-  /** The setting by which a producer knows that it has to locate its keys. */
+  /**
+   * The settings by which a writer knows that it has to locate its keys, or to look for erasures.
+   */
   private static Map<String, String> forWriters(TopicImage topic) {
-    return KeyPartitions.areLookedUp(topic)
-        ? Map.of(TopicSettings.KEY_INDEX_ENABLE.name(), "true")
-        : Map.of();
+    Map<String, String> shown = new HashMap<>(topic.settings().given());
+    shown.keySet().retainAll(List.of(TopicSettings.ERASURE_ENABLE.name()));
+    if (KeyPartitions.areLookedUp(topic)) {
+      shown.put(TopicSettings.KEY_INDEX_ENABLE.name(), "true");
+    }
+    return shown;
   }
 
   /** The topic of this name, or a description with the error. */
