@@ -56,6 +56,23 @@ public final class Manifests {
     }
   }
 
+  /** The blocks of a manifest or page that overlap a range of offsets, oldest first. */
+  static List<Manifest.Block> blocks(
+      ObjectStore store, String name, long fromOffset, long toOffsetExclusive) throws IOException {
+    List<Manifest.Block> blocks = new ArrayList<>();
+    for (Manifest.Part part : download(store, name).parts()) {
+      if (part.nextOffset() > fromOffset && part.baseOffset() < toOffsetExclusive) {
+        blocks.addAll(
+            part.isPage()
+                ? blocks(store, part.name(), fromOffset, toOffsetExclusive)
+                : part.blocks());
+      }
+    }
+    blocks.removeIf(
+        block -> block.nextOffset() <= fromOffset || block.baseOffset() >= toOffsetExclusive);
+    return blocks;
+  }
+
   static Manifest download(ObjectStore store, String name) throws IOException {
     try (InputStream in = store.get(name)) {
       return ManifestCodec.decode(name, in.readNBytes(ManifestCodec.MAX_BYTES));

@@ -4,8 +4,13 @@ import static io.millrace.cli.BackedUpBrokers.awaitValues;
 import static io.millrace.cli.CommandBroker.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.NioDisk;
 import io.millrace.testing.Await;
 import io.millrace.testing.FileSearch;
+import io.millrace.tier.ObjectStore;
+import io.millrace.tier.backup.Catalog;
+import io.millrace.tier.backup.Catalogs;
+import io.millrace.tier.directory.DirectoryStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -189,6 +194,77 @@ final class ErasureRestoreIT {
       run(target, "topic alter customers -c erasure.enable=true");
       run(target, "erase customers --key nobody --wait");
       assertThat(FileSearch.filesWith(folder.resolve("target"), SECRET)).isEmpty();
+    }
+  }
+
+  /** A broker whose only backup so far has the records, and is from before erasure was allowed. */
+  private CommandBroker backedUpOnce() {
+    CommandBroker broker = broker("data", "remote.upload.interval.ms", "3600000");
+    run(broker, "topic create customers -p 1 -c remote.storage.enable=true");
+    broker.pass(
+        utf8("ann:Elm Street 1\nbob:Oak Street\ncy:Elm Street 2\n"), "produce", TOPIC, "-K", ":");
+    run(broker, "cluster backup");
+    run(broker, "topic alter customers -c erasure.enable=true");
+    return broker;
+  }
+
+  @Test
+  void shouldRepeatTheErasuresThatLogsAndTrashHave() {
+    try (CommandBroker broker = backedUpOnce()) {
+      // given
+      Instant before = Instant.now();
+      run(broker, "topic alter customers -c remote.log.copy.disable=true");
+      run(broker, "erase customers --key ann");
+      run(broker, "erase customers -p 0 --offset 2");
+
+      // when
+      String ofLog = run(broker, "topic restore customers --as early --before " + before);
+      assertNeverServed(broker, "early");
+      run(broker, "topic delete customers");
+      String ofTrash = run(broker, "topic restore customers");
+
+      // then
+      assertNeverServed(broker, TOPIC);
+      assertThat(List.of(ofLog, ofTrash))
+          .allSatisfy(
+              out ->
+                  assertThat(out)
+                      .contains("has repeated erasures")
+                      .doesNotContain("erase them again"));
+      awaitNoSecret(folder.resolve("data/customers-0"));
+    }
+  }
+
+  @Test
+  void shouldWriteABackupAndRepeatUploadedErasuresInAnOlderOne() throws IOException {
+    // given
+    ObjectStore store;
+    Catalog.Id older;
+    try (CommandBroker broker = backedUpOnce()) {
+      store = DirectoryStore.open(new NioDisk(), folder.resolve("bucket"), 1000, 0);
+      older = Catalogs.list(store).get(0);
+      run(broker, "erase customers --key ann");
+      run(broker, "erase customers --key cy --wait");
+      Await.until(
+          () -> {
+            Await.require(!Catalogs.list(store).get(0).equals(older), "no new backup");
+            return true;
+          });
+    }
+    store.delete(
+        Catalogs.list(store).stream()
+            .filter(id -> id.compareTo(older) > 0)
+            .map(Catalog.Id::name)
+            .toList());
+
+    try (CommandBroker restored = broker("second")) {
+      // when
+      String out = run(restored, "cluster restore --force");
+
+      // then
+      assertNeverServed(restored, TOPIC);
+      assertThat(out).contains("has repeated erasures", "erase them again");
+      awaitNoSecret(folder.resolve("second"));
     }
   }
 }

@@ -16,12 +16,15 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ErasableTopics;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ResumeToken;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Function;
 
 /**
@@ -35,6 +38,7 @@ public final class ErasureAdmin {
   public static final Needs TO_DESCRIBE = Needs.to(DELETE, TOPIC).and(DESCRIBE, TOPIC);
 
   private static final long RETRY_MS = 200;
+  private static final long BACKUP_WAIT_MS = 5_000;
 
   private final AdminServices services;
   private final ClientAccess access;
@@ -167,6 +171,34 @@ public final class ErasureAdmin {
               .formatted(name));
     }
     return new ErasureCheck(services, topic, token.positions())
-        .run(rewritesNow, new ErasureCopies(access, topic));
+        .run(rewritesNow, new ErasureCopies(access, topic))
+        .compose(
+            status ->
+                rewritesNow && status.isComplete()
+                    ? backUp(topic, id, services.inMs(BACKUP_WAIT_MS)).map(status)
+                    : Future.succeededFuture(status));
+  }
+
+  /**
+   * Requests a backup without the erased records, and waits a while for it. Other topics can delay
+   * it indefinitely, and until then a restore finds the markers in the uploads.
+   */
+  private Future<Void> backUp(TopicImage topic, String id, long deadlineNanos) {
+    ClusterImage image = services.image();
+    if (!image.tiers().hasPointers(topic)
+        || image.tierOwner().isEmpty()
+        || image.controller().isEmpty()
+        || services.time().monotonicNanos() - deadlineNanos >= 0) {
+      return Future.succeededFuture();
+    }
+    String backupId = UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).toString();
+    return services
+        .restores()
+        .backUp(image.controller().get(), backupId)
+        .transform(
+            reply ->
+                reply.succeeded() && reply.result().done()
+                    ? Future.succeededFuture()
+                    : services.later(RETRY_MS).compose(due -> backUp(topic, id, deadlineNanos)));
   }
 }

@@ -72,7 +72,8 @@ final class ClusterRestore {
       if (topic.name().equals(InternalTopics.SCHEMAS)) {
         schemas(catalog, topic);
       } else if (!topic.isInternal()) {
-        restore.topic(catalog, topic, topic.name(), topic.settings());
+        new BackupErasures(restore, calls.image(), store, catalog, topic)
+            .restoreAs(topic.name(), catalog, topic.settings());
         if (!old.tiers().hasPointers(topic)) {
           restore.warn(
               topic.settings().get(TopicSettings.REMOTE_STORAGE_ENABLE)

@@ -47,12 +47,15 @@ final class EarlierTopicRestore {
 
   private final Restore restore;
   private final BlockingCalls calls;
+  private final NodeCalls nodes;
   private final ObjectStore store;
   private final Path scratch;
 
-  EarlierTopicRestore(Restore restore, BlockingCalls calls, ObjectStore store, Path scratch) {
+  EarlierTopicRestore(
+      Restore restore, BlockingCalls calls, NodeCalls nodes, ObjectStore store, Path scratch) {
     this.restore = restore;
     this.calls = calls;
+    this.nodes = nodes;
     this.store = new OwnedStore(store, () -> calls.image().tiers().owner());
     this.scratch = scratch;
   }
@@ -83,17 +86,11 @@ final class EarlierTopicRestore {
       folders.forEach(part -> calls.change(new TierChange.ReleaseFolders(part)));
       copy(copies, ids.get(0));
     }
-    restore.topic(catalog, old, name, old.settings().with(UNLIMITED));
+    new BackupErasures(restore, calls.image(), store, chosen, old)
+        .survey(nodes)
+        .restoreAs(name, catalog, old.settings().with(UNLIMITED));
     restore.warn("topics that keep their records until you set a retention", name);
-    if (old.settings().get(TopicSettings.ERASURE_ENABLE)
-        || image
-            .topic(old.id())
-            .filter(now -> now.settings().get(TopicSettings.ERASURE_ENABLE))
-            .isPresent()) {
-      restore.warn(
-          "topics that have the records which were erased after the backup; erase them again",
-          name);
-    }
+
     restore.warnOfLateUploads(catalog);
     // The groups of a topic that exists go on reading that one.
     if (image.topic(old.id()).isEmpty()) {

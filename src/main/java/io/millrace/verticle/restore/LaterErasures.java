@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The erasure markers that other nodes have behind the records which a restore copies. A former
@@ -37,17 +38,32 @@ final class LaterErasures {
     PartitionId partition = new PartitionId(source, choice.partition());
     Set<ByteBuffer> markers = new LinkedHashSet<>();
     for (NodeId node : choice.othersBeyond(offer)) {
-      for (long offset = offer.span().end(); offset >= 0; ) {
-        String subject = new RestoreSteps.MarkersFrom(partition, offset).encode();
-        JsonObject reply = nodes.ask(node, RestoreSteps.MARKERS, subject);
-        for (ByteBuffer marker : RestoreSteps.markers(reply)) {
-          sizeBytes += markers.add(marker) ? marker.remaining() : 0;
-        }
-        requireRoom(offer);
-        offset = RestoreSteps.nextOffset(reply);
-      }
+      forEach(
+          nodes,
+          node,
+          partition,
+          offer.span().end(),
+          marker -> {
+            sizeBytes += markers.add(marker) ? marker.remaining() : 0;
+            requireRoom(offer);
+          });
     }
     return List.copyOf(markers);
+  }
+
+  /** Visits the markers that one node has from an offset on. */
+  static void forEach(
+      NodeCalls nodes,
+      NodeId node,
+      PartitionId partition,
+      long fromOffset,
+      Consumer<ByteBuffer> visitor) {
+    for (long offset = fromOffset; offset >= 0; ) {
+      String subject = new RestoreSteps.MarkersFrom(partition, offset).encode();
+      JsonObject reply = nodes.ask(node, RestoreSteps.MARKERS, subject);
+      RestoreSteps.markers(reply).forEach(visitor);
+      offset = RestoreSteps.nextOffset(reply);
+    }
   }
 
   private void requireRoom(Offer offer) {

@@ -99,14 +99,15 @@ public final class NodeRestores {
                     request,
                     calls.currentImage(),
                     trash,
-                    () -> fromStore(restore, calls, request)));
+                    () -> fromStore(restore, calls, nodes, request)));
       }
     };
   }
 
-  private RestoreReport fromStore(Restore restore, BlockingCalls calls, RestoreRequest request)
+  private RestoreReport fromStore(
+      Restore restore, BlockingCalls calls, NodeCalls nodes, RestoreRequest request)
       throws IOException {
-    return new TopicRestore(restore, calls, store.get(), settings)
+    return new TopicRestore(restore, calls, nodes, store.get(), settings)
         .run(request.topic(), request.name(), request.beforeMs());
   }
 

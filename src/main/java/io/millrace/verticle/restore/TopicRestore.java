@@ -18,6 +18,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog;
 import io.millrace.tier.backup.Catalogs;
+import io.millrace.tier.backup.OwnedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,12 +38,19 @@ import java.util.stream.Collectors;
 final class TopicRestore {
   private final Restore restore;
   private final BlockingCalls calls;
+  private final NodeCalls nodes;
   private final ObjectStore store;
   private final Path scratch;
 
-  TopicRestore(Restore restore, BlockingCalls calls, ObjectStore store, SettingValues settings) {
+  TopicRestore(
+      Restore restore,
+      BlockingCalls calls,
+      NodeCalls nodes,
+      ObjectStore store,
+      SettingValues settings) {
     this.restore = restore;
     this.calls = calls;
+    this.nodes = nodes;
     this.store = store;
     this.scratch = Path.of(settings.get(ServerSettings.DATA_DIR));
   }
@@ -67,7 +75,7 @@ final class TopicRestore {
           ErrorCode.TOPIC_ALREADY_EXISTS,
           "topic '%s' exists; restore under another name, with --as".formatted(name));
     } else if (beforeMs.isPresent()) {
-      return new EarlierTopicRestore(restore, calls, store, scratch)
+      return new EarlierTopicRestore(restore, calls, nodes, store, scratch)
           .run(deleted, name, beforeMs.getAsLong());
     }
     int owner = image.tierOwner().orElse(0);
@@ -92,7 +100,10 @@ final class TopicRestore {
       if (!folders.isEmpty()) {
         Restore.inParts(folders.stream().filter(folder -> !released.contains(folder)).toList())
             .forEach(part -> calls.change(new TierChange.ReleaseFolders(part)));
-        restore.topic(catalog, old, name, old.settings());
+        ObjectStore owned = new OwnedStore(store, () -> calls.image().tiers().owner());
+        new BackupErasures(restore, image, owned, catalog, old)
+            .survey(nodes)
+            .restoreAs(name, catalog, old.settings());
         if (folders.size() < Restore.folders(whole, old).size()) {
           restore.warn("topics with empty partitions, whose records another topic has", name);
         }
