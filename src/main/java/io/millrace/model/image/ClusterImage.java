@@ -309,6 +309,15 @@ public final class ClusterImage {
     return link;
   }
 
+  /** Whether a topic is erasable, or is or was a mirror, which copies its source's erasures. */
+  public boolean mayGetErasures(TopicId id) {
+    return topic(id)
+        .filter(
+            topic ->
+                topic.mirror().isPresent() || topic.settings().get(TopicSettings.ERASURE_ENABLE))
+        .isPresent();
+  }
+
   /** The topics that are or were mirrors of a link, ordered by name. */
   public List<TopicImage> mirrorsOf(String link) {
     return topics().stream()

@@ -6,7 +6,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
-import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
@@ -31,12 +30,7 @@ final class ReplicaReads {
     return image.partition(partition).filter(known -> known.isInSyncFollower(self)).isPresent()
         && image.supports(Feature.REPLICA_STREAMS)
         && loop.services().lease().isValid()
-        && image
-            .topic(partition.topicId())
-            .filter(
-                topic ->
-                    topic.mirror().isEmpty() && !topic.settings().get(TopicSettings.ERASURE_ENABLE))
-            .isPresent();
+        && !image.mayGetErasures(partition.topicId());
   }
 
   /** Whether a follower's result has an error, or records that the stream must not take. */
