@@ -448,6 +448,9 @@
 # Whether partitions are automatically reassigned to brokers that have fewer, such as new ones. [boolean, true or false; live]
 #cluster.balance.enable: true
 
+# Whether nodes with more than their share of Java and JavaScript clients ask some to move. [boolean, true or false; live]
+#cluster.balance.clients.enable: true
+
 # Interval at which the controller looks for replicas to add or move and leaders to restore. [int, ms, 100 to 3600000]
 #cluster.balance.interval.ms: 1000
 

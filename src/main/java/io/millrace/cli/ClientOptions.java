@@ -71,6 +71,7 @@ final class ClientOptions {
   Map<String, String> settings(Map<String, String> chosen) {
     Map<String, String> settings = new LinkedHashMap<>(chosen);
     settings.putIfAbsent("client.id", "millrace-cli");
+    settings.putIfAbsent(ClientSettings.NODE_DISCOVERY_ENABLE.name(), "false");
     Optional<Profile> used = profile();
     boolean isWebSocket = "websocket".equals(chosen.get("via"));
     if (used.isPresent() && isWebSocket && givenAddress() == null) {

@@ -25,14 +25,20 @@ final class ClusterCanStopCommand extends Subcommand implements Callable<Integer
 
   @Override
   public Integer call() throws InterruptedException {
-    List<String> reasons =
-        AdminSession.ask(client, admin -> admin.cluster().objectionsToStop(node));
+    List<String> reasons;
+    ConnectedClients clients;
+    try (AdminSession session = new AdminSession(client)) {
+      clients = ConnectedClients.ask(session.admin());
+      reasons = AdminSession.await(session.admin().cluster().objectionsToStop(node));
+    }
     if (output.isJson()) {
       print(
-          new JsonObject()
-              .put("nodeId", node)
-              .put("canStop", reasons.isEmpty())
-              .put("reasons", new JsonArray(reasons))
+          clients
+              .addTo(
+                  new JsonObject()
+                      .put("nodeId", node)
+                      .put("canStop", reasons.isEmpty())
+                      .put("reasons", new JsonArray(reasons)))
               .encode());
     } else {
       print(
@@ -40,6 +46,7 @@ final class ClusterCanStopCommand extends Subcommand implements Callable<Integer
               ? "node " + node + " may be stopped now"
               : "do not stop node " + node + " now:");
       reasons.forEach(reason -> print("  " + Escapes.show(reason)));
+      clients.beforeStop(node).ifPresent(this::print);
     }
     return reasons.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
   }

@@ -57,14 +57,17 @@ final class ClusterCommand extends CommandGroup {
       throws InterruptedException {
     ClusterHealth health = ClusterHealth.ask(client, check);
     List<String> faults = health.faults();
+    ConnectedClients clients = clients(client, health.cluster());
     if (output.isJson()) {
       JsonObject json = json(health.cluster());
+      json.getJsonArray("nodes").forEach(node -> clients.addTo((JsonObject) node));
       health.warning().ifPresent(warning -> json.put("warning", warning));
       health.backupMs().ifPresent(ms -> json.put("backupMs", ms));
       print((check ? json.put("faults", new JsonArray(faults)) : json).encode());
     } else {
       health.warning().ifPresent(this::print);
       lines(health.cluster()).forEach(this::print);
+      clients.summary().ifPresent(this::print);
       health.backupMs().ifPresent(ms -> print("last backup: " + ClusterBackupCommand.time(ms)));
       if (health.cluster().controller() >= 0 && health.cluster().nodes().size() > 1) {
         ClusterMovesCommand.status(client).forEach(this::print);
@@ -75,6 +78,16 @@ final class ClusterCommand extends CommandGroup {
       }
     }
     return check && !faults.isEmpty() ? ExitCode.UNHEALTHY : ExitCode.OK;
+  }
+
+  private static ConnectedClients clients(ClientOptions client, ClusterDetails cluster)
+      throws InterruptedException {
+    if (cluster.controller() < 0 || cluster.nodes().size() < 2) {
+      return new ConnectedClients(List.of());
+    }
+    try (AdminSession session = new AdminSession(client)) {
+      return ConnectedClients.ask(session.admin());
+    }
   }
 
   @Command(name = "nodes", description = "List the nodes.", sortOptions = false)
@@ -121,6 +134,7 @@ final class ClusterCommand extends CommandGroup {
         MovePlanText.ifKnown(session.admin().cluster().planDrain(node))
             .map(plan -> dryRun ? MovePlanText.preview(plan) : MovePlanText.warnings(plan))
             .ifPresent(lines -> lines.forEach(this::print));
+        ConnectedClients.ask(session.admin()).beforeStop(node).ifPresent(this::print);
       }
     }
   }

@@ -1,6 +1,8 @@
 package io.millrace.client;
 
+import io.millrace.model.IpAddresses;
 import io.millrace.model.config.SettingValues;
+import java.net.InetAddress;
 import java.util.List;
 
 /** The address of a broker: host and port. */
@@ -42,6 +44,12 @@ record BrokerAddress(String host, int port) {
     } catch (NumberFormatException e) {
       return -1;
     }
+  }
+
+  /** True if the text alone shows that it is on this machine. */
+  boolean isLoopback() {
+    return host.equalsIgnoreCase("localhost")
+        || IpAddresses.parse(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
   @Override

@@ -14,11 +14,16 @@ import io.millrace.protocol.stream.message.Authenticate;
 import io.millrace.protocol.stream.message.Authentication;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Hello;
+import io.millrace.protocol.stream.message.NodeList;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Welcome;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.apache.avro.specific.SpecificRecord;
@@ -28,7 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a {@link Wire} to a broker open: connects, does the handshake, detects a dead peer, and
- * reconnects to the next address after a wait that grows with every failure, until it is closed.
+ * reconnects after a wait that grows with every failure, until it is closed. Before each configured
+ * address it tries the {@link KnownNodes} that it has reached.
  *
  * <p>All phases are in one class, since silence or a closed wire can end any of them.
  *
@@ -47,16 +53,21 @@ final class BrokerChannel {
   /** The most silence that is counted between two ticks. */
   private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  /** The longest that a learned address, which has answered before, delays the next one. */
+  private static final int LEARNED_TIMEOUT_MS = 1_000;
+
   private final SettingValues settings;
   private final EventLoop loop;
   private final Wire.Opener opener;
   private final Connection connection;
-  private final List<BrokerAddress> addresses;
+  private final BootstrapAddresses addresses;
+  private final KnownNodes nodes;
+  private final Set<Integer> triedNodes = new HashSet<>(); // Since the last configured address.
   private final JitteredBackoff backoff;
 
   private ChannelState state = new Closed();
   private int generation; // Events of wires of earlier generations are ignored.
-  private int addressIndex;
+  private @Nullable NodeProbe adopted; // The origin of the wire, until its handshake is complete.
   private int failures;
   private long lastHeardNanos;
   private long lastTickNanos;
@@ -81,8 +92,8 @@ final class BrokerChannel {
     this.loop = loop;
     this.opener = opener;
     this.connection = connection;
-    this.addresses = BrokerAddress.listOf(settings);
-    this.addressIndex = random.nextInt(addresses.size());
+    this.addresses = new BootstrapAddresses(settings, random);
+    this.nodes = new KnownNodes(settings, loop, opener, random);
     this.backoff =
         new JitteredBackoff(
             settings.get(ClientSettings.RECONNECT_BACKOFF_MS),
@@ -90,13 +101,17 @@ final class BrokerChannel {
             random);
   }
 
-  /** Begins to connect. */
-  void start() {
+  /** Begins to connect, on the wire of the probe if there is one. */
+  void start(@Nullable NodeProbe probe) {
     MessageFrames.prepare(hello());
     earliestReopenNanos = loop.nanoTime();
     lastTickNanos = loop.nanoTime();
     nextWarningNanos = loop.nanoTime() + FIRST_WARNING_NANOS;
-    toOpening();
+    if (probe == null) {
+      toOpening();
+    } else {
+      adopt(probe);
+    }
   }
 
   /** The wire, if the handshake is complete; else null. */
@@ -107,6 +122,10 @@ final class BrokerChannel {
   /** The broker's reply in the handshake; null while there is no connection. */
   @Nullable Welcome welcome() {
     return state instanceof Up up ? up.welcome() : null;
+  }
+
+  KnownNodes nodes() {
+    return nodes;
   }
 
   boolean isClosed() {
@@ -137,6 +156,19 @@ final class BrokerChannel {
     }
   }
 
+  BrokerAddress nextConfigured() {
+    return addresses.next();
+  }
+
+  /** Replaces the wire, on which nothing is unanswered, with that of a probe. */
+  void moveTo(NodeProbe probe) {
+    LOG.info("Moving to node {} at {}", probe.identity().getNodeId(), probe.address());
+    Wire last = Objects.requireNonNull(wire());
+    nextWarningNanos = loop.nanoTime() + FIRST_WARNING_NANOS;
+    adopt(probe);
+    last.close();
+  }
+
   /** Closes the channel for good; no event follows. */
   void close() {
     if (state instanceof Waiting waiting) {
@@ -148,7 +180,9 @@ final class BrokerChannel {
     if (wire != null) {
       wire.close();
     }
-    opener.close();
+    if (!connection.isRoute()) {
+      opener.close();
+    }
   }
 
   private @Nullable Wire openWire() {
@@ -157,10 +191,36 @@ final class BrokerChannel {
 
   private void toOpening() {
     state = new Opening(setupDeadlineNanos());
-    BrokerAddress address = addresses.get(addressIndex);
-    addressIndex = (addressIndex + 1) % addresses.size();
-    generation++;
-    opener.open(address, new WireEvents(generation, address));
+    int mine = ++generation;
+    OptionalInt node = nodes.choose(id -> !triedNodes.contains(id));
+    if (node.isEmpty()) {
+      triedNodes.clear();
+      BrokerAddress address = addresses.next();
+      opener.open(address, new WireEvents(mine, address));
+      return;
+    }
+    triedNodes.add(node.getAsInt());
+    nodes
+        .open(node.getAsInt(), LEARNED_TIMEOUT_MS)
+        .onComplete(
+            probe -> {
+              if (mine == generation && probe.succeeded()) {
+                adopt(probe.result());
+              } else if (mine == generation) {
+                toOpening();
+              } else if (probe.succeeded()) {
+                probe.result().close();
+              }
+            });
+  }
+
+  /**
+   * Does the handshake on the wire of a probe. If that fails, the next address is tried at once.
+   */
+  private void adopt(NodeProbe probe) {
+    state = new Opening(setupDeadlineNanos());
+    adopted = probe;
+    probe.handTo(new WireEvents(++generation, probe.address()));
   }
 
   private long setupDeadlineNanos() {
@@ -189,7 +249,7 @@ final class BrokerChannel {
     return new Hello(PROTOCOL_VERSION, PROTOCOL_VERSION, clientId, features);
   }
 
-  private void onMessage(SpecificRecord message) {
+  private void onMessage(SpecificRecord message, BrokerAddress from) {
     lastHeardNanos = loop.nanoTime();
 
     if (message instanceof Ping ping) {
@@ -201,7 +261,9 @@ final class BrokerChannel {
     } else if (message instanceof Authentication step) {
       onAuthentication(step);
     } else if (message instanceof Welcome welcome) {
-      onWelcome(welcome);
+      onWelcome(welcome, from);
+    } else if (message instanceof NodeList list) {
+      nodes.onList(list);
     } else if (message instanceof Error error
         && error.getRequestId() == null
         && error.getStreamId() == null) {
@@ -227,7 +289,7 @@ final class BrokerChannel {
     }
   }
 
-  private void onWelcome(Welcome welcome) {
+  private void onWelcome(Welcome welcome, BrokerAddress from) {
     if (!(state instanceof Greeting greeting)) {
       reset("the broker greeted twice");
     } else if (welcome.getVersion() != PROTOCOL_VERSION) {
@@ -246,12 +308,22 @@ final class BrokerChannel {
     } else {
       failures = 0;
       wasAccepted = true;
+      adopted = null;
+      triedNodes.clear();
+      addresses.onConnected(from);
+      nodes.onWelcome(welcome);
       state = new Up(greeting.wire(), welcome);
       connection.onUp(welcome);
     }
   }
 
   private void refused(StreamException refusal) {
+    if (adopted != null && refusal.code() != ErrorCode.CREDENTIAL_EXPIRED) {
+      // Other nodes may accept the client. If none does, a configured address reports that.
+      LOG.info("{} refuses the connection: {}", adopted.address(), refusal.getMessage());
+      reset(ClientExceptions.reason(refusal));
+      return;
+    }
     boolean wasTooSlow = state instanceof Greeting && refusal.code() == ErrorCode.REQUEST_TIMED_OUT;
     boolean wasGreeting = state instanceof Greeting;
     connection.onRefused(refusal);
@@ -288,6 +360,16 @@ final class BrokerChannel {
       return;
     }
     generation++;
+    if (adopted != null) {
+      nodes.onFailed(adopted.identity().getNodeId(), reason);
+      adopted = null;
+      state = new Waiting(loop.schedule(0, this::onWaited));
+      connection.onDown(new StreamException(ErrorCode.CONNECTION_LOST, reason), false);
+      return;
+    }
+    if (state instanceof Up up) {
+      nodes.onFailed(up.welcome().getNodeId(), reason);
+    }
     boolean wasUp = state instanceof Up;
     failures++;
     if (wasUp) {
@@ -329,6 +411,7 @@ final class BrokerChannel {
       lastHeardNanos += Math.min(now - lastTickNanos - STALL_NANOS, now - lastHeardNanos);
     }
     lastTickNanos = now;
+    nodes.tick(connection);
     if (state instanceof Opening opening && now - opening.deadlineNanos() >= 0) {
       onClosed(generation, "the broker could not be reached in time");
     } else if (state instanceof Greeting greeting && now - greeting.deadlineNanos() >= 0) {
@@ -375,7 +458,7 @@ final class BrokerChannel {
     @Override
     public void onMessage(SpecificRecord message) {
       if (mine == generation) {
-        BrokerChannel.this.onMessage(message);
+        BrokerChannel.this.onMessage(message, address);
       }
     }
 

@@ -16,8 +16,13 @@ public final class ClientSettings {
   public static final Setting<List<String>> BOOTSTRAP_SERVERS =
       Setting.list("bootstrap.servers", List.of())
           .doc(
-              "Brokers as host:port, tried in turn; empty for 127.0.0.1 at the transport's usual"
+              "Brokers as host:port, tried in random order; empty for 127.0.0.1 at the transport's usual"
                   + " port.");
+  public static final Setting<Boolean> NODE_DISCOVERY_ENABLE =
+      Setting.bool("node.discovery.enable", true)
+          .doc(
+              "Whether the client learns the addresses of all nodes, sends to leaders, and"
+                  + " moves when a node asks it to. If false, it uses only bootstrap.servers.");
   public static final Setting<String> CLIENT_ID =
       Setting.text("client.id", "")
           .doc("Name of this client in quotas, in the broker's logs and among a group's members.");

@@ -18,6 +18,8 @@ import io.millrace.protocol.stream.message.BackupDescribed;
 import io.millrace.protocol.stream.message.BackupRequested;
 import io.millrace.protocol.stream.message.CheckNodeStop;
 import io.millrace.protocol.stream.message.ClaimStore;
+import io.millrace.protocol.stream.message.ClientsCounted;
+import io.millrace.protocol.stream.message.CountClients;
 import io.millrace.protocol.stream.message.DescribeBackup;
 import io.millrace.protocol.stream.message.DescribeMoves;
 import io.millrace.protocol.stream.message.DescribeOutline;
@@ -42,6 +44,7 @@ import io.millrace.protocol.stream.message.RestoredRange;
 import io.millrace.protocol.stream.message.StoreClaimed;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.vertx.core.Future;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
@@ -55,6 +58,7 @@ public final class ClusterAdmin {
   private final AdminRequests.OfFeature requests;
   private final AdminRequests.OfFeature maintenance;
   private final AdminRequests.OfFeature plans;
+  private final AdminRequests.OfFeature counts;
   private final AdminRequests.OfFeature restores;
   private final AdminRequests.OfFeature claims;
   private final AdminRequests.OfFeature backups;
@@ -64,6 +68,7 @@ public final class ClusterAdmin {
   ClusterAdmin(AdminRequests requests) {
     this.maintenance = requests.requiring(Features.MAINTENANCE, "this request");
     this.requests = requests.requiring(Features.SAFE_OPERATIONS, "this request");
+    this.counts = requests.requiring(Features.CLIENT_COUNTS, "counts of clients");
     this.plans = requests.requiring(Features.MOVE_PLANS, "plans of moves");
     this.restores = requests.requiring(Features.RESTORE, "restores");
     this.backups = requests.requiring(Features.BACKUPS, "requests about backups");
@@ -334,6 +339,21 @@ public final class ClusterAdmin {
         true,
         NodeStopChecked.class,
         reply -> List.copyOf(reply.getReasons()));
+  }
+
+  /** Counts the other clients of each node that answers, in the order of the node ids. */
+  public Future<List<ClientCount>> clients() {
+    return counts.ask(
+        id -> new CountClients(id),
+        true,
+        ClientsCounted.class,
+        reply ->
+            reply.getNodes().stream()
+                .map(
+                    node ->
+                        new ClientCount(node.getNodeId(), node.getConnected(), node.getFollowing()))
+                .sorted(Comparator.comparingInt(ClientCount::nodeId))
+                .toList());
   }
 
   /**

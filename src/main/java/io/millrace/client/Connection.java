@@ -5,10 +5,13 @@ import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Goaway;
+import io.millrace.protocol.stream.message.MoveHint;
 import io.millrace.protocol.stream.message.Welcome;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
@@ -35,12 +38,16 @@ final class Connection {
   private final Listener listener;
   private final int requestTimeoutMs;
   private final int maxQueued;
+  private final boolean learnsNodes;
+  private final boolean mayMove;
+  private final ConnectionMoves moves;
   private final PendingRequests pending = new PendingRequests();
 
   private final ClientMetrics metrics = new ClientMetrics();
   private long nextRequestId = 1;
   private boolean leaving; // The broker has asked to leave: answers may come, nothing is sent.
   private long leaveByNanos;
+  private boolean isRoute;
   private EventLoop.Timer tick = () -> {};
 
   /** The events of a connection for its owner, besides replies. */
@@ -60,6 +67,22 @@ final class Connection {
     /** The broker has refused the log-in, and will always. */
     default void onLockedOut(StreamException refusal) {}
 
+    /** True if this kind of client moves to another node when it is asked to. */
+    default boolean isMovable() {
+      return false;
+    }
+
+    /** True if a move would lose and repeat nothing, provided that no request is in flight. */
+    default boolean canMoveNow() {
+      return isMovable();
+    }
+
+    /** A move is likely to follow, once all requests are answered. */
+    default void beforeMove() {}
+
+    /** The streams are gone with a move, and {@link #onReady} follows. */
+    default void onMoved() {}
+
     /** Features that the hello names beside those of every client. */
     default List<String> features() {
       return List.of();
@@ -74,6 +97,11 @@ final class Connection {
       Listener listener) {
     this.loop = loop;
     this.listener = listener;
+    this.mayMove = settings.get(ClientSettings.NODE_DISCOVERY_ENABLE);
+    this.moves = new ConnectionMoves(loop, opener, this, listener);
+    this.learnsNodes =
+        settings.get(ClientSettings.NODE_DISCOVERY_ENABLE)
+            && settings.get(ClientSettings.VIA) == ClientSettings.Via.TCP;
     this.channel = new BrokerChannel(settings, loop, opener, random, this);
     this.requestTimeoutMs = settings.get(ClientSettings.REQUEST_TIMEOUT_MS);
     this.maxQueued = settings.get(ClientSettings.MAX_QUEUED_REQUESTS);
@@ -82,7 +110,23 @@ final class Connection {
   /** Begins to connect. */
   void start() {
     tick = loop.repeat(TICK_MS, this::onTick);
-    channel.start();
+    channel.start(null);
+  }
+
+  /** Begins as one of the {@link LeaderRoutes}, which shares its opener and ends with this wire. */
+  void startAsRoute(NodeProbe probe) {
+    isRoute = true;
+    tick = loop.repeat(TICK_MS, this::onTick);
+    channel.start(probe);
+  }
+
+  boolean isRoute() {
+    return isRoute;
+  }
+
+  /** True if no request waits to be sent or answered. */
+  boolean isIdle() {
+    return pending.size() == 0;
   }
 
   /** The figures of the client that owns this connection; for any thread. */
@@ -95,7 +139,16 @@ final class Connection {
   }
 
   List<String> features() {
-    return listener.features();
+    List<String> features = new ArrayList<>(listener.features());
+    if (isRoute) {
+      features.add(Features.ROUTE);
+    } else if (learnsNodes) {
+      features.add(Features.NODES);
+    }
+    if (mayMove && listener.isMovable()) {
+      features.add(Features.MOVES);
+    }
+    return features;
   }
 
   boolean isReady() {
@@ -267,6 +320,7 @@ final class Connection {
   /** The handshake of a new channel is complete. */
   void onUp(Welcome welcome) {
     metrics.isConnected = true;
+    moves.onConnected();
     sendPending();
     listener.onReady(welcome);
   }
@@ -278,6 +332,8 @@ final class Connection {
       onAnswer(requestId, message);
     } else if (message instanceof Goaway goaway) {
       onGoaway(goaway);
+    } else if (message instanceof MoveHint hint) {
+      moves.onHint(hint.getNodeIds());
     } else {
       listener.onMessage(message);
     }
@@ -312,7 +368,7 @@ final class Connection {
     metrics.isConnected = false;
     leaving = false;
     pending.fail(true, cause);
-    if (wasUp && !channel.isClosed()) {
+    if ((wasUp || isRoute) && !channel.isClosed()) {
       listener.onLost(cause);
     }
   }

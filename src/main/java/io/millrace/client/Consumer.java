@@ -389,7 +389,10 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
       run(
           () -> {
             delivery.stop();
-            delivery.whenIdle(delivery.delivered().offsets().keySet(), patienceMs, this::leave);
+            delivery.whenIdle(
+                delivery.delivered().offsets().keySet(),
+                patienceMs,
+                () -> stream.afterMove(this::leave));
           });
     }
     return callbacks().forCaller(closed());

@@ -178,6 +178,10 @@ final class ConsumerDelivery {
     isStopped = true;
   }
 
+  boolean isStopped() {
+    return isStopped;
+  }
+
   /** The handlers for everything but records. */
   ConsumerHandlers handlers() {
     return handlers;
@@ -462,12 +466,6 @@ final class ConsumerDelivery {
   /** Counts what waits here, and what the broker may still send. */
   CreditWindow credit() {
     return credit;
-  }
-
-  /** The credit that a new stream begins with. */
-  CreditWindow.Grant creditOfNewStream() {
-    credit.onNewStream();
-    return moreCredit();
   }
 
   /** The credit that the broker gets now. */

@@ -63,6 +63,7 @@ final class ConsumerStream implements Connection.Listener {
   private final ConsumerPositions startPositions = new ConsumerPositions();
   private boolean established; // The received positions are known.
   private @Nullable Subscription wanted;
+  private @Nullable MemberHandover handover;
   private @Nullable Completable<Void> opening;
 
   ConsumerStream(
@@ -174,6 +175,7 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   private void leave(StreamException cause) {
+    cancelHandover();
     reconnectTimeout.end();
     if (group != null) {
       group.leave();
@@ -218,8 +220,9 @@ final class ConsumerStream implements Connection.Listener {
               ? StartFields.ofTable(token)
               : StartFields.of(StartPosition.resume(token));
     }
-    Subscribe message =
-        fields.subscribe(streamId, subscription, reset, delivery.creditOfNewStream());
+    delivery.credit().onNewStream();
+    CreditWindow.Grant credit = handover == null ? delivery.moreCredit() : CreditWindow.Grant.NONE;
+    Subscribe message = fields.subscribe(streamId, subscription, reset, credit);
     if (group != null) {
       message = group.join(message);
     }
@@ -266,14 +269,75 @@ final class ConsumerStream implements Connection.Listener {
 
   @Override
   public void onLost(StreamException cause) {
+    onStreamGone();
+    cancelHandover();
+    if (group != null) {
+      group.onStreamLost();
+    }
+  }
+
+  private void onStreamGone() {
     phase = Phase.NONE;
     if (wanted != null) {
       reconnectTimeout.begin();
     }
-    if (group != null) {
-      group.onStreamLost();
-    }
     receiver.onLost();
+  }
+
+  @Override
+  public boolean isMovable() {
+    return group == null || !group.isStatic();
+  }
+
+  @Override
+  public boolean canMoveNow() {
+    return !isClosed
+        && !delivery.isStopped()
+        && (wanted == null || (isOpen() && (group == null || group.isSettled())));
+  }
+
+  @Override
+  public void beforeMove() {
+    if (group != null) {
+      // For the case that a rebalance meets the move.
+      group.offsets().commitChanges(receiver.positions().offsets().keySet());
+    }
+  }
+
+  @Override
+  public void onMoved() {
+    onStreamGone();
+    if (group == null || wanted == null) {
+      return;
+    }
+    GroupMembership member = group;
+    MemberHandover begun = new MemberHandover(loop, this, member.epoch());
+    handover = begun;
+    begun
+        .outcome()
+        .onSuccess(
+            keepsPartitions -> {
+              handover = null;
+              if (!keepsPartitions) {
+                member.onStreamLost();
+              }
+              begun.held().forEach(this::onMessage);
+            });
+  }
+
+  private void cancelHandover() {
+    if (handover != null) {
+      handover.cancel(true);
+    }
+  }
+
+  /** Runs a task that needs the membership, now or at the end of the move that is under way. */
+  void afterMove(Runnable task) {
+    if (handover == null) {
+      task.run();
+    } else {
+      handover.outcome().onComplete(done -> loop.execute(task));
+    }
   }
 
   @Override
@@ -286,6 +350,10 @@ final class ConsumerStream implements Connection.Listener {
   @Override
   public void onMessage(SpecificRecord message) {
     if (wanted == null || ReplyMessages.streamIdOf(message) != streamId) {
+      return;
+    }
+    if (handover != null) {
+      handover.onMessage(message);
       return;
     }
     if (wanted.isTable() && resetTableIfStale(message)) {
@@ -351,8 +419,8 @@ final class ConsumerStream implements Connection.Listener {
       if (!established || receiver.positions().place(partition) == null) {
         receiver.begin(position);
       }
-      pauses.onBegun(partition);
     }
+    receiver.positions().offsets().keySet().forEach(pauses::onBegun);
     if (!established) {
       startPositions.setAll(receiver.positions());
     }
@@ -416,6 +484,7 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   private void end(String reason) {
+    cancelHandover();
     reconnectTimeout.end();
     phase = Phase.NONE;
     wanted = null;

@@ -238,6 +238,20 @@ final class GroupMembership {
     lose(gone);
   }
 
+  /** A static member leaves its group for a while when its connection ends. */
+  boolean isStatic() {
+    return given(ConsumerSettings.GROUP_INSTANCE_ID) != null;
+  }
+
+  /** True if the member has joined, and no partition is being revoked. */
+  boolean isSettled() {
+    return memberEpoch > 0 && stream.receiver().positions().offsets().keySet().equals(assigned);
+  }
+
+  int epoch() {
+    return memberEpoch;
+  }
+
   /** The member as it is now, and the positions after what is delivered and processed. */
   GroupPositions positions() {
     return new GroupPositions(

@@ -539,6 +539,7 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
     isClosing = true;
     tick.cancel();
     partitions.values().forEach(WorkerPartition::toLost);
-    loop.execute(() -> stream.leaveAndClose(() -> ended.complete(null, fatal)));
+    loop.execute(
+        () -> stream.afterMove(() -> stream.leaveAndClose(() -> ended.complete(null, fatal))));
   }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>the sequences in flight follow each other without a gap, oldest first
+ *   <li>all unanswered batches are on one connection
  *   <li>a batch that waits to be sent again is sent before any that was never sent
  *   <li>a batch whose outcome is unknown is never numbered anew: it is sent again as it was, or
  *       failed with UNKNOWN_OUTCOME, and with it those behind it
@@ -38,6 +39,8 @@ final class PartitionSender {
   private final BatchSequences sequences;
   private final ArrayDeque<ProduceBatch> inFlight = new ArrayDeque<>();
   private @Nullable StreamException lastRefusal; // Since the last batch that was written.
+  private Connection route;
+  private int leader = LeaderRoutes.NO_LEADER;
   private boolean isGone;
   private long notBeforeNanos;
   private long pumpRequestedNanos;
@@ -52,6 +55,7 @@ final class PartitionSender {
     this.queue = queue;
     this.settings = settings;
     this.sender = sender;
+    this.route = sender.connection();
     this.memory = memory;
     this.loop = loop;
     this.backoff = backoff;
@@ -64,9 +68,30 @@ final class PartitionSender {
     return queue;
   }
 
+  void onLeader(int nodeId) {
+    leader = nodeId;
+  }
+
+  /** Changes to the best connection; false while batches on the last one are unanswered. */
+  private boolean takeRoute() {
+    Connection best = sender.routes().to(leader);
+    if (best != route && inFlight.stream().anyMatch(ProduceBatch::isSent)) {
+      return false;
+    }
+    route = best;
+    return true;
+  }
+
+  /** Ignores the reply to a batch, if it was sent and one comes. */
+  private void forget(ProduceBatch batch) {
+    if (batch.isSent()) {
+      route.forget(batch.requestId());
+    }
+  }
+
   /** Sends what may be sent now. */
   void pump() {
-    while (sender.canSend()) {
+    while (takeRoute() && route.isWritable()) {
       ProduceBatch batch = next(loop.nanoTime());
       if (batch == null) {
         return;
@@ -109,7 +134,7 @@ final class PartitionSender {
 
   private void send(ProduceBatch batch) {
     int sizeBytes = batch.bytes().remaining();
-    if (sizeBytes > sender.maxBatchBytes()) {
+    if (sizeBytes > RecordSender.maxBatchBytes(route)) {
       onFailure(
           batch,
           new StreamException(
@@ -117,14 +142,15 @@ final class PartitionSender {
               "a batch has "
                   + sizeBytes
                   + " bytes, the broker accepts "
-                  + sender.maxBatchBytes()
+                  + RecordSender.maxBatchBytes(route)
                   + ": lower batch.size"));
       return;
     }
     if (batch.attempts() > 0) {
       sender.connection().metrics().retries.incrementAndGet();
     }
-    batch.onSent(sender.send(this, batch));
+    batch.onSent(sender.send(route, this, batch));
+    sender.routes().onUsed(leader);
     if (settings.acks() == Acks.NONE) {
       onWritten(batch, RecordMetadata.UNKNOWN_OFFSET, -1);
     }
@@ -218,7 +244,7 @@ final class PartitionSender {
   private void startOver(List<ProduceBatch> batches) {
     for (ProduceBatch batch : batches) {
       if (batch.isSent()) {
-        sender.forget(batch);
+        forget(batch);
         batch.onRetry(new StreamException(ErrorCode.UNKNOWN_PRODUCER_ID), false);
       }
       inFlight.remove(batch);
@@ -239,7 +265,7 @@ final class PartitionSender {
   }
 
   private void abandon(ProduceBatch batch, StreamException cause) {
-    sender.forget(batch);
+    forget(batch);
     inFlight.remove(batch);
     fail(batch, batch.mayBeWritten() ? SendFailures.outcomeUnknown(cause) : cause);
   }
@@ -250,8 +276,9 @@ final class PartitionSender {
     ProduceBatch oldest = inFlight.peek();
     while (oldest != null && now - oldest.createdNanos() >= settings.deliveryTimeoutNanos()) {
       boolean unanswered = oldest.isSent();
-      sender.forget(oldest);
+      forget(oldest);
       giveUp(oldest, SendFailures.timedOut(settings, oldest, lastRefusal), unanswered);
+      sender.pumpAt(this, now);
       oldest = inFlight.peek();
     }
     for (ProduceBatch batch : queue.takeBegunBefore(now - settings.deliveryTimeoutNanos() + 1)) {

@@ -3,6 +3,7 @@ package io.millrace.client;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
+import io.millrace.protocol.stream.message.LeaderHint;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -24,10 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A reactive producer: sends records to topics. It collects them in a batch for each partition,
- * sends the batches in the background over one connection, again after errors that may pass, and
- * reports the offset of each record. An idempotent producer (the default) writes each record once,
- * in the order in which it was given for its partition, whatever happens to connections and brokers
- * meanwhile.
+ * sends the batches in the background, again after errors that may pass, and reports the offset of
+ * each record. An idempotent producer (the default) writes each record once, in the order in which
+ * it was given for its partition, whatever happens to connections and brokers meanwhile.
  *
  * <p>The future of a record succeeds when the record is written as {@code acks} asks. It fails with
  * UNKNOWN_OUTCOME if the record may or may not be written, and with any other error if it is not
@@ -524,6 +524,10 @@ public final class Producer {
   void onConnected() {
     topics.refreshAll();
     transactions.proceed();
+  }
+
+  void onLeader(LeaderHint hint) {
+    topics.onLeader(hint);
   }
 
   /** The metadata of the topic may be out of date. */

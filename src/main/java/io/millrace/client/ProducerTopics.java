@@ -3,6 +3,7 @@ package io.millrace.client;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
+import io.millrace.protocol.stream.message.LeaderHint;
 import io.millrace.record.RecordBatchBuilder;
 import io.vertx.core.Completable;
 import java.util.ArrayList;
@@ -152,6 +153,13 @@ final class ProducerTopics {
     }
     queues.resolve(now.queues().subList(0, partitions));
     onChange.run();
+  }
+
+  void onLeader(LeaderHint hint) {
+    Known topic = known.get(hint.getTopic());
+    if (topic != null && hint.getPartition() < topic.partitions().size()) {
+      topic.partitions().get(hint.getPartition()).onLeader(hint.getLeader());
+    }
   }
 
   private PartitionSender newSender(String topic, int partition) {

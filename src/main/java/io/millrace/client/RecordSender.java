@@ -6,6 +6,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.GetMetadata;
+import io.millrace.protocol.stream.message.LeaderHint;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducedRange;
@@ -25,9 +26,9 @@ import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The background sender of a producer: sends the batches of all partitions over one connection. A
- * thread that appends only notes which queue has a batch; one task on the loop then serves all
- * queues that were noted, and flushes what it wrote at once.
+ * The background sender of a producer: sends the batches of all partitions, to their leaders where
+ * it can. A thread that appends only notes which queue has a batch; one task on the loop then
+ * serves all queues that were noted, and flushes what it wrote at once.
  *
  * <p>Threading: the loop, but for {@link #onFull} and {@link #onBegun}.
  */
@@ -37,6 +38,7 @@ final class RecordSender implements Connection.Listener {
 
   private final EventLoop loop;
   private final Connection connection;
+  private final LeaderRoutes routes;
   private final ProducerIds ids;
   private final SendSettings settings;
   private final Producer producer;
@@ -65,6 +67,7 @@ final class RecordSender implements Connection.Listener {
     this.settings = SendSettings.of(settings);
     this.producer = producer;
     this.connection = new Connection(settings, loop, opener, random, this);
+    this.routes = new LeaderRoutes(settings, loop, opener, random, connection, this);
     this.ids =
         new ProducerIds(
             connection,
@@ -124,6 +127,7 @@ final class RecordSender implements Connection.Listener {
       sender.pump();
     }
     connection.flush();
+    routes.flush();
   }
 
   private void serveReady() {
@@ -185,14 +189,13 @@ final class RecordSender implements Connection.Listener {
     return hurries > 0;
   }
 
-  /** Whether there is a connection that takes data. */
-  boolean canSend() {
-    return connection.isWritable();
+  LeaderRoutes routes() {
+    return routes;
   }
 
   /** The largest batch that the broker accepts. */
-  int maxBatchBytes() {
-    return connection.maxFrameBytes() - FRAME_OVERHEAD_BYTES;
+  static int maxBatchBytes(Connection route) {
+    return route.maxFrameBytes() - FRAME_OVERHEAD_BYTES;
   }
 
   /**
@@ -201,9 +204,9 @@ final class RecordSender implements Connection.Listener {
    *
    * @return the request's id
    */
-  long send(PartitionSender from, ProduceBatch batch) {
+  long send(Connection route, PartitionSender from, ProduceBatch batch) {
     Reply reply = settings.acks() == Acks.NONE ? null : new BatchReply(from, batch);
-    return connection.produce(
+    return route.produce(
         from.queue().topic(), batch.partition(), settings.acks().wireValue(), batch.bytes(), reply);
   }
 
@@ -222,13 +225,6 @@ final class RecordSender implements Connection.Listener {
         Integer.MAX_VALUE,
         Reply.of(MetadataReply.class, reply -> read.complete(), failure -> read.complete()));
     return read.future();
-  }
-
-  /** Ignores the reply to a batch, if it was sent and one comes. */
-  void forget(ProduceBatch batch) {
-    if (batch.isSent()) {
-      connection.forget(batch.requestId());
-    }
   }
 
   /**
@@ -263,8 +259,27 @@ final class RecordSender implements Connection.Listener {
 
   @Override
   public void onReady(Welcome welcome) {
+    routes.retainCluster(welcome.getClusterId());
     producer.onConnected();
     pumpAll();
+  }
+
+  /**
+   * Follows a hint. Without acks nothing tells when a change of route keeps the order, and without
+   * retries a lost route would fail records.
+   */
+  @Override
+  public void onMessage(SpecificRecord message) {
+    if (message instanceof LeaderHint hint
+        && settings.acks() != Acks.NONE
+        && settings.retries() > 0) {
+      producer.onLeader(hint);
+    }
+  }
+
+  @Override
+  public boolean isMovable() {
+    return settings.acks() != Acks.NONE;
   }
 
   @Override
@@ -274,6 +289,7 @@ final class RecordSender implements Connection.Listener {
 
   /** Fails the batches that are older than {@code delivery.timeout.ms}. */
   void expire() {
+    routes.expire();
     new ArrayList<>(senders.values()).forEach(PartitionSender::expire);
   }
 
@@ -282,6 +298,7 @@ final class RecordSender implements Connection.Listener {
     closed = true;
     ids.close();
     new ArrayList<>(senders.values()).forEach(sender -> sender.abort(cause));
+    routes.close();
     connection.close();
   }
 

@@ -134,6 +134,7 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
     private static final long HTTP = 0x48545450;
 
     private final NetClient client;
+    private final HostAddresses hosts;
     private final int maxFrameBytes;
     private final int closeTimeoutMs;
 
@@ -143,14 +144,15 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
       boolean verify = settings.get(ClientSettings.TLS_VERIFY_HOSTNAME);
       options.setHostnameVerificationAlgorithm(verify ? HTTPS : "");
       this.client = vertx.createNetClient(options);
+      this.hosts = new HostAddresses(vertx);
       this.closeTimeoutMs = settings.get(ClientSettings.REQUEST_TIMEOUT_MS);
       this.maxFrameBytes = settings.get(ClientSettings.FRAME_MAX_BYTES);
     }
 
     @Override
     public void open(BrokerAddress address, Events events) {
-      client
-          .connect(address.port(), address.host())
+      hosts
+          .<NetSocket>connect(address, client::connect)
           .onComplete(
               connected -> {
                 if (connected.succeeded()) {

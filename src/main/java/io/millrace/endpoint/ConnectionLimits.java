@@ -31,6 +31,9 @@ public final class ConnectionLimits {
   /** The peer of a proxy's connections while they serve no client. It has no limit of its own. */
   private static final String NO_CLIENT = "";
 
+  /** The prefix of the peer under which the routes of an address are counted. */
+  private static final String ROUTES_OF = "routes of ";
+
   private final Supplier<SettingValues> settings;
   private final OpenFiles files;
   private final IntSupplier replicas;
@@ -247,6 +250,26 @@ public final class ConnectionLimits {
           openByAddress.merge(next, 1, Integer::sum);
           peer = next;
         }
+      }
+    }
+
+    /**
+     * Counts the connection as a producer's route, which must not take the place of a connection
+     * that a client needs. So the routes of an address have its limit to themselves.
+     *
+     * @return false if it has to close, also whenever the node is over half full
+     */
+    public boolean keepAsRoute() {
+      synchronized (ConnectionLimits.this) {
+        if (!closed && !peer.startsWith(ROUTES_OF)) {
+          if (openByAddress.getOrDefault(ROUTES_OF + peer, 0) >= limitOf(peer)) {
+            return false;
+          }
+          openByAddress.computeIfPresent(peer, (last, count) -> count == 1 ? null : count - 1);
+          peer = ROUTES_OF + peer;
+          openByAddress.merge(peer, 1, Integer::sum);
+        }
+        return open <= maxTotal() / 2;
       }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.bus.presence.NodePresence;
 import io.millrace.bus.presence.PresenceSweeper;
+import io.millrace.bus.report.ClientReport;
 import io.millrace.bus.report.ConnectionReport;
 import io.millrace.bus.report.ReadinessReport;
 import io.millrace.diagnosis.Readers;
@@ -23,6 +24,7 @@ import io.millrace.endpoint.kafka.listener.KafkaEndpoint;
 import io.millrace.endpoint.schema.SchemaLookups;
 import io.millrace.endpoint.schema.SchemaRoutes;
 import io.millrace.endpoint.schema.SchemaServices;
+import io.millrace.endpoint.session.ClientBalancer;
 import io.millrace.endpoint.session.DecodeMemory;
 import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.NodeSessions;
@@ -96,6 +98,7 @@ final class Endpoints {
   private final SearchSlots searches = new SearchSlots();
   private final MemberClaims claims = new MemberClaims();
   private final NodeSessions nodeSessions = new NodeSessions();
+  private final ClientBalancer balancer = new ClientBalancer();
   private final TableMemory tableMemory;
   private final NodeProducers producers;
   private final NodePresence presence;
@@ -234,6 +237,7 @@ final class Endpoints {
                     new LoopPresence(loop, presence),
                     claims));
     nodeSessions.add(sessions);
+    balancer.add(sessions);
     return sessions;
   }
 
@@ -247,6 +251,10 @@ final class Endpoints {
     return Map.of(
         ReadinessReport.NAME,
         any -> Future.succeededFuture(readiness().report().toJson()),
+        ClientReport.NAME,
+        any ->
+            Future.fromCompletionStage(balancer.report(), loops.vertx().getOrCreateContext())
+                .map(ClientReport::toJson),
         ConnectionReport.NAME,
         search -> onThisLoop(nodeSessions.list(null, search)),
         ConnectionReport.DISCONNECTED,

@@ -46,6 +46,7 @@ function Drain({node, hasPlans, close}) {
   });
   return html`<${Dialog} title=${`Drain node ${node.nodeId}`} close=${close}><form class="stack" onSubmit=${submit}>
     <p>Leadership of its ${plural(node.leads, 'partition')} would move immediately. It would give up its ${plural(node.replicas, 'replica')}${node.recordsBytes !== undefined && `, ${bytes(node.recordsBytes)}`}. It can be decommissioned once it has none.</p>
+    ${node.clients > 0 && html`<p>It has ${plural(node.clients, 'client')}, of which ${count(node.clients - node.followingClients)} cannot follow without a proxy or a second configured address.</p>`}
     <${Consequences} report=${report} />
     ${report && plan && html`<${Plan} plan=${plan} />`}
     ${!hasPlans && html`<p class="note">Disk space is not checked until all nodes are upgraded. Make sure that the data fits on the other nodes.</p>`}
@@ -79,6 +80,7 @@ export default function Nodes() {
     ['State', 'w10', (b) => isOld ? html`<${Warn}>${answer.missing.includes(b.nodeId) ? 'unreachable' : 'unknown'}<//>` : html`<${Warn} when=${b.fenced || b.outOfSync > 0}>${stateOf(b)}<//>`],
     ['Leaders', 'num p3', (b) => isOld ? UNKNOWN : count(b.leads)],
     ['Replicas', 'num p2', (b) => count(b.replicas)],
+    ['Clients', 'num p3', (b) => b.clients === undefined ? UNKNOWN : count(b.clients)],
     ['Written/s', 'num p4', (b) => short(b.recordsInPerSecond)],
     ['Read/s', 'num p4', (b) => short(b.recordsOutPerSecond)],
     ['CPU', 'num p2', (b) => percent(b.cpu)],

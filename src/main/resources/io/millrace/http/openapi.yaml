@@ -2080,6 +2080,8 @@ components:
         leads: {type: integer, description: The number of partitions that it leads.}
         replicas: {type: integer}
         outOfSync: {type: integer}
+        clients: {type: integer, description: 'Its clients over TCP, WebSocket and server-sent events.'}
+        followingClients: {type: integer, description: Those of them that have reached another node by themselves.}
         startedMs: {$ref: '#/components/schemas/Long'}
         diskBytes: {$ref: '#/components/schemas/Long'}
         usedBytes: {$ref: '#/components/schemas/Long'}

@@ -4,6 +4,7 @@
  *
  * In the sources it consists of several modules. A broker serves them as one file, /millrace.js, which can be copied on its own.
  */
+import { Addresses } from './addresses.js';
 import { clientOptions, jobOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, toJson } from './arguments.js';
 import { describeErasure, erase, toErasure } from './erasure.js';
 import { MillraceError, unsupported } from './errors.js';
@@ -63,7 +64,7 @@ export class Millrace extends EventTarget {
   #welcomed = null;
   #closed = null;
   #error = null;
-  #attempts = 0;
+  #addresses;
   #failures = 0;
   #retry = null;
   #lastId = 0;
@@ -74,6 +75,9 @@ export class Millrace extends EventTarget {
 
   /** Ends the connection, or the attempt to make one, with a reason. */
   #drop = null;
+
+  /** Closes the socket, and ignores its further events. */
+  #abandon = null;
 
   /** The source of tickets, if it is a function; the latest ticket or token; and the time for which the broker has accepted it. */
   #tickets = null;
@@ -88,7 +92,7 @@ export class Millrace extends EventTarget {
 
   /** Each worker with a handler has a client of its own, since its locks outlast a lost connection and those of a loop do not. */
   #ofHandlers = new Set();
-  #features = [];
+  #features = ['moves'];
 
   #leave = () => {
     this.#readers.forEach((reader) => reader.leave());
@@ -119,6 +123,7 @@ export class Millrace extends EventTarget {
     super();
     const addresses = [urls].flat();
     this.#urls = addresses.some(isRelative) && !pageUrl() ? null : addresses.map(streamUrl);
+    this.#addresses = new Addresses(this.#urls ?? []);
     this.#options = clientOptions(options ?? {});
     this.#requests = new Requests(this.#options, (text) => this.#write(text), () => this.connect());
     this.#writes = new Writes(this.#requests);
@@ -253,6 +258,7 @@ export class Millrace extends EventTarget {
   #end(reason) {
     if (this.#closed) return;
     this.#closed = reason;
+    this.#addresses.cancelMove();
     clearTimeout(this.#retry);
     for (const [type, listener] of this.#pageEvents) globalThis.removeEventListener?.(type, listener);
     for (const reader of this.#readers.values()) reader.end(reason.name === 'CLOSED' ? null : reason);
@@ -264,12 +270,18 @@ export class Millrace extends EventTarget {
     this.#setState('closed');
   }
 
+  get #WebSocket() {
+    const { WebSocket = globalThis.WebSocket } = this.#options;
+    return WebSocket;
+  }
+
+  #open = (url) => new this.#WebSocket(url, ['millrace.json.v1']);
+
   async #connect() {
-    const { user, clientId, WebSocket = globalThis.WebSocket } = this.#options;
-    if (!WebSocket) {
+    if (!this.#WebSocket) {
       return void this.#end(new MillraceError('NO_WEBSOCKET', 'there is no WebSocket here: use Node 22, or start Node 20 with --experimental-websocket'));
     }
-    const url = this.#urls[this.#attempts++ % this.#urls.length];
+    const url = this.#addresses.next();
     let socket;
     try {
       if (this.#tickets) this.#useTicket(await this.#tickets.fetch());
@@ -278,10 +290,34 @@ export class Millrace extends EventTarget {
     }
     if (this.#closed) return;
     try {
-      socket = new WebSocket(url, ['millrace.json.v1']);
+      socket = this.#open(url);
     } catch (error) {
       return void this.#end(error);
     }
+    this.#use(socket, url);
+  }
+
+  /** Moves to one of these nodes, if an address leads there. The application sees no disconnection. */
+  #move(nodeIds) {
+    const readers = () => [...this.#readers.values()];
+    if (!this.#welcomed || !readers().every((reader) => reader.isMovable)) return;
+    this.#addresses.move(nodeIds, this.#welcomed, {
+      open: this.#open,
+      prepare: () => readers().forEach((reader) => reader.commitBeforeMove?.()),
+      isIdle: () => !this.#renewal && this.#requests.isIdle && readers().every((reader) => reader.isMovable && !reader.isCommitting),
+      adopt: (socket, url) => {
+        this.#abandon();
+        this.#welcomed = null;
+        this.#requests.onGoingAway('the client is moving to another node');
+        for (const reader of readers()) reader.disconnected();
+        this.#use(socket, url);
+        socket.onopen();
+      },
+    });
+  }
+
+  #use(socket, url) {
+    const { user, clientId } = this.#options;
     this.#socket = socket;
     this.#error = null;
     let silentPings = 0;
@@ -290,11 +326,15 @@ export class Millrace extends EventTarget {
       if (++silentPings > MAX_SILENT_PINGS) end({ reason: 'no answer' });
       else this.#send({ type: 'ping' });
     }, PING_MS);
-    const end = ({ code, reason, ownCode }) => {
+    const abandon = (ownCode) => {
       clearInterval(pings);
       socket.onclose = socket.onmessage = socket.onopen = null;
       socket.onerror = () => {};
       socket.close(ownCode);
+    };
+    this.#abandon = abandon;
+    const end = ({ code, reason, ownCode }) => {
+      abandon(ownCode);
       const cause = reason || (this.#welcomed ? `closed with ${code}` : 'cannot connect');
       this.#disconnected(this.#error ?? new MillraceError('CONNECTION_LOST', `${url}: ${cause}`, true), code);
     };
@@ -306,7 +346,7 @@ export class Millrace extends EventTarget {
     };
     socket.onmessage = ({ data }) => {
       silentPings = 0;
-      this.#receive(parseExactly(data));
+      this.#receive(parseExactly(data), url);
     };
     socket.onerror = () => end({}); // Node reports a refused connection by this alone
     socket.onclose = end;
@@ -384,6 +424,7 @@ export class Millrace extends EventTarget {
     // A token that cannot replace the last one may still open a connection of its own.
     const isFinal = (FINAL_CODES.includes(code) && !this.#renewal) || (code === EXPIRED && !this.#tickets);
     this.#socket = this.#drop = this.#welcomed = this.#renewal = null;
+    this.#addresses.cancelMove();
     if (this.#closed) return;
     if (isFinal) return void this.#end(error);
     this.#tickets?.onDisconnected();
@@ -402,14 +443,17 @@ export class Millrace extends EventTarget {
     if (this.#socket.readyState === 1) this.#socket.send(text);
   }
 
-  #receive(message) {
+  #receive(message, url) {
     const { type, requestId, streamId } = message;
     if (this.#closed || this.#requests.onReply(message)) return;
     if (type === 'authentication') {
       if (message.done) this.#onAuthenticated(message);
       else this.#logIn(message.mechanisms);
     } else if (type === 'welcome') {
+      this.#addresses.onConnected(url);
       this.#onWelcome(message);
+    } else if (type === 'moveHint') {
+      this.#move(message.nodeIds);
     } else if (type === 'presenceLost') {
       this.#presence.onLost(message);
     } else if (type === 'goaway') {
@@ -482,6 +526,9 @@ class Reader {
   #releasing = [];
   #committedMs = performance.now();
 
+  /** Whether the commit before a move is unconfirmed. */
+  isCommitting = false;
+
   /** A member's positions when its connection ended, and those that it knows the group to have, by partition. */
   #kept = new Map();
   #committed = new Map();
@@ -552,6 +599,17 @@ class Reader {
     this.#positions.clear();
   }
 
+  /** A static member would leave its group for a while. */
+  get isMovable() {
+    return this.#isOpen && !this.#releasing.length && !this.#options.instanceId;
+  }
+
+  commitBeforeMove() {
+    if (this.isOutsideGroups) return;
+    this.isCommitting = this.#positions.size > 0;
+    this.#commit(Array.from(this.#positions, ([key, position]) => (this.#inHand && keyOf(this.#inHand) === key ? this.#inHand : position)));
+  }
+
   get isOutsideGroups() {
     return !this.#options.group;
   }
@@ -585,6 +643,7 @@ class Reader {
         this.#failed(message);
         break;
       case 'committed':
+        this.isCommitting = false;
         for (const each of message.offsets) if (!each.errorCode) this.#committed.set(keyOf(each), BigInt(each.offset));
         break;
       case 'progress':

@@ -160,6 +160,10 @@ export class Requests {
     for (const request of this.#pending.values()) if (!request.isUnanswered) this.#post(request);
   }
 
+  get isIdle() {
+    return this.#pending.size === 0;
+  }
+
   /** Sends the requests that have waited for their stream. */
   resume() {
     for (const request of this.#pending.values()) if (request.kind.isReady && !request.isUnanswered) this.#post(request);

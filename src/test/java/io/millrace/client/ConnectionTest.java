@@ -60,7 +60,7 @@ class ConnectionTest {
 
     // then
     assertThat(opener.wire.sent)
-        .containsExactly(new Hello(1, 1, "me", List.of("heartbeat", "emptyRecords")));
+        .containsExactly(new Hello(1, 1, "me", List.of("heartbeat", "emptyRecords", "nodes")));
     assertThat(readyBefore).isFalse();
     assertThat(connection.isReady()).isTrue();
     assertThat(connection.maxFrameBytes()).isEqualTo(1_000);

@@ -79,6 +79,7 @@ class ProducerSimulationTest {
     private final SimulatedLoop loop = new SimulatedLoop();
     private final ModelBroker broker;
     private final Producer producer;
+    private final ModelCluster cluster;
     private final Faults faults;
     private final int partitions;
     private final List<List<String>> sent = new ArrayList<>();
@@ -91,22 +92,38 @@ class ProducerSimulationTest {
       this.random = new Random(seed);
       this.faults = faults;
       this.broker = new ModelBroker(loop, random);
+      this.cluster = new ModelCluster(loop, broker);
       this.partitions = 1 + random.nextInt(3);
       broker.createTopic(TOPIC, partitions);
       Map<String, String> settings =
           Map.of(
-              "acks", acks,
-              "batch.size", Integer.toString(40 + random.nextInt(200)),
-              "linger.ms", Integer.toString(random.nextInt(4)),
-              "retry.backoff.ms", "5",
-              "retry.backoff.max.ms", "20",
-              "reconnect.backoff.ms", "2",
-              "reconnect.backoff.max.ms", "20",
-              "request.timeout.ms", "100",
-              "delivery.timeout.ms", Integer.toString(deliveryTimeoutMs));
+              "bootstrap.servers",
+              "n1",
+              "acks",
+              acks,
+              "batch.size",
+              Integer.toString(40 + random.nextInt(200)),
+              "linger.ms",
+              Integer.toString(random.nextInt(4)),
+              "retry.backoff.ms",
+              "5",
+              "retry.backoff.max.ms",
+              "20",
+              "reconnect.backoff.ms",
+              "2",
+              "reconnect.backoff.max.ms",
+              "20",
+              "request.timeout.ms",
+              "100",
+              "delivery.timeout.ms",
+              Integer.toString(deliveryTimeoutMs));
       this.producer =
           new Producer(
-              ProducerSettings.of(settings), Partitioners.named("default"), loop, broker, random);
+              ProducerSettings.of(settings),
+              Partitioners.named("default"),
+              loop,
+              seed % 2 == 0 ? cluster : broker,
+              random);
     }
 
     private void play() {
@@ -118,6 +135,9 @@ class ProducerSimulationTest {
         send(random.nextInt(partitions), "r" + i);
         if (random.nextInt(4) == 0) {
           loop.runFor(random.nextInt(4));
+        }
+        if (seed % 2 == 0 && random.nextInt(20) == 0) {
+          changeRoutes();
         }
         if (random.nextInt(100) == 0) {
           broker.down(true);
@@ -132,6 +152,15 @@ class ProducerSimulationTest {
       // What an old connection still held arrives late.
       loop.runFor(1_000);
       assertThat(loop.reported()).as("seed %s", seed).isEmpty();
+    }
+
+    /** Moves a leader and the producer, and at times waits for the backoff of lost routes. */
+    private void changeRoutes() {
+      cluster.leaders.put(random.nextInt(partitions), 1 + random.nextInt(3));
+      cluster.askToMove(1 + random.nextInt(3));
+      if (random.nextInt(3) == 0) {
+        loop.runFor(4_000);
+      }
     }
 
     private void send(int partition, String value) {

@@ -82,6 +82,12 @@ class JavaScriptPackageIT {
     run("node", SCRIPTS.resolve("pages.mjs").toString());
   }
 
+  @Test
+  void shouldSpreadOverItsAddressesAndMove() throws Exception {
+    Tools.requireNode();
+    run("node", SCRIPTS.resolve("moves.mjs").toString());
+  }
+
   private void run(String... command) throws Exception {
     Path output = folder.resolve("output");
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());

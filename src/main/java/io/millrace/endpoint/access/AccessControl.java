@@ -103,6 +103,11 @@ public final class AccessControl {
     return image().access().acls().contains(Acl.LOGIN_REQUIRED);
   }
 
+  /** Whether a client's permissions may differ with the address that it comes from. */
+  public boolean dependsOnAddresses() {
+    return refuses() && image().access().namesHosts();
+  }
+
   /** Whether this node refuses what ACLs do not allow. */
   boolean refuses() {
     return mode == SecurityMode.ENFORCE;

@@ -1,7 +1,9 @@
 package io.millrace.endpoint.admin;
 
+import io.millrace.bus.report.ClientReport;
 import io.millrace.bus.report.LoadReport;
 import io.millrace.bus.report.MoveReport;
+import io.millrace.bus.report.Reports;
 import io.millrace.diagnosis.PendingMoves;
 import io.millrace.diagnosis.StopCheck;
 import io.millrace.endpoint.access.ClientAccess;
@@ -56,6 +58,12 @@ public final class MaintenanceAdmin {
     requireLease();
     return pending(services, () -> planIfKnown(MovePlan.Action.CURRENT))
         .map(all -> MoveProgress.of(all, this::isVisible));
+  }
+
+  /** Asks all nodes for the number of their clients. */
+  public Future<Reports<ClientReport>> clients() {
+    access.require(Operation.DESCRIBE);
+    return ClientReport.ask(services.clients().reports());
   }
 
   private void requireLease() {

@@ -4,6 +4,7 @@ import static io.millrace.model.access.Operation.ALTER;
 import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.ResourceType.CLUSTER;
 
+import io.millrace.bus.report.ClientReport;
 import io.millrace.bus.report.LoadReport;
 import io.millrace.bus.report.Reports;
 import io.millrace.bus.report.StoreReport;
@@ -211,14 +212,21 @@ final class ClusterRoutes implements HttpRoutes {
     ClusterAdmin cluster = new ClusterAdmin(admin, access);
     Future<Reports<LoadReport>> loads = cluster.loads();
     Future<Map<NodeId, StoreReport>> stores = cluster.stores();
+    Future<Reports<ClientReport>> clients = new MaintenanceAdmin(admin, access).clients();
     JsonReply.answer(
         context,
-        Future.all(loads, stores)
-            .map(both -> description(cluster.status(), loads.result(), stores.result())));
+        Future.all(loads, stores, clients)
+            .map(
+                all ->
+                    description(
+                        cluster.status(), loads.result(), stores.result(), clients.result())));
   }
 
   private JsonObject description(
-      ClusterAdmin.Status status, Reports<LoadReport> loads, Map<NodeId, StoreReport> stores) {
+      ClusterAdmin.Status status,
+      Reports<LoadReport> loads,
+      Map<NodeId, StoreReport> stores,
+      Reports<ClientReport> clients) {
     ClusterImage image = status.image();
     ReplicationSummary summary = status.replication();
     JsonArray brokers = new JsonArray();
@@ -230,6 +238,10 @@ final class ClusterRoutes implements HttpRoutes {
         JsonObject remote = new JsonObject();
         store.figures().forEach((name, value) -> remote.put(name, JsonReply.number(value)));
         described.put("remote", remote);
+      }
+      ClientReport count = clients.byNode().get(broker.id());
+      if (count != null) {
+        described.put("clients", count.connected()).put("followingClients", count.following());
       }
       brokers.add(load == null ? described : withLoad(described, load));
     }

@@ -51,6 +51,14 @@ public final class Liveness {
     return TimeUnit.NANOSECONDS.toMillis(nowNanos - startedNanos);
   }
 
+  boolean hasHello() {
+    return hello;
+  }
+
+  boolean isPresent() {
+    return presenceTimeoutNanos > 0;
+  }
+
   void heard(long nowNanos) {
     heardNanos = nowNanos;
   }
@@ -93,7 +101,7 @@ public final class Liveness {
     if (Math.min(silenceNanos, nowNanos - drainedNanos) > limits.idleTimeoutNanos()) {
       return Action.IDLE;
     }
-    boolean isPresent = presenceTimeoutNanos > 0;
+    boolean isPresent = isPresent();
     if (isPresent && silenceNanos > presenceTimeoutNanos) {
       return Action.DEAD;
     }

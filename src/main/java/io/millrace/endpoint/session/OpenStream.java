@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its session's.
  */
 public interface OpenStream {
+  /** True if it can continue on another node without losing locks or sending rows again. */
+  default boolean canMove() {
+    return false;
+  }
+
   /**
    * Opens the stream and tells the client; fails if it cannot be opened.
    *

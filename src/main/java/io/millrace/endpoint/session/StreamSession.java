@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.endpoint.ConnectionLimits;
 import io.millrace.endpoint.FrameHandler;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
@@ -14,6 +15,7 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Authenticate;
 import io.millrace.protocol.stream.message.Goaway;
 import io.millrace.protocol.stream.message.Hello;
+import io.millrace.protocol.stream.message.Identify;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.Throttle;
 import io.millrace.quota.ClientQuotas;
@@ -62,6 +64,7 @@ public final class StreamSession implements FrameHandler {
   private ClientAccess access;
   private final SessionStreams streams;
   public final Liveness liveness;
+  public final SessionRouting routing = new SessionRouting(this);
   private final Backpressure backpressure;
   private final SessionLogin login;
   private final SessionThrottle throttle = new SessionThrottle(this);
@@ -90,6 +93,11 @@ public final class StreamSession implements FrameHandler {
     this.liveness = new Liveness(loop.limits(), loop.nowNanos(), loop.openSessions());
     this.backpressure = new Backpressure(loop.limits(), transport, this::sendThrottle);
     this.login = new SessionLogin(this);
+  }
+
+  @Override
+  public ConnectionLimits.Slot register(ConnectionLimits limits, String address) {
+    return routing.register(limits, address);
   }
 
   /** Handles one whole message, without framing; takes ownership of the frame. */
@@ -144,7 +152,7 @@ public final class StreamSession implements FrameHandler {
   private void dispatch(SpecificRecord message, ByteBuf frame) {
     boolean hello = message instanceof Hello;
     boolean renewal = (phase == Phase.OPEN || phase == Phase.DRAINING) && login.isDone();
-    if (hello != (phase == Phase.AWAITING_HELLO)
+    if ((phase == Phase.AWAITING_HELLO ? !(hello || message instanceof Identify) : hello)
         || (message instanceof Authenticate != (phase == Phase.AUTHENTICATING) && !renewal)) {
       String text =
           hello
@@ -492,6 +500,7 @@ public final class StreamSession implements FrameHandler {
     if (isRefused()) {
       return;
     }
+    routing.sweep();
     switch (liveness.check(nowNanos, backpressure.isServerBusy(), backpressure.isUnread())) {
       case FINE -> {}
       case PING -> transport.ping();
@@ -522,6 +531,7 @@ public final class StreamSession implements FrameHandler {
   void onImage() {
     if (!isRefused()) {
       streams.onImage();
+      routing.onImage();
     }
   }
 

@@ -20,12 +20,19 @@ public final class AccessImage {
   private final Map<String, User> users;
   private final Set<Acl> acls;
   private final Map<KeyPurpose, List<ClusterKey>> keys;
+  private final boolean namesHosts;
 
   private AccessImage(
       Map<String, User> users, Set<Acl> acls, Map<KeyPurpose, List<ClusterKey>> keys) {
     this.users = Collections.unmodifiableMap(users);
     this.acls = Collections.unmodifiableSet(acls);
     this.keys = keys;
+    this.namesHosts = acls.stream().anyMatch(acl -> !acl.host().equals(Acl.ANY_HOST));
+  }
+
+  /** Whether some ACL applies only to certain addresses. */
+  public boolean namesHosts() {
+    return namesHosts;
   }
 
   /** All users, ordered by name. */

@@ -39,6 +39,11 @@ public final class ControllerSettings {
           .doc(
               "Whether partitions are automatically reassigned to brokers that have fewer, such"
                   + " as new ones.");
+  public static final Setting<Boolean> CLUSTER_BALANCE_CLIENTS_ENABLE =
+      Setting.bool("cluster.balance.clients.enable", true)
+          .live(SettingScope.CLUSTER)
+          .doc(
+              "Whether nodes with more than their share of Java and JavaScript clients ask some to move.");
   public static final Setting<Integer> CLUSTER_BALANCE_INTERVAL_MS =
       Setting.integer("cluster.balance.interval.ms", 1_000, 100, 3_600_000)
           .doc(

@@ -135,6 +135,18 @@ public final class Features {
   /** The server knows produceWithId. */
   public static final String MESSAGE_IDS = "messageIds";
 
+  /** The client wants nodeList and leaderHint, over TCP. */
+  public static final String NODES = "nodes";
+
+  /** The connection is a producer's extra one to a leader, which it can do without. */
+  public static final String ROUTE = "route";
+
+  /** The client can move to another node, and wants moveHint. */
+  public static final String MOVES = "moves";
+
+  /** The server knows countClients. */
+  public static final String CLIENT_COUNTS = "clientCounts";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

@@ -23,6 +23,7 @@ import io.millrace.protocol.stream.message.ChangeQuotas;
 import io.millrace.protocol.stream.message.CheckNodeStop;
 import io.millrace.protocol.stream.message.CheckUndo;
 import io.millrace.protocol.stream.message.ClaimStore;
+import io.millrace.protocol.stream.message.ClientsCounted;
 import io.millrace.protocol.stream.message.ClusterDescribed;
 import io.millrace.protocol.stream.message.ClusterRebalanced;
 import io.millrace.protocol.stream.message.Commit;
@@ -30,6 +31,7 @@ import io.millrace.protocol.stream.message.Committed;
 import io.millrace.protocol.stream.message.CompareLink;
 import io.millrace.protocol.stream.message.ConditionFailed;
 import io.millrace.protocol.stream.message.CopyLinkAcls;
+import io.millrace.protocol.stream.message.CountClients;
 import io.millrace.protocol.stream.message.CreatePartitions;
 import io.millrace.protocol.stream.message.CreateReplicatedTopic;
 import io.millrace.protocol.stream.message.CreateTopic;
@@ -79,11 +81,14 @@ import io.millrace.protocol.stream.message.GroupsListed;
 import io.millrace.protocol.stream.message.HandleDeadLetters;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.HistoryReply;
+import io.millrace.protocol.stream.message.Identified;
+import io.millrace.protocol.stream.message.Identify;
 import io.millrace.protocol.stream.message.InitProducer;
 import io.millrace.protocol.stream.message.KeyHistoryDescribed;
 import io.millrace.protocol.stream.message.KeysLocated;
 import io.millrace.protocol.stream.message.LatestDecoded;
 import io.millrace.protocol.stream.message.LatestReply;
+import io.millrace.protocol.stream.message.LeaderHint;
 import io.millrace.protocol.stream.message.LeaveQueue;
 import io.millrace.protocol.stream.message.LinkAclsCopied;
 import io.millrace.protocol.stream.message.LinkChanged;
@@ -99,11 +104,14 @@ import io.millrace.protocol.stream.message.LoginDescribed;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.MirrorDescribed;
+import io.millrace.protocol.stream.message.MoveHint;
 import io.millrace.protocol.stream.message.MovesDescribed;
 import io.millrace.protocol.stream.message.MovesPlanned;
 import io.millrace.protocol.stream.message.NodeChanged;
+import io.millrace.protocol.stream.message.NodeList;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
 import io.millrace.protocol.stream.message.NodeStopChecked;
+import io.millrace.protocol.stream.message.NodesReached;
 import io.millrace.protocol.stream.message.OffsetsDeleted;
 import io.millrace.protocol.stream.message.OffsetsFetched;
 import io.millrace.protocol.stream.message.OffsetsListed;
@@ -378,6 +386,14 @@ public enum MessageType {
   PING(Ping.class, 0x7d80d9a34e62fbc0L),
   PONG(Pong.class, 0xc27caec75b659e27L),
   THROTTLE(Throttle.class, 0xf21c0b46cc544529L),
+  IDENTIFY(Identify.class, 0x648b646dc484f7f9L),
+  IDENTIFIED(Identified.class, 0x42a72c83564e0ed8L),
+  NODE_LIST(NodeList.class, 0x629a01da4ba98939L),
+  NODES_REACHED(NodesReached.class, 0x64d7ea01c2f075a3L),
+  LEADER_HINT(LeaderHint.class, 0xfb46ef38895dae5cL),
+  MOVE_HINT(MoveHint.class, 0xd0f389247e7a0090L),
+  COUNT_CLIENTS(CountClients.class, 0xcac47f1852bedeffL),
+  CLIENTS_COUNTED(ClientsCounted.class, 0x981eecf0ae117a92L),
   GOAWAY(Goaway.class, 0xfe2c054bddf06220L),
   ERROR(io.millrace.protocol.stream.message.Error.class, 0xe4cd7934d8ad2035L);
 

@@ -8,6 +8,7 @@ import io.millrace.protocol.stream.message.CommitPosition;
 import io.millrace.protocol.stream.message.CommittedPosition;
 import io.millrace.protocol.stream.message.ComparisonCount;
 import io.millrace.protocol.stream.message.ComparisonFinding;
+import io.millrace.protocol.stream.message.CountedClients;
 import io.millrace.protocol.stream.message.ErasureCopy;
 import io.millrace.protocol.stream.message.ErasureObstacle;
 import io.millrace.protocol.stream.message.GroupMember;
@@ -15,6 +16,7 @@ import io.millrace.protocol.stream.message.HistoryGap;
 import io.millrace.protocol.stream.message.HistoryRecord;
 import io.millrace.protocol.stream.message.LinkEntry;
 import io.millrace.protocol.stream.message.ListedGroup;
+import io.millrace.protocol.stream.message.ListedNode;
 import io.millrace.protocol.stream.message.ListedOffset;
 import io.millrace.protocol.stream.message.MarkerPlace;
 import io.millrace.protocol.stream.message.MirrorEntry;
@@ -79,6 +81,8 @@ final class NestedRecords {
               ListedOffset::new,
               MoveDescription::new,
               PlannedNode::new,
+              ListedNode::new,
+              CountedClients::new,
               NodeDescription::new,
               PartitionDescription::new,
               HistoryGap::new,

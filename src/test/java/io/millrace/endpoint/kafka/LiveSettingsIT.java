@@ -65,7 +65,8 @@ import org.slf4j.LoggerFactory;
 /** Each setting that can change at run time, changed on a running broker, and its effect. */
 class LiveSettingsIT {
   /**
-   * These need a queue or several nodes; QueueCommandsIT and {@link KafkaClusterIT} change them.
+   * These need a queue or several nodes; QueueCommandsIT, ClientNodesIT and {@link KafkaClusterIT}
+   * change them.
    */
   private static final List<String> ELSEWHERE =
       List.of(
@@ -76,6 +77,7 @@ class LiveSettingsIT {
           "default.replication.factor",
           "auto.leader.rebalance.enable",
           "cluster.balance.enable",
+          "cluster.balance.clients.enable",
           "cluster.balance.moves.max");
 
   private static final String DEFAULTS = "topic.defaults.";

@@ -26,6 +26,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
+import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -62,6 +63,8 @@ import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
  */
 public final class FakeBroker implements PartitionClient, MetadataClient {
   public static final String CLUSTER = "cluster";
+
+  private List<BrokerImage> brokers = List.of();
 
   /** How much the controller says that it does. */
   static final int CHANGES = 5;
@@ -195,6 +198,11 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
     publish();
   }
 
+  void setBrokers(List<BrokerImage> all) {
+    brokers = all;
+    publish();
+  }
+
   /** Upgrades the cluster. */
   public void offer(Feature feature) {
     metadataVersion = feature.version();
@@ -202,7 +210,7 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
   }
 
   private ClusterImage image(long version) {
-    return TestImage.of(version, CLUSTER, List.of(), topics)
+    return TestImage.of(version, CLUSTER, brokers, topics)
         .withMetadataVersion(metadataVersion)
         .withAccess(access);
   }

@@ -201,6 +201,11 @@ public final class StreamSubscription implements OpenStream {
         });
   }
 
+  @Override
+  public boolean canMove() {
+    return table == null || !table.isLiveView();
+  }
+
   /** Whether a change of positions is pending. */
   public boolean isMoving() {
     return !changes.isIdle();

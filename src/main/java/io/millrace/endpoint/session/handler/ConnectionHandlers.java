@@ -6,6 +6,7 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.Ping;
@@ -66,6 +67,12 @@ final class ConnectionHandlers {
   }
 
   private static void welcome(StreamSession session, Hello message, int version) {
+    if (!session.routing.admit(message.getFeatures())) {
+      session.onMalformed(
+          new StreamException(
+              ErrorCode.THROTTLED, "this node has no room for a route; send through another node"));
+      return;
+    }
     SessionLoop loop = session.loop();
     session.toOpen(message.getClientId(), message.getFeatures());
     if (message.getFeatures().contains(Features.TICKET_CHANGES)) {
@@ -74,6 +81,18 @@ final class ConnectionHandlers {
     if (message.getFeatures().contains(Features.KEEP_LOCKS)) {
       session.streams().keepLocks();
     }
+    session.send(
+        new Welcome(
+            version,
+            loop.image().clusterId(),
+            loop.services().nodeId().getAsInt(),
+            loop.services().serverVersion(),
+            loop.limits().maxFrameBytes(),
+            features(loop)));
+    session.routing.onWelcomed(message.getFeatures());
+  }
+
+  private static List<String> features(SessionLoop loop) {
     List<String> features =
         new ArrayList<>(
             List.of(
@@ -104,6 +123,7 @@ final class ConnectionHandlers {
                 Features.LOCATE_KEYS,
                 Features.MAINTENANCE,
                 Features.MOVE_PLANS,
+                Features.CLIENT_COUNTS,
                 Features.BACKUPS,
                 Features.OUTLINE,
                 Features.UNDO_CHECKS,
@@ -123,13 +143,6 @@ final class ConnectionHandlers {
     if (loop.image().supports(Feature.QUEUE_ATTEMPTS)) {
       features.add(Features.QUEUE_ATTEMPTS);
     }
-    session.send(
-        new Welcome(
-            version,
-            loop.image().clusterId(),
-            loop.services().nodeId().getAsInt(),
-            loop.services().serverVersion(),
-            loop.limits().maxFrameBytes(),
-            features));
+    return features;
   }
 }

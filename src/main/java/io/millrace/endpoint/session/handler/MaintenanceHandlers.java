@@ -1,14 +1,20 @@
 package io.millrace.endpoint.session.handler;
 
+import io.millrace.bus.report.ClientReport;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClusterOutlines;
 import io.millrace.endpoint.admin.MaintenanceAdmin;
+import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.MovePlan;
 import io.millrace.model.MoveProgress;
 import io.millrace.model.NodeId;
 import io.millrace.protocol.stream.message.CheckNodeStop;
+import io.millrace.protocol.stream.message.ClientsCounted;
+import io.millrace.protocol.stream.message.CountClients;
+import io.millrace.protocol.stream.message.CountedClients;
 import io.millrace.protocol.stream.message.DescribeMoves;
 import io.millrace.protocol.stream.message.DescribeOutline;
 import io.millrace.protocol.stream.message.MoveDescription;
@@ -18,6 +24,7 @@ import io.millrace.protocol.stream.message.NodeStopChecked;
 import io.millrace.protocol.stream.message.OutlineDescribed;
 import io.millrace.protocol.stream.message.PlanMoves;
 import io.millrace.protocol.stream.message.PlannedNode;
+import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
@@ -89,6 +96,28 @@ final class MaintenanceHandlers {
             new MaintenanceAdmin(loop.admin(), access)
                 .objectionsToStop(node, loop.services().settings()),
         reasons -> new NodeStopChecked(message.getRequestId(), reasons));
+  }
+
+  /** Counts the clients of each node, without the one that asks. */
+  static void countClients(
+      StreamSession session, CountClients message, ByteBuf frame, ClientAccess access) {
+    new Call<>(
+            () -> new MaintenanceAdmin(session.loop().admin(), access).clients(),
+            all ->
+                new ClientsCounted(
+                    message.getRequestId(),
+                    all.byNode().entrySet().stream()
+                        .map(each -> counted(session, each.getKey().value(), each.getValue()))
+                        .toList()))
+        .answer(Request.begin(session, message, frame.readableBytes()));
+  }
+
+  private static CountedClients counted(StreamSession asking, int node, ClientReport all) {
+    ClientReport others =
+        node == asking.loop().services().nodeId().getAsInt()
+            ? all.minus(asking.routing.count())
+            : all;
+    return new CountedClients(node, others.connected(), Math.max(0, others.following()));
   }
 
   static Call<?> outline(SessionLoop loop, DescribeOutline message, ClientAccess access) {

@@ -55,6 +55,7 @@ import io.millrace.protocol.stream.message.ClaimStore;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.CompareLink;
 import io.millrace.protocol.stream.message.CopyLinkAcls;
+import io.millrace.protocol.stream.message.CountClients;
 import io.millrace.protocol.stream.message.CreatePartitions;
 import io.millrace.protocol.stream.message.CreateReplicatedTopic;
 import io.millrace.protocol.stream.message.CreateTopic;
@@ -96,6 +97,7 @@ import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.GetPosition;
 import io.millrace.protocol.stream.message.HandleDeadLetters;
 import io.millrace.protocol.stream.message.Hello;
+import io.millrace.protocol.stream.message.Identify;
 import io.millrace.protocol.stream.message.InitProducer;
 import io.millrace.protocol.stream.message.LeaveQueue;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
@@ -104,6 +106,7 @@ import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.ListRows;
 import io.millrace.protocol.stream.message.ListTrash;
 import io.millrace.protocol.stream.message.LocateKeys;
+import io.millrace.protocol.stream.message.NodesReached;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
@@ -282,11 +285,20 @@ public final class MessageHandlers implements MessageDispatcher {
   }
 
   private void addCluster() {
+    add(
+        Identify.class,
+        Needs.NOTHING,
+        (session, message, frame, access) -> session.routing.identify(message));
+    add(
+        NodesReached.class,
+        Needs.PRINCIPAL,
+        (session, message, frame, access) -> session.routing.onReached(message));
     add(DescribeCluster.class, Needs.to(DESCRIBE, CLUSTER), ClusterHandlers::describeCluster);
     add(DescribeProblems.class, ProblemAdmin.NEEDS, new DescribeProblemsHandler());
     add(DescribeMoves.class, MaintenanceAdmin.NEEDS, MaintenanceHandlers::describeMoves);
     add(PlanMoves.class, MaintenanceAdmin.TO_PLAN, MaintenanceHandlers::planMoves);
     add(CheckNodeStop.class, MaintenanceAdmin.NEEDS, MaintenanceHandlers::checkNodeStop);
+    add(CountClients.class, Needs.to(DESCRIBE, CLUSTER), MaintenanceHandlers::countClients);
     add(RequestBackup.class, BackupAdmin.TO_REQUEST, BackupHandlers::request);
     add(DescribeBackup.class, Needs.to(DESCRIBE, CLUSTER), BackupHandlers::describe);
     add(DescribeOutline.class, ClusterOutlines.NEEDS, MaintenanceHandlers::outline);

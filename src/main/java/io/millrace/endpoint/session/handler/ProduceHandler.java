@@ -54,6 +54,7 @@ final class ProduceHandler implements MessageHandler<Produce> {
               .formatted(topic.name()));
     }
     PartitionId partition = Topics.requirePartition(topic, message.getPartition());
+    session.routing.onProduce(message.getTopic(), partition);
     long deadline = Request.deadline(loop, message.getTimeoutMs());
     Request request = Request.begin(session, message, frame.readableBytes());
     new Write(session, message, frame.retain(), partition, acks, deadline, request).send();

@@ -1,0 +1,52 @@
+package io.millrace.cli;
+
+import io.millrace.client.Admin;
+import io.millrace.client.ClientCount;
+import io.millrace.model.ErrorCode;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The clients of the nodes, as the {@code cluster} commands show them. */
+record ConnectedClients(List<ClientCount> counts) {
+  /** Asks the cluster. An earlier release counts none. */
+  static ConnectedClients ask(Admin admin) throws InterruptedException {
+    return new ConnectedClients(
+        AdminSession.unless(ErrorCode.UNSUPPORTED_VERSION, admin.cluster().clients())
+            .orElse(List.of()));
+  }
+
+  private Optional<ClientCount> of(int node) {
+    return counts.stream().filter(count -> count.nodeId() == node).findFirst();
+  }
+
+  /** A line about all nodes, if any has clients. */
+  Optional<String> summary() {
+    return counts.stream().allMatch(count -> count.connected() == 0)
+        ? Optional.empty()
+        : Optional.of(
+            counts.stream()
+                .map(count -> count.connected() + " on node " + count.nodeId())
+                .collect(Collectors.joining(", ", "clients: ", "")));
+  }
+
+  /** A line about a node that is to stop, if it has clients. */
+  Optional<String> beforeStop(int node) {
+    return of(node)
+        .filter(count -> count.connected() > 0)
+        .map(
+            count ->
+                "clients connected: %s, of which %s cannot follow without a proxy or a second configured address"
+                    .formatted(count.connected(), count.connected() - count.following()));
+  }
+
+  /** Adds the counts to the description of a node, if they are known. */
+  JsonObject addTo(JsonObject node) {
+    of(node.getInteger("nodeId"))
+        .ifPresent(
+            count ->
+                node.put("clients", count.connected()).put("followingClients", count.following()));
+    return node;
+  }
+}

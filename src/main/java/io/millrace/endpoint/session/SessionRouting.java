@@ -1,0 +1,189 @@
+package io.millrace.endpoint.session;
+
+import io.millrace.bus.report.ClientReport;
+import io.millrace.endpoint.ConnectionLimits;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.config.StreamSettings;
+import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.BrokerListener;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.protocol.stream.Features;
+import io.millrace.protocol.stream.message.Identified;
+import io.millrace.protocol.stream.message.Identify;
+import io.millrace.protocol.stream.message.LeaderHint;
+import io.millrace.protocol.stream.message.ListedNode;
+import io.millrace.protocol.stream.message.MoveHint;
+import io.millrace.protocol.stream.message.NodeList;
+import io.millrace.protocol.stream.message.NodesReached;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a session that tells its client about other nodes.
+ *
+ * <p>Threading: its session's.
+ */
+public final class SessionRouting {
+  /**
+   * The time after which a hint is repeated, since a node with older metadata may have undone it.
+   */
+  private static final long HINT_MS = 5_000;
+
+  /** The time for which a client is left alone after it has connected, or was asked to move. */
+  private static final long REST_MS = 10_000;
+
+  /** With a shorter presence.grace.ms, a move could show as a departure. */
+  private static final long MIN_GRACE_MS = 5_000;
+
+  private final StreamSession session;
+  private final Map<PartitionId, NodeId> hinted = new HashMap<>();
+  private long hintsExpireNanos;
+  private boolean isRoute;
+  private boolean moves;
+  private long askedAtAgeMs;
+
+  /** Null unless the session is on the TCP listener. */
+  private ConnectionLimits.@Nullable Slot slot;
+
+  private boolean learnsNodes;
+  private NodeList listed = new NodeList(List.of(), "");
+  private List<Integer> reached = List.of();
+
+  SessionRouting(StreamSession session) {
+    this.session = session;
+  }
+
+  ConnectionLimits.Slot register(ConnectionLimits limits, String peer) {
+    slot = limits.open(peer);
+    return slot;
+  }
+
+  boolean isTcp() {
+    return slot != null;
+  }
+
+  /** Answers with the ids of this node and its cluster. */
+  public void identify(Identify message) {
+    session.send(
+        new Identified(
+            message.getRequestId(), session.loop().image().clusterId(), self(), session.peer()));
+  }
+
+  private int self() {
+    return session.loop().services().nodeId().getAsInt();
+  }
+
+  /** Returns false if a client with these features wants a route, for which there is no room. */
+  public boolean admit(List<String> features) {
+    isRoute = isTcp() && features.contains(Features.ROUTE);
+    return hasRoom();
+  }
+
+  private boolean hasRoom() {
+    return !isRoute || Objects.requireNonNull(slot).keepAsRoute();
+  }
+
+  /** Ends a route whose room is needed. */
+  void sweep() {
+    if (!hasRoom()) {
+      session.goaway("this node is short of connections");
+    }
+  }
+
+  /** Tells the client the leader of a partition that it writes to, if that is another node. */
+  public void onProduce(String topic, PartitionId partition) {
+    if (!learnsNodes && !isRoute) {
+      return;
+    }
+    SessionLoop loop = session.loop();
+    NodeId leader = loop.image().partition(partition).flatMap(PartitionImage::leader).orElse(null);
+    if (leader == null || leader.value() == self()) {
+      return;
+    }
+    if (hinted.isEmpty() || loop.nowNanos() - hintsExpireNanos >= 0) {
+      hinted.clear();
+      hintsExpireNanos = loop.inMs(HINT_MS);
+    }
+    if (!leader.equals(hinted.put(partition, leader))) {
+      session.send(new LeaderHint(topic, partition.partition(), leader.value()));
+    }
+  }
+
+  /** The client, which has these features, was sent its welcome. */
+  public void onWelcomed(List<String> features) {
+    learnsNodes = isTcp() && features.contains(Features.NODES);
+    moves = features.contains(Features.MOVES);
+    onImage();
+  }
+
+  /** Sends the addresses of the nodes, if they have changed. */
+  void onImage() {
+    if (!learnsNodes) {
+      return;
+    }
+    List<ListedNode> nodes = new ArrayList<>();
+    for (BrokerImage broker : session.loop().image().brokers()) {
+      broker
+          .endpoint(BrokerListener.TCP)
+          .ifPresent(
+              at ->
+                  nodes.add(
+                      new ListedNode(
+                          broker.id().value(),
+                          at.host(),
+                          at.port(),
+                          broker.fenced(),
+                          broker.draining())));
+    }
+    NodeList now =
+        new NodeList(nodes, session.loop().access().dependsOnAddresses() ? session.peer() : "");
+    if (!nodes.isEmpty() && !now.equals(listed)) {
+      listed = now;
+      session.send(now);
+    }
+  }
+
+  public void onReached(NodesReached message) {
+    reached =
+        listed.getNodes().stream()
+            .map(ListedNode::getNodeId)
+            .filter(message.getNodeIds()::contains)
+            .toList();
+  }
+
+  /** This session's part in its node's report. */
+  public ClientReport count() {
+    return isRoute || !session.liveness.hasHello() || !session.transport().isLasting()
+        ? ClientReport.NONE
+        : new ClientReport(isTcp() ? 1 : 0, isTcp() ? 0 : 1, canFollow() ? 1 : 0);
+  }
+
+  long restedMs() {
+    return session.liveness.ageMs(session.loop().nowNanos()) - askedAtAgeMs;
+  }
+
+  boolean mayBeAsked() {
+    return moves
+        && restedMs() >= REST_MS
+        && session.streams().all().stream().allMatch(OpenStream::canMove)
+        && (!session.liveness.isPresent()
+            || session.loop().settings().get(StreamSettings.PRESENCE_GRACE_MS) >= MIN_GRACE_MS);
+  }
+
+  void askToMove(List<Integer> targets) {
+    askedAtAgeMs += restedMs();
+    session.send(new MoveHint(targets));
+  }
+
+  /** True if the client has reached another node that takes clients. */
+  private boolean canFollow() {
+    return listed.getNodes().stream()
+        .filter(node -> node.getNodeId() != self() && !node.getFenced() && !node.getDraining())
+        .anyMatch(node -> reached.contains(node.getNodeId()));
+  }
+}
