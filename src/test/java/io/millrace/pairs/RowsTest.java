@@ -44,6 +44,7 @@ class RowsTest {
               TopicSettings.VALUE_SUBJECT_NAME_STRATEGY,
               Feature.ADDRESS_RANGES,
               Feature.LINK_SAFEGUARDS,
+              Feature.LOG_DOWNLOADS,
               Feature.TICKET_CONDITIONS,
               Feature.PERSONAL_TICKETS,
               Feature.TICKET_WRITES_AND_FIELDS,
