@@ -58,18 +58,10 @@ class RowsTest {
               Feature.ELIGIBLE_LEADERS,
               Feature.REPLICA_MARKS,
               Feature.SAFE_OPERATIONS),
-          "its markers are records that no client writes; ErasureIT tests it with other features",
-          List.of(TopicSettings.ERASURE_ENABLE, Feature.ERASURE),
           "it only adds a header before a batch is built",
           List.of(TopicSettings.TICKET_SUBJECT_HEADER),
           "it only concerns a producer that a partition has forgotten",
           List.of(Feature.ANY_FIRST_SEQUENCE),
-          "it only concerns special writes, which MessageIdsIT and PresenceIT combine with other features",
-          List.of(
-              TopicSettings.MESSAGE_ID_WINDOW_MS,
-              Feature.MESSAGE_IDS,
-              TopicSettings.PRESENCE_ENABLE,
-              Feature.PRESENCE),
           "it only refuses or undoes an operator's orders",
           List.of(
               TopicSettings.DELETION_PROTECTION, Feature.SAFE_REMOVAL, Feature.REQUESTED_BACKUPS),
