@@ -156,7 +156,7 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
     }
   }
 
-  static boolean isOfNoReader(ByteBuffer batch, AbortedBatchFilter aborted) {
+  private static boolean isOfNoReader(ByteBuffer batch, AbortedBatchFilter aborted) {
     boolean isControl = BatchHeader.isControl(batch, 0);
     return aborted.isAborted(
             BatchHeader.producerId(batch, 0),
@@ -184,7 +184,7 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
     }
   }
 
-  static ByteBuffer withoutProducer(ByteBuffer batch, BlockInput input) throws IOException {
+  private static ByteBuffer withoutProducer(ByteBuffer batch, BlockInput input) throws IOException {
     requireChecksum(batch, input);
     BatchHeader.removeProducer(batch, 0);
     return batch;

@@ -8,9 +8,7 @@ import java.util.OptionalLong;
 abstract class Client implements AutoCloseable {
   final Trial trial;
   final Login login;
-
-  /** The trial's topic, unless a row has one of its own. */
-  String topic;
+  final String topic;
 
   Client(Trial trial, Login login) {
     this.trial = trial;

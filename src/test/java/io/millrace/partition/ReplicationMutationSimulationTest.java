@@ -34,7 +34,8 @@ class ReplicationMutationSimulationTest {
         new Mutant(
             "a duplicate is acknowledged at once",
             "partition/PartitionAppender",
-            "answer(acks, isSynced, original.lastOffset(), result, listener);",
+            "answer(\n          acks, original.baseOffset(), original.lastOffset(),"
+                + " original.logAppendTimeMs(), listener);",
             "listener.onProduced(new BatchResult(ErrorCode.NONE, \"\", original.baseOffset(),"
                 + " original.logAppendTimeMs(), -1, partition.leaderEpoch()));"),
         new Mutant(

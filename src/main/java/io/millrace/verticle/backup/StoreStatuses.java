@@ -4,7 +4,6 @@ import io.millrace.diagnosis.BackupStatus;
 import io.millrace.diagnosis.DiskTrend;
 import io.millrace.diagnosis.StoreStatus;
 import io.millrace.diagnosis.StoreStatus.Upload;
-import io.millrace.model.DownloadStatus;
 import io.millrace.model.Metrics;
 import io.millrace.model.Metrics.Sample;
 import io.millrace.model.TimeSource;
@@ -82,10 +81,6 @@ public final class StoreStatuses {
         tiers.damagedObjects(),
         backup.get(),
         late.isEmpty() ? OptionalLong.empty() : fullInMs);
-  }
-
-  public List<DownloadStatus> downloads() {
-    return tiers.downloads();
   }
 
   public void measure(Metrics metrics) {
