@@ -176,7 +176,7 @@ final class CrashPointSimulationTest {
     files.run();
 
     // then
-    assertThat(files.syncSites).hasSize(8);
+    assertThat(files.syncSites).hasSize(9);
     for (String site : files.syncSites) {
       KeyAndErasureCrashes without = new KeyAndErasureCrashes(one -> one.site().equals(site));
       assertThatThrownBy(without::run, site).isInstanceOf(IOException.class);

@@ -51,6 +51,9 @@ final class KeyAndErasureCrashes {
     requireDurable();
     TestKeyFiles.deleteAll(folder);
     requireDurable();
+    TestKeyFiles.write(folder);
+    folder.discard(TestKeyIndexes.PARTITION);
+    requireDurable();
     TestErasureCheckpoints.write(disk, LOG);
     requireDurable();
     new SegmentCopy(disk, LOG, 0, ErasureFilter.NONE, Long.MAX_VALUE).writeTo(copy);
