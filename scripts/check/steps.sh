@@ -32,6 +32,7 @@ release() {
   client schemas
   client kafka-clients 2.8.2 4.4.0
   client kafka-tools
+  long_run 59-erasure-copies 10
   long_run 47-manual 20
   long_run 49-websocket-libraries 15
   long_run 91-vertx 10

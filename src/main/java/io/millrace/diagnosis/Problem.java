@@ -147,6 +147,7 @@ public record Problem(
         "a topic does not check Idempotency-Key", "topics do not check Idempotency-Key"),
     LOCAL_RETENTION_UNUSED(
         "a topic ignores its local retention", "topics ignore their local retention"),
+    LOG_DOWNLOAD("a replica is downloading its log", "replicas are downloading their logs"),
     DRAINING("a node is being drained", "nodes are being drained"),
     MOVING("a topic's replicas are moving", "topics' replicas are moving"),
     UNEVEN_DISKS("a disk is much fuller than the others", "disks are much fuller than the others"),
@@ -181,6 +182,7 @@ public record Problem(
               || this == KEY_SCANS
               || this == LOCAL_RETENTION_UNUSED
               || this == MESSAGE_IDS_UNCHECKED
+              || this == LOG_DOWNLOAD
               || this == DRAINING
               || this == MOVING
               || this == SHARED_RACK

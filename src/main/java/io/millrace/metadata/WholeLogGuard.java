@@ -23,7 +23,8 @@ import java.util.Map;
 /**
  * The rule that a tiered topic begins to {@link TieredTopics#keepsWholeLog keep its whole log} on
  * the nodes only while every replica has it. The log then starts where the leader's local log does,
- * so records that only the object store has would vanish.
+ * so records that only the object store has would vanish. The request has the replicas download
+ * those, and can then be repeated.
  *
  * @param changes those that are requested for the topic's settings
  */
@@ -63,21 +64,44 @@ public record WholeLogGuard(TopicName name, Map<String, String> changes) {
    */
   public void check(ClusterImage image, SettingValues broker, Map<Replica, Long> starts) {
     List<Replica> replicas = replicas(image);
-    replicas.forEach(replica -> check(image, replica, starts));
-    if (replicas.isEmpty()) {
-      return;
+    for (Replica replica : replicas) {
+      if (hasAcceptedLoss(image, replica)) {
+        throw refused(
+            "partition %s has accepted a loss, and reads older records from the object store. Create a topic with these settings, and copy the records into it"
+                .formatted(replica.partition().partition()));
+      }
     }
-    SettingValues now =
-        new NodeSettings(broker, () -> image).ofTopic(image.topic(name).orElseThrow());
-    if (TieredTopics.hasLocalRetention(now)) {
-      throw refused(
-          "local retention could delete some meanwhile. First run 'millrace topic alter %s --config %s=%s --config %s=%3$s'"
-              .formatted(
-                  name, LOCAL_RETENTION_MS, TopicSettings.AS_RETENTION, LOCAL_RETENTION_BYTES));
+    replicas.forEach(replica -> check(image, broker, replica, starts));
+    if (!replicas.isEmpty() && hasLocalRetention(image, broker)) {
+      throw refused("local retention could delete some meanwhile. " + endOfLocalRetention());
     }
   }
 
-  private void check(ClusterImage image, Replica replica, Map<Replica, Long> starts) {
+  /** Whether the replicas are to download what they lack, as nothing else is in the way. */
+  public boolean startsDownloads(ClusterImage image, SettingValues broker) {
+    List<Replica> replicas = replicas(image);
+    return !replicas.isEmpty()
+        && image.supports(Feature.LOG_DOWNLOADS)
+        && !hasLocalRetention(image, broker)
+        && replicas.stream().noneMatch(replica -> hasAcceptedLoss(image, replica));
+  }
+
+  private static boolean hasAcceptedLoss(ClusterImage image, Replica replica) {
+    return partition(image, replica.partition()).lossAcceptedEpoch() >= 0;
+  }
+
+  private boolean hasLocalRetention(ClusterImage image, SettingValues broker) {
+    return TieredTopics.hasLocalRetention(
+        new NodeSettings(broker, () -> image).ofTopic(image.topic(name).orElseThrow()));
+  }
+
+  private String endOfLocalRetention() {
+    return "First run 'millrace topic alter %s --config %s=%s --config %s=%3$s'"
+        .formatted(name, LOCAL_RETENTION_MS, TopicSettings.AS_RETENTION, LOCAL_RETENTION_BYTES);
+  }
+
+  private void check(
+      ClusterImage image, SettingValues broker, Replica replica, Map<Replica, Long> starts) {
     PartitionId id = replica.partition();
     NodeId node = replica.node();
     long logStart = image.tier(id).orElseThrow().startOffset();
@@ -88,13 +112,24 @@ public record WholeLogGuard(TopicName name, Map<String, String> changes) {
               .formatted(node, id.partition()));
     } else if (start > logStart) {
       throw refused(
-          "node %s lacks the offsets %s to %s of partition %s. If another replica has them, move the partition off that node first. Otherwise create a topic with these settings, and copy the records into it"
-              .formatted(node, logStart, start - 1, id.partition()));
-    } else if (partition(image, id).lossAcceptedEpoch() >= 0) {
-      throw refused(
-          "partition %s has accepted a loss, and reads older records from the object store. Create a topic with these settings, and copy the records into it"
-              .formatted(id.partition()));
+          "node %s lacks the offsets %s to %s of partition %s. %s"
+              .formatted(
+                  node,
+                  logStart,
+                  start - 1,
+                  id.partition(),
+                  adviceForMissingRecords(image, broker)));
     }
+  }
+
+  private String adviceForMissingRecords(ClusterImage image, SettingValues broker) {
+    if (startsDownloads(image, broker)) {
+      return "The nodes are now downloading what they lack from the object store. Repeat this change when 'millrace why topic %s' shows no download"
+          .formatted(name);
+    }
+    return hasLocalRetention(image, broker)
+        ? endOfLocalRetention()
+        : "To let the nodes download them, finish the cluster's upgrade, and repeat this change";
   }
 
   private StreamException refused(String why) {

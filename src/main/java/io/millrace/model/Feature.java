@@ -113,7 +113,10 @@ public enum Feature {
   /** Streams read followers, whose fetches ask for each new high watermark at once. */
   REPLICA_STREAMS(11),
   /** The metadata log has the unfinished balancing, which a new controller continues. */
-  BALANCE_INTENT(11);
+  BALANCE_INTENT(11),
+
+  /** Replicas download the records that only the object store has, when the controller asks. */
+  LOG_DOWNLOADS(11);
 
   private final int version;
 

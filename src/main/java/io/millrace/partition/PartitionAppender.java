@@ -125,28 +125,20 @@ final class PartitionAppender {
         gate.onMarker(ended(batch, origin));
       }
       partition.onAppended(appended.lastOffset(), sizeBytes);
-      if (SyncedBatches.includes(partition, batch, batch.position())) {
+      boolean isSynced = SyncedBatches.includes(batch, batch.position());
+      if (isSynced) {
         partition.flush().awaitUpTo(appended.lastOffset() + 1);
-        acknowledgements.addSynced(
-            appended.lastOffset(),
-            success(appended.baseOffset(), appended.logAppendTimeMs()),
-            listener);
-      } else {
-        answer(
-            acks,
-            appended.baseOffset(),
-            appended.lastOffset(),
-            appended.logAppendTimeMs(),
-            listener);
       }
+      answer(
+          acks,
+          isSynced,
+          appended.lastOffset(),
+          success(appended.baseOffset(), appended.logAppendTimeMs()),
+          listener);
       partition.onLocalEnd(current);
       partition.replicaWatchers().onCommitted(sizeBytes);
     } else if (outcome instanceof AppendOutcome.Duplicate original) {
-      // The original may not be committed yet: the duplicate waits like it.
-      answer(
-          acks, original.baseOffset(), original.lastOffset(), original.logAppendTimeMs(), listener);
-      acknowledgements.committed(current.highWatermark());
-      acknowledgements.durable(partition.log().durableEndOffset());
+      answerDuplicate(batch, acks, original, current, listener);
     } else if (outcome instanceof AppendOutcome.Repeated first) {
       answerOnceCommitted(first, listener);
     } else if (outcome instanceof AppendOutcome.Conflict conflict) {
@@ -178,15 +170,32 @@ final class PartitionAppender {
 
   private void answer(
       Acks acks,
-      long baseOffset,
+      boolean isSynced,
       long lastOffset,
-      long logAppendTimeMs,
+      BatchResult appended,
       BatchResult.Listener listener) {
-    BatchResult appended = success(baseOffset, logAppendTimeMs);
-    if (acks != Acks.ALL) {
+    if (isSynced) {
+      acknowledgements.addSynced(lastOffset, appended, listener);
+      return;
+    } else if (acks != Acks.ALL) {
       partition.role().onAcknowledgedEarly();
     }
     acknowledgements.add(acks, partition.countsDurable(), lastOffset, appended, listener);
+  }
+
+  /** The original may not be committed or synced yet: the duplicate waits like it. */
+  private void answerDuplicate(
+      ByteBuffer batch,
+      Acks acks,
+      AppendOutcome.Duplicate original,
+      LeaderReplica current,
+      BatchResult.Listener listener) {
+    boolean isSynced = SyncedBatches.includes(batch, batch.position());
+    BatchResult result = success(original.baseOffset(), original.logAppendTimeMs());
+    answer(acks, isSynced, original.lastOffset(), result, listener);
+    acknowledgements.synced(partition.log().durableEndOffset(), current.highWatermark());
+    acknowledgements.committed(current.highWatermark());
+    acknowledgements.durable(partition.log().durableEndOffset());
   }
 
   /** Until the first write is committed, it may be lost, and its id with it. */

@@ -131,6 +131,11 @@ public interface PartitionLogs {
     return deletion;
   }
 
+  /** Notes that an open log starts earlier than before; the task stores that. */
+  default LogTask<?> lowerStart(PartitionId id, long startOffset) {
+    return () -> id;
+  }
+
   /** Stores the progress of these partitions durably; that of the others stays unchanged. */
   LogTask<?> checkpoint(Map<PartitionId, Progress> changed);
 

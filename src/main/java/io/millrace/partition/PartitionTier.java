@@ -48,6 +48,7 @@ public final class PartitionTier {
 
   private final Partition partition;
   private final PartitionLog log;
+  private final MissingStart missingStart;
   private @Nullable TierPointer pointer;
   private boolean clusterAwaitsTakeover;
   private Optional<String> writeRefusal = Optional.empty();
@@ -83,6 +84,11 @@ public final class PartitionTier {
   PartitionTier(Partition partition) {
     this.partition = partition;
     this.log = partition.log();
+    this.missingStart = new MissingStart(partition);
+  }
+
+  public MissingStart missingStart() {
+    return missingStart;
   }
 
   /** Whether it has a pointer or is to get one, and must be attached before it serves. */
@@ -261,6 +267,7 @@ public final class PartitionTier {
     if (pointer != null && start == log.endOffset()) {
       start = Math.max(start, pointer.endOffset());
     }
+    start = Math.max(start, missingStart.startAfterCrash());
     return new OffsetResult(ErrorCode.NONE, "", start, -1, -1, startOffset(), -1);
   }
 

@@ -1,6 +1,5 @@
 package io.millrace.partition;
 
-import io.millrace.model.InternalTopics;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.ErasureMarker;
 import java.nio.ByteBuffer;
@@ -12,19 +11,17 @@ import java.nio.ByteBuffer;
  * <ul>
  *   <li>Transaction markers. A coordinator forgets an outcome once its markers are acknowledged, so
  *       nobody could replace one that a power loss takes.
- *   <li>The offsets that a transaction commits. If only its records survived, its input would be
- *       processed twice.
+ *   <li>The records and offsets of a transaction, so that they are durable before its decision. If
+ *       only one of the two survived, its input would be skipped or processed twice. A sync at the
+ *       commit would be too late for a producer that outlives the power loss.
  *   <li>Erasure markers, whose loss would bring the records back.
  * </ul>
  */
 final class SyncedBatches {
   private SyncedBatches() {}
 
-  static boolean includes(Partition partition, ByteBuffer batch, int at) {
-    return BatchHeader.isTransactional(batch, at)
-        ? BatchHeader.isControl(batch, at)
-            || partition.name().topic().equals(InternalTopics.OFFSETS)
-        : ErasureMarker.isAt(batch, at);
+  static boolean includes(ByteBuffer batch, int at) {
+    return BatchHeader.isTransactional(batch, at) || ErasureMarker.isAt(batch, at);
   }
 
   /**
@@ -41,7 +38,7 @@ final class SyncedBatches {
         offset < endOffset && at < batches.limit();
         at += BatchHeader.sizeBytes(batches, at)) {
       offset = BatchHeader.nextOffset(batches, at);
-      if (includes(partition, batches, at)
+      if (includes(batches, at)
           && !partition.mirror().isCopied(BatchHeader.leaderEpoch(batches, at))) {
         partition.flush().awaitUpTo(offset);
       }

@@ -16,6 +16,7 @@ import io.millrace.bus.report.UndoReport;
 import io.millrace.cli.ServerStarter;
 import io.millrace.diagnosis.BackupStatus;
 import io.millrace.diagnosis.ControllerProblems;
+import io.millrace.diagnosis.DownloadNotes;
 import io.millrace.diagnosis.ErasureProblems;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.KeyIndexProblems;
@@ -482,6 +483,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(
         new MessageIdProblems(metadataLog.self(), unchecked, ids::usedBytes, ids.limitBytes()));
     sources.add(links.problems());
+    sources.add(new DownloadNotes(metadataLog.self(), stores::downloads));
     sources.add(
         new StoreProblems(
             metadataLog.self(),

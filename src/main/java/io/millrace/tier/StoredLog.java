@@ -156,7 +156,7 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
     }
   }
 
-  private static boolean isOfNoReader(ByteBuffer batch, AbortedBatchFilter aborted) {
+  static boolean isOfNoReader(ByteBuffer batch, AbortedBatchFilter aborted) {
     boolean isControl = BatchHeader.isControl(batch, 0);
     return aborted.isAborted(
             BatchHeader.producerId(batch, 0),
@@ -184,7 +184,7 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
     }
   }
 
-  private static ByteBuffer withoutProducer(ByteBuffer batch, BlockInput input) throws IOException {
+  static ByteBuffer withoutProducer(ByteBuffer batch, BlockInput input) throws IOException {
     requireChecksum(batch, input);
     BatchHeader.removeProducer(batch, 0);
     return batch;

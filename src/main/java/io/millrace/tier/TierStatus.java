@@ -1,5 +1,6 @@
 package io.millrace.tier;
 
+import io.millrace.model.DownloadStatus;
 import io.millrace.model.Metrics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StoreStall;
@@ -22,6 +23,7 @@ public final class TierStatus {
 
   private final Map<PartitionId, Upload> uploads = new ConcurrentHashMap<>();
   private final Map<String, String> damaged = new ConcurrentHashMap<>();
+  private final Map<PartitionId, DownloadStatus> downloads = new ConcurrentHashMap<>();
   private final Metrics.Counter hits;
   private final Metrics.Counter misses;
 
@@ -78,6 +80,18 @@ public final class TierStatus {
 
   public void forget(PartitionId partition) {
     uploads.remove(partition);
+  }
+
+  public void reportDownload(PartitionId partition, DownloadStatus download) {
+    downloads.put(partition, download);
+  }
+
+  public void forgetDownload(PartitionId partition) {
+    downloads.remove(partition);
+  }
+
+  public List<DownloadStatus> downloads() {
+    return List.copyOf(downloads.values());
   }
 
   public List<Upload> uploads() {

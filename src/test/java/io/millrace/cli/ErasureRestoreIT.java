@@ -267,4 +267,33 @@ final class ErasureRestoreIT {
       awaitNoSecret(folder.resolve("second"));
     }
   }
+
+  @Test
+  void shouldLetARestoredTopicAllowErasure() throws IOException {
+    // given
+    backedUpOnce().close();
+    try (CommandBroker restored = broker("second")) {
+      run(restored, "cluster restore --force");
+      awaitValues(restored, TOPIC, "Elm Street 1\nOak Street\nElm Street 2\n");
+      String[] allow = "topic alter customers -c erasure.enable=true".split(" ");
+
+      // when
+      assertThat(restored.talk(allow).err()).contains("now downloading");
+      Await.until(
+          () -> {
+            CommandResult result = restored.talk(allow);
+            Await.require(result.exitCode() == 0, result.err());
+            return result;
+          });
+      run(restored, "erase customers --key ann");
+      run(restored, "erase customers --key cy --wait");
+
+      // then
+      assertNeverServed(restored, TOPIC);
+      awaitNoSecret(folder.resolve("second"));
+    }
+    try (CommandBroker restarted = broker("second")) {
+      assertNeverServed(restarted, TOPIC);
+    }
+  }
 }

@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 record Case(long seed, int number, Set<Row> rows, Way writer, Way reader) {
   private static final int CANDIDATES = 40;
   private static final List<Set<Row>> FIXED =
-      List.of(EnumSet.allOf(Row.class), EnumSet.complementOf(EnumSet.of(Row.COMPACTION, Row.KEYS)));
+      List.of(
+          EnumSet.allOf(Row.class),
+          EnumSet.complementOf(EnumSet.of(Row.COMPACTION, Row.KEYS, Row.ERASURE)));
 
   /**
    * Draws cases that cover every pair: each writer with each reader, and each row, on and off, with

@@ -8,7 +8,9 @@ import java.util.OptionalLong;
 abstract class Client implements AutoCloseable {
   final Trial trial;
   final Login login;
-  final String topic;
+
+  /** The trial's topic, unless a row has one of its own. */
+  String topic;
 
   Client(Trial trial, Login login) {
     this.trial = trial;

@@ -44,6 +44,7 @@ final class Cluster implements AutoCloseable {
           Map.entry("log.cleaner.dedupe.buffer.size", "65536"),
           Map.entry("group.initial.rebalance.delay.ms", "0"),
           Map.entry("problem.delay.ms", "0"),
+          Map.entry("presence.grace.ms", "0"),
           Map.entry("metrics.group.interval.ms", "1000"),
           // Only a case moves leaders, also on a busy machine.
           Map.entry("broker.session.timeout.ms", "60000"),

@@ -26,9 +26,15 @@ record Filter(
   /** The records that its reader gets of these. */
   List<Stored> apply(List<Stored> records) {
     return records.stream()
-        .filter(each -> passes.test(each.message()))
+        .filter(
+            each -> passes.test(each.message()) || (each.message().isErasure() && !limitsKeys()))
         .map(each -> new Stored(each.partition(), each.offset(), reduced.apply(each.message())))
         .toList();
+  }
+
+  /** Only a condition on the key hides an erasure marker. */
+  private boolean limitsKeys() {
+    return where.startsWith("key") && !where.contains(" OR ");
   }
 
   /** Its parts, by their names in messages, URLs and commands. */

@@ -1,5 +1,6 @@
 package io.millrace.pairs;
 
+import io.millrace.record.ErasureMarker;
 import io.millrace.testing.Http;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -46,6 +47,10 @@ record Message(Buffer key, Buffer value, List<Header> headers, long timestampMs)
     public String toString() {
       return partition + "@" + offset + " " + message;
     }
+  }
+
+  boolean isErasure() {
+    return headers.stream().anyMatch(header -> header.name().equals(ErasureMarker.HEADER));
   }
 
   Message withKey(Buffer other) {

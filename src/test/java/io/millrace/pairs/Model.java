@@ -70,11 +70,20 @@ final class Model {
     read(start, true).forEach(each -> newest.put(each.message().key(), each.offset()));
     for (Stored each : read(start, false)) {
       boolean isNewest = newest.getOrDefault(each.message().key(), -1L) == each.offset();
-      if (!isNewest || (each.message().value() == null && !keepsTombstones)) {
+      if (!each.message().isErasure()
+          && (!isNewest || (each.message().value() == null && !keepsTombstones))) {
         compacted.add(each.offset());
       }
     }
     return compacted.size();
+  }
+
+  /** Removes the records of a marker's key, and appends the marker. */
+  void erase(Message marker) {
+    read(start, false).stream()
+        .filter(each -> marker.key().equals(each.message().key()))
+        .forEach(each -> compacted.add(each.offset()));
+    append(List.of(marker), Outcome.PLAIN);
   }
 
   /** Notes that only the object store has some of the records. */

@@ -48,7 +48,10 @@ final class Queues {
     boolean isByKey = trial.oneOf(true, false);
     configure(isByKey);
     List<Stored> expected =
-        trial.models().stream().flatMap(model -> model.read(0, isCommitted).stream()).toList();
+        trial.models().stream()
+            .flatMap(model -> model.read(0, isCommitted).stream())
+            .filter(each -> !each.message().isErasure())
+            .toList();
     Stored released = expected.get((int) trial.between(0, expected.size() - 1));
     Stored rejected = expected.get((int) trial.between(0, expected.size() - 1));
     List<Stored> finished = new ArrayList<>();

@@ -467,6 +467,39 @@ enum Row {
     }
   },
 
+  ERASURE(Feature.ERASURE, TopicSettings.ERASURE_ENABLE) {
+    @Override
+    void prepare(Trial trial) {
+      trial.set(TopicSettings.ERASURE_ENABLE, true);
+    }
+
+    @Override
+    void act(Trial trial) throws Exception {
+      new SpecialWrites(trial).erase();
+    }
+
+    /** A link does not copy the setting. */
+    @Override
+    void onMirror(Trial trial) throws IOException {
+      trial.alter(TopicSettings.ERASURE_ENABLE, true);
+    }
+  },
+
+  MESSAGE_IDS(Feature.MESSAGE_IDS, TopicSettings.MESSAGE_ID_WINDOW_MS) {
+    @Override
+    void act(Trial trial) throws Exception {
+      new SpecialWrites(trial).repeatWithId();
+    }
+  },
+
+  /** Producers cannot write to a presence topic, so it is a second one beside the case's. */
+  PRESENCE(Feature.PRESENCE, TopicSettings.PRESENCE_ENABLE) {
+    @Override
+    void act(Trial trial) throws Exception {
+      new SpecialWrites(trial).enterAndLeave();
+    }
+  },
+
   /** The topic is also read with filters and as a table, by {@link Filters}; members filter too. */
   FILTERS {
     @Override

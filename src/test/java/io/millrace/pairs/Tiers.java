@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 /** The object store of a {@link Trial}, and the reads of what only it has. */
 record Tiers(Trial trial) {
   private boolean keepsWholeLog() {
-    return trial.has(Row.COMPACTION) || trial.has(Row.KEYS);
+    return trial.has(Row.COMPACTION) || trial.has(Row.KEYS) || trial.has(Row.ERASURE);
   }
 
   void enable() {

@@ -43,6 +43,15 @@ final class WebSocketClient extends Client {
     return RequestClient.firstOffset(Http.objects(reply, "topics").get(0));
   }
 
+  /** Writes a presence row, which lasts until this client is closed. */
+  void enter(String room, String value) throws Exception {
+    writing()
+        .ask(
+            "setPresence",
+            JsonObject.of("topic", topic, "room", room, "instance", "1", "value", value),
+            "presenceSet");
+  }
+
   private Session writing() throws Exception {
     writing = writing == null ? new Session(true) : writing;
     return writing;

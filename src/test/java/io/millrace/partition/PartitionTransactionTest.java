@@ -55,6 +55,7 @@ class PartitionTransactionTest {
         origin,
         Optional.empty(),
         answers::add);
+    partition.onFlushed(partition.log().endOffset());
     return answers.get(answers.size() - 1).error();
   }
 
@@ -195,5 +196,26 @@ class PartitionTransactionTest {
 
     // then
     assertThat(partition.log().endOffset()).isEqualTo(4);
+  }
+
+  @Test
+  void shouldAcknowledgeRecordsAndTheirRepetitionOnlyOnceTheyAreSynced() {
+    // given
+    for (int attempt = 0; attempt < 2; attempt++) {
+      partition.append(
+          TestBatches.transactional(1, PRODUCER, 0, 0),
+          Acks.ALL,
+          AppendOrigin.VERIFIED_CLIENT,
+          Optional.empty(),
+          answers::add);
+    }
+    assertThat(answers).isEmpty();
+    assertThat(partition.isFlushDue()).isTrue();
+
+    // when
+    partition.onFlushed(1);
+
+    // then
+    assertThat(answers).extracting(BatchResult::baseOffset).containsExactly(0L, 0L);
   }
 }

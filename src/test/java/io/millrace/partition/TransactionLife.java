@@ -3,6 +3,7 @@ package io.millrace.partition;
 import static io.millrace.partition.ReplicationHistory.check;
 
 import io.millrace.log.Batches;
+import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.ManualTime;
 import io.millrace.log.ReadOutcome;
@@ -79,6 +80,9 @@ final class TransactionLife {
   void run() throws IOException {
     for (int i = 0; i < STEPS; i++) {
       step();
+      if (partition.isFlushDue() && random.nextBoolean()) {
+        partition.onFlushed(partition.beginFlush(Journal.TailSink.NONE).run());
+      }
       checkStable();
     }
     follow(List.of(SELF));

@@ -193,8 +193,8 @@ final class Tellers implements AutoCloseable {
             .allMatch(id -> id.startsWith("transfer"))
             .isEqualTo(read.get(new TopicPartition("credits", teller)));
         assertThat(read.get(new TopicPartition("audit", teller)))
-            .doesNotHaveDuplicates()
-            .isSubsetOf(debits);
+            .as("the output with flush.mode=async")
+            .isEqualTo(debits);
         OffsetAndMetadata committed = consumer.committed(Set.of(own)).get(own);
         assertThat(committed == null ? 0 : committed.offset())
             .as("the offset of teller %s", teller)

@@ -42,8 +42,13 @@ public final class ReplicaStartClient {
     this.all = new LeadingShards(loop.bus(), local, self, image, false);
   }
 
-  /** Completes with one result for each partition, in their order; never fails. */
-  public Future<List<OffsetResult>> ask(NodeId node, List<PartitionId> partitions) {
+  /**
+   * Completes with one result for each partition, in their order; never fails.
+   *
+   * @param downloads whether the replicas are to download the records that they lack
+   */
+  public Future<List<OffsetResult>> ask(
+      NodeId node, List<PartitionId> partitions, boolean downloads) {
     long deadlineNanos = loop.nowNanos() + ANSWER_NANOS;
     RepeatableCall<OffsetsRequest.Entry, OffsetResult> call =
         new RepeatableCall<>(
@@ -55,7 +60,12 @@ public final class ReplicaStartClient {
     return call.start(
         loop,
         node.equals(self) ? local : new OtherNode(all.port(all.localCount() + node.value())),
-        partitions.stream().map(OffsetsRequest.Entry::startOfReplica).toList(),
+        partitions.stream()
+            .map(
+                downloads
+                    ? OffsetsRequest.Entry::downloadToStart
+                    : OffsetsRequest.Entry::startOfReplica)
+            .toList(),
         OffsetsRequest.Entry::partition);
   }
 

@@ -36,6 +36,9 @@ public record OffsetsRequest(List<Entry> entries, long imageVersion, long deadli
   /** The leader epoch that marks the request of {@link Entry#uploadToEnd}. */
   public static final int UPLOAD_TO_END = -4;
 
+  /** The leader epoch that marks the request of {@link Entry#downloadToStart}. */
+  public static final int DOWNLOAD_TO_START = -5;
+
   /**
    * One partition.
    *
@@ -63,6 +66,13 @@ public record OffsetsRequest(List<Entry> entries, long imageVersion, long deadli
      */
     public static Entry startOfReplica(PartitionId partition) {
       return new Entry(partition, EARLIEST_LOCAL, ANY_REPLICA);
+    }
+
+    /**
+     * Asks as {@link #startOfReplica}, and has the replica download the records before that offset.
+     */
+    public static Entry downloadToStart(PartitionId partition) {
+      return new Entry(partition, EARLIEST_LOCAL, DOWNLOAD_TO_START);
     }
 
     /** Has a leader upload its whole log now, and asks for the end of that log. */

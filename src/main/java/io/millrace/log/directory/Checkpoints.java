@@ -146,6 +146,14 @@ public final class Checkpoints {
     }
   }
 
+  /** Lowers the start offset of a log that has durably got earlier records. */
+  public synchronized void lowerStart(PartitionId id, long logStartOffset) {
+    PartitionCheckpoint old = last.get(id);
+    if (old != null && logStartOffset < old.logStartOffset()) {
+      put(id, new PartitionCheckpoint(old.recoveryPoint(), old.highWatermark(), logStartOffset));
+    }
+  }
+
   private long startOf(PartitionId id) {
     return last.getOrDefault(id, PartitionCheckpoint.NONE).logStartOffset();
   }

@@ -94,6 +94,10 @@ final class PendingSync {
     appended = true;
   }
 
+  boolean areEpochsStored() {
+    return !failed && epochs == null && (running == null || running.epochs == null);
+  }
+
   void epochsChanged(EpochTable next) {
     epochs = next;
   }

@@ -55,6 +55,15 @@ final class SegmentList {
     segments.add(next);
   }
 
+  /** Adds a closed segment before the first. */
+  void addFirst(Segment earlier) {
+    if (earlier.nextOffset() != first().baseOffset()) {
+      throw new IllegalStateException(earlier + " does not end at " + first());
+    }
+    sizeOfInactiveBytes += earlier.sizeBytes();
+    segments.add(0, earlier);
+  }
+
   /** The index of the segment that holds this offset, or will hold it if it is the log's end. */
   int indexOf(long offset) {
     int low = 0;

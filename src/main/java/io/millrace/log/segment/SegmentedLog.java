@@ -435,6 +435,16 @@ public final class SegmentedLog implements PartitionLog {
     }
   }
 
+  /** Begins a segment before the first. */
+  public EarlierSegment earlierSegment() {
+    return new EarlierSegment(state, compactable());
+  }
+
+  /** Lowers the start offset towards this one, as far as the segments reach. */
+  public void lowerStart(long offset) {
+    state.setStartOffset(Math.min(startOffset(), Math.max(offset, firstOffset())));
+  }
+
   /** The log as compaction uses it. */
   public CompactableLog compactable() {
     return new CompactableLog(state, () -> closed || truncation.isRunning());

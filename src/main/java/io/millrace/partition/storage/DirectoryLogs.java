@@ -44,6 +44,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +71,10 @@ public final class DirectoryLogs implements PartitionLogs {
    */
   private final Set<PartitionId> damaged = ConcurrentHashMap.newKeySet();
 
+  /** The number of the last lowering of each log's start. Its monitor guards it and the count. */
+  private final Map<PartitionId, Long> lowered = new HashMap<>();
+
+  private final AtomicLong lowerings = new AtomicLong();
   private final OpeningWatch watch;
 
   private final Object purging = new Object();
@@ -189,6 +194,9 @@ public final class DirectoryLogs implements PartitionLogs {
         }
       }
       ids.forEach(exits::remove);
+      synchronized (lowered) {
+        ids.forEach(lowered::remove);
+      }
       ids.forEach(damaged::remove);
       stored.remove(ids, image, self);
       return ids;
@@ -437,21 +445,40 @@ public final class DirectoryLogs implements PartitionLogs {
   }
 
   @Override
-  public LogTask<?> checkpoint(Map<PartitionId, Progress> changed) {
+  public LogTask<?> lowerStart(PartitionId id, long startOffset) {
+    synchronized (lowered) {
+      lowered.put(id, lowerings.incrementAndGet());
+      directory.checkpoints().lowerStart(id, startOffset);
+    }
     return () -> {
-      Map<PartitionId, PartitionCheckpoint> checkpoints = new HashMap<>();
-      changed.forEach(
-          (id, progress) ->
-              checkpoints.put(
-                  id,
-                  new PartitionCheckpoint(
-                      progress.durableEndOffset(),
-                      progress.highWatermark(),
-                      progress.logStartOffset())));
-      checkpoints.keySet().removeIf(damaged::contains);
-      directory.checkpoint(checkpoints);
-      return checkpoints;
+      directory.checkpoints().storeStarts();
+      return id;
     };
+  }
+
+  @Override
+  public LogTask<?> checkpoint(Map<PartitionId, Progress> changed) {
+    long known = lowerings.get();
+    return () -> {
+      changed.forEach((id, progress) -> note(id, progress, known));
+      directory.checkpoint(Map.of());
+      return changed;
+    };
+  }
+
+  /** A start from before a lowering must not raise the checkpoint again. */
+  private void note(PartitionId id, Progress progress, long knownLowerings) {
+    synchronized (lowered) {
+      long start = lowered.getOrDefault(id, 0L) > knownLowerings ? 0 : progress.logStartOffset();
+      if (!damaged.contains(id)) {
+        directory
+            .checkpoints()
+            .note(
+                id,
+                new PartitionCheckpoint(
+                    progress.durableEndOffset(), progress.highWatermark(), start));
+      }
+    }
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.millrace.diagnosis.BackupStatus;
 import io.millrace.diagnosis.DiskTrend;
 import io.millrace.diagnosis.StoreStatus;
 import io.millrace.diagnosis.StoreStatus.Upload;
+import io.millrace.model.DownloadStatus;
 import io.millrace.model.Metrics;
 import io.millrace.model.Metrics.Sample;
 import io.millrace.model.TimeSource;
@@ -81,6 +82,10 @@ public final class StoreStatuses {
         tiers.damagedObjects(),
         backup.get(),
         late.isEmpty() ? OptionalLong.empty() : fullInMs);
+  }
+
+  public List<DownloadStatus> downloads() {
+    return tiers.downloads();
   }
 
   public void measure(Metrics metrics) {

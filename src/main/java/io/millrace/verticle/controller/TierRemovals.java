@@ -33,7 +33,8 @@ record TierRemovals(
     replicas.addAll(wholeLog.replicas(committed.get()));
     Map<Replica, Long> starts = new HashMap<>();
     List<NodeId> nodes = replicas.stream().map(Replica::node).distinct().toList();
-    return Future.all(nodes.stream().map(node -> ask(node, replicas, starts)).toList())
+    boolean downloads = wholeLog.startsDownloads(committed.get(), broker);
+    return Future.all(nodes.stream().map(node -> ask(node, replicas, downloads, starts)).toList())
         .andThen(
             answered -> {
               guard.check(committed.get(), starts);
@@ -41,11 +42,12 @@ record TierRemovals(
             });
   }
 
-  private Future<?> ask(NodeId node, List<Replica> replicas, Map<Replica, Long> starts) {
+  private Future<?> ask(
+      NodeId node, List<Replica> replicas, boolean downloads, Map<Replica, Long> starts) {
     List<PartitionId> own =
         replicas.stream().filter(each -> each.node().equals(node)).map(Replica::partition).toList();
     return client
-        .ask(node, own)
+        .ask(node, own, downloads)
         .map(
             results -> {
               for (int i = 0; i < own.size(); i++) {

@@ -96,6 +96,10 @@ final class OffsetsHandler {
     long timestampMs = entry.timestampMs();
     if (timestampMs == OffsetsRequest.EARLIEST) {
       return new OffsetLookup.Found(partition.reader().earliest());
+    } else if (timestampMs == OffsetsRequest.EARLIEST_LOCAL
+        && entry.leaderEpoch() == OffsetsRequest.DOWNLOAD_TO_START) {
+      partition.tier().missingStart().request();
+      return new OffsetLookup.Found(partition.tier().startOfReplica());
     } else if (timestampMs == OffsetsRequest.EARLIEST_LOCAL) {
       return new OffsetLookup.Found(
           entry.leaderEpoch() == OffsetsRequest.ANY_REPLICA

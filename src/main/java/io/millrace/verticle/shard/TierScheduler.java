@@ -8,11 +8,15 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TierPointer;
 import io.millrace.partition.FollowerAction;
 import io.millrace.partition.Partition;
+import io.millrace.partition.PartitionLogs;
 import io.millrace.partition.PartitionTier;
 import io.millrace.partition.TierHost;
 import io.millrace.tier.ShardTier;
 import io.millrace.tier.TierStatus;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -33,6 +37,8 @@ final class TierScheduler implements ShardListener {
   private final Consumer<Runnable> handBack;
   private final Set<HostedPartition> attached = new HashSet<>();
   private final PartitionRound round = new PartitionRound(TimeUnit.MINUTES.toNanos(1) / TICK_NANOS);
+  private final Map<HostedPartition, LogDownload> downloads = new HashMap<>();
+  private final PartitionLogs logs;
   private long tickNanos;
 
   /**
@@ -48,6 +54,7 @@ final class TierScheduler implements ShardListener {
     this.environment = environment.tiers();
     this.partitions = partitions;
     this.upkeep = upkeep;
+    this.logs = environment.logs();
     this.logChanges = logChanges;
     this.handBack = handBack;
     this.tickNanos = environment.time().monotonicNanos();
@@ -85,6 +92,9 @@ final class TierScheduler implements ShardListener {
   @Override
   public void onClosing(HostedPartition closing) {
     if (attached.remove(closing)) {
+      Optional.ofNullable(downloads.remove(closing))
+          .ifPresent(download -> handBack.accept(download::proceed));
+      shard.node().status().forgetDownload(closing.partition().id());
       shard.node().status().forget(closing.partition().id());
       handBack.accept(() -> closing.partition().tier().proceed()); // It answers reads that wait.
     }
@@ -109,7 +119,27 @@ final class TierScheduler implements ShardListener {
         .status()
         .ifPresentOrElse(
             now -> status.report(partition.id(), now), () -> status.forget(partition.id()));
-    return isUnsettled;
+    return download(hosted) || isUnsettled;
+  }
+
+  /** Continues the download of a replica's log; false if it has none. */
+  private boolean download(HostedPartition hosted) {
+    PartitionId id = hosted.partition().id();
+    if (hosted.partition().tier().missingStart().offsets() > 0 && !hosted.isClosing()) {
+      downloads.computeIfAbsent(hosted, first -> new LogDownload(hosted, logs, new Host(hosted)));
+    }
+    LogDownload download = downloads.get(hosted);
+    if (download == null) {
+      return false;
+    }
+    download.proceed();
+    if (download.isOver()) {
+      downloads.remove(hosted);
+      shard.node().status().forgetDownload(id);
+    } else {
+      shard.node().status().reportDownload(id, download.status());
+    }
+    return true;
   }
 
   private final class Host implements TierHost {

@@ -184,6 +184,22 @@ final class CrashPointSimulationTest {
   }
 
   @Test
+  void shouldMissTheSyncOfADownloadedSegment() throws IOException {
+    // given
+    EarlierSegmentCrashes download = new EarlierSegmentCrashes(operation -> false);
+    download.run();
+
+    // then
+    assertThat(download.syncSites)
+        .filteredOn(site -> !site.contains("SegmentSwap"))
+        .singleElement()
+        .satisfies(
+            site ->
+                assertThatThrownBy(new EarlierSegmentCrashes(one -> one.site().equals(site))::run)
+                    .isInstanceOf(IOException.class));
+  }
+
+  @Test
   void shouldComeToEverySyncOfTheCode() throws IOException {
     // given
     Set<String> inCode =
@@ -220,6 +236,9 @@ final class CrashPointSimulationTest {
     KeyAndErasureCrashes files = new KeyAndErasureCrashes(operation -> false);
     files.run();
     files.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
+    EarlierSegmentCrashes download = new EarlierSegmentCrashes(operation -> false);
+    download.run();
+    download.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     // then
     assertThat(seen).isEqualTo(inCode);
   }

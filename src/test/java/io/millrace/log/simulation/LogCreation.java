@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * opens wherever the machine stopped while it was made.
  */
 final class LogCreation {
-  private static final Path DIRECTORY = Path.of("/alone");
+  static final Path DIRECTORY = Path.of("/alone");
   private static final int SEEDS = 16;
 
   /** Where the code syncs meanwhile. */
@@ -63,7 +63,7 @@ final class LogCreation {
     }
   }
 
-  private static OpenRequest request(SimulatedDisk disk, LastStop lastStop) {
+  static OpenRequest request(SimulatedDisk disk, LastStop lastStop) {
     return new OpenRequest(
         disk,
         DIRECTORY,

@@ -94,8 +94,7 @@ class ClusterMutationSimulationTest {
         known(
             "a duplicate is acknowledged at once",
             "partition/PartitionAppender",
-            "answer(\n          acks, original.baseOffset(), original.lastOffset(),"
-                + " original.logAppendTimeMs(), listener);",
+            "answer(acks, isSynced, original.lastOffset(), result, listener);",
             "listener.onProduced(new BatchResult(ErrorCode.NONE, \"\", original.baseOffset(),"
                 + " original.logAppendTimeMs(), -1, partition.leaderEpoch()));",
             0),
