@@ -528,8 +528,16 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    * behind.
    */
   public Consumer caughtUpHandler(@Nullable Handler<ConsumerCaughtUp> handler) {
-    run(() -> delivery.handlers().onCaughtUp(handler));
+    run(() -> delivery.handlers().onCaughtUp(handler, this::asHandled));
     return this;
+  }
+
+  /** The broker's token follows all that it has sent, some of which may be unfinished. */
+  private ConsumerCaughtUp asHandled(ConsumerCaughtUp event) {
+    ConsumerPositions handled = handled(false);
+    return handled.offsets().equals(delivery.delivered().offsets())
+        ? event
+        : new ConsumerCaughtUp(stream.resumeToken(handled), event.lagRecords(), event.lagMs());
   }
 
   /**

@@ -6,6 +6,7 @@ import io.vertx.core.Handler;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,8 +102,10 @@ final class ConsumerHandlers {
     onGap = handler;
   }
 
-  void onCaughtUp(@Nullable Handler<ConsumerCaughtUp> handler) {
-    onCaughtUp = handler;
+  /** Sets the handler, and a correction of its event that is made on the loop. */
+  void onCaughtUp(
+      @Nullable Handler<ConsumerCaughtUp> handler, UnaryOperator<ConsumerCaughtUp> correction) {
+    onCaughtUp = handler == null ? null : event -> call(handler, correction.apply(event));
   }
 
   void onEnd(@Nullable Handler<Void> handler) {
@@ -230,7 +233,9 @@ final class ConsumerHandlers {
       if (listener != null) {
         call(nothing -> listener.onComplete(), null);
       }
-      call(onCaughtUp, caughtUp);
+      if (onCaughtUp != null) {
+        onCaughtUp.handle(caughtUp);
+      }
     } else if (event instanceof StreamFailure failure) {
       tell(failure.cause());
     } else if (runner != null) {

@@ -3,9 +3,12 @@ package io.millrace.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
+import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.message.Assigned;
+import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.CommitPosition;
 import io.millrace.protocol.stream.message.Committed;
@@ -43,6 +46,7 @@ import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A consumer as a member of a group, against a broker that says what the test wants. */
 class GroupConsumerTest {
@@ -209,6 +213,35 @@ class GroupConsumerTest {
     // then
     assertThat(events).containsExactly("a", "x", "b");
     assertThat(List.of(committed(0), committed(1))).containsExactly(11L, 0L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldStopTheTokenOfCaughtUpAtUnfinishedWork(boolean isPiped) {
+    // given
+    List<ConsumerCaughtUp> told = new ArrayList<>();
+    Handler<Consumer> piping = it -> it.pipeTo(new RecordSink(this::begin));
+    Handler<Consumer> processing =
+        it -> it.process(new ProcessOptions().concurrency(2), this::begin);
+    withRecords(isPiped ? piping : processing).caughtUpHandler(told::add);
+    finish("a");
+    finish("x");
+    ResumeToken end =
+        new ResumeToken(
+            "cluster",
+            List.of(
+                new ResumeToken.Position(new PartitionId(ModelStreams.TOPIC_ID, 0), 13, 0),
+                new ResumeToken.Position(new PartitionId(ModelStreams.TOPIC_ID, 1), 1, 0)));
+
+    // when
+    broker.tell(new CaughtUp(1, end.toText(), 0L, 0L));
+    loop.runFor(1);
+
+    // then
+    assertThat(told)
+        .flatMap(event -> ResumeToken.parse(event.resumeToken()).positions())
+        .map(ResumeToken.Position::nextOffset)
+        .containsExactly(11L, 1L);
   }
 
   @Test
