@@ -98,7 +98,7 @@ final class Endpoints {
   private final SearchSlots searches = new SearchSlots();
   private final MemberClaims claims = new MemberClaims();
   private final NodeSessions nodeSessions = new NodeSessions();
-  private final ClientBalancer balancer = new ClientBalancer();
+  private final ClientBalancer balancer = new ClientBalancer(nodeSessions);
   private final TableMemory tableMemory;
   private final NodeProducers producers;
   private final NodePresence presence;

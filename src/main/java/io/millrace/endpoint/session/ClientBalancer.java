@@ -6,8 +6,6 @@ import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -29,14 +26,17 @@ import java.util.stream.Stream;
 public final class ClientBalancer {
   static final long ROUND_MS = 3_000;
 
-  private final List<SessionLoop> loops = new CopyOnWriteArrayList<>();
+  private final NodeSessions sessions;
   private final AtomicLong dueNanos = new AtomicLong();
 
   private record Candidate(StreamSession session, boolean isTcp, long restedMs) {}
 
-  /** Adds a loop; called on it. */
+  public ClientBalancer(NodeSessions sessions) {
+    this.sessions = sessions;
+  }
+
+  /** Lets a loop begin rounds; called on it. */
   public void add(SessionLoop loop) {
-    loops.add(loop);
     dueNanos.set(loop.inMs(ROUND_MS));
     loop.after(ROUND_MS, () -> onTimer(loop));
   }
@@ -53,15 +53,9 @@ public final class ClientBalancer {
   }
 
   private <T> CompletionStage<List<T>> onEachLoop(Function<SessionLoop, Stream<T>> task) {
-    List<Future<List<T>>> parts = new ArrayList<>();
-    for (SessionLoop loop : loops) {
-      Promise<SessionLoop> turn = Promise.promise();
-      parts.add(turn.future().map(own -> task.apply(own).toList()));
-      loop.tasks().later(() -> turn.complete(loop));
-    }
-    return Future.all(parts)
-        .map(all -> parts.stream().flatMap(part -> part.result().stream()).toList())
-        .toCompletionStage();
+    return sessions
+        .onEachLoop(loop -> Future.succeededFuture(task.apply(loop).toList()))
+        .thenApply(parts -> parts.stream().flatMap(List::stream).toList());
   }
 
   private void onTimer(SessionLoop loop) {

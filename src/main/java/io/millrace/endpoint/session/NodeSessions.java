@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of all event loops of this node, for its {@link ConnectionReport}.
+ * The sessions of all event loops of this node, for its {@link ConnectionReport} and its {@link
+ * ClientBalancer}.
  *
  * <p>Threading: thread-safe. Each loop looks at its own sessions, and results complete on any.
  */
@@ -39,37 +40,38 @@ public final class NodeSessions {
 
   /** The connections whose user, subject, client id or address contains a text. */
   public CompletionStage<ConnectionReport> list(@Nullable String issuer, String search) {
-    return onEachLoop(loop -> list(loop, issuer, search));
+    return onEachLoop(loop -> list(loop, issuer, search)).thenApply(ConnectionReport::merge);
   }
 
   /** Closes the connections with a subject's tickets, as if those had expired. */
   public CompletionStage<ConnectionReport> disconnect(@Nullable String issuer, String subject) {
     return onEachLoop(
-        loop -> {
-          List<StreamSession> own =
-              connections(loop, issuer)
-                  .filter(each -> each.identity().holder().subject().equals(subject))
-                  .toList();
-          own.forEach(
-              each ->
-                  each.login()
-                      .refuse(
-                          ErrorCode.CREDENTIAL_EXPIRED,
-                          (issuer == null ? "an administrator" : "its issuer")
-                              + " has disconnected this subject"));
-          return Future.succeededFuture(new ConnectionReport(own.size(), List.of()));
-        });
+            loop -> {
+              List<StreamSession> own =
+                  connections(loop, issuer)
+                      .filter(each -> each.identity().holder().subject().equals(subject))
+                      .toList();
+              own.forEach(
+                  each ->
+                      each.login()
+                          .refuse(
+                              ErrorCode.CREDENTIAL_EXPIRED,
+                              (issuer == null ? "an administrator" : "its issuer")
+                                  + " has disconnected this subject"));
+              return Future.succeededFuture(new ConnectionReport(own.size(), List.of()));
+            })
+        .thenApply(ConnectionReport::merge);
   }
 
-  private CompletionStage<ConnectionReport> onEachLoop(
-      Function<SessionLoop, Future<ConnectionReport>> task) {
-    List<Future<ConnectionReport>> parts = new ArrayList<>();
+  /** Runs a task on every loop, and collects the results. */
+  <T> CompletionStage<List<T>> onEachLoop(Function<SessionLoop, Future<T>> task) {
+    List<Future<T>> parts = new ArrayList<>();
     for (SessionLoop loop : loops) {
       Promise<SessionLoop> turn = Promise.promise();
       parts.add(turn.future().compose(task));
       loop.tasks().later(() -> turn.complete(loop));
     }
-    return Future.all(parts).map(all -> ConnectionReport.merge(all.list())).toCompletionStage();
+    return Future.all(parts).map(all -> all.<T>list()).toCompletionStage();
   }
 
   /** The connections with an issuer's tickets, or all for null. */

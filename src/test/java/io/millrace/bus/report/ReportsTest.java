@@ -139,6 +139,16 @@ class ReportsTest {
   }
 
   @Test
+  void shouldKeepTheJsonOfClients() {
+    // given
+    String json = "{\"tcp\":3,\"http\":5,\"following\":2}";
+
+    // when // then
+    assertThat(read("clients ", json, ClientReport::ask, ClientReport::toJson))
+        .isEqualTo(new ClientReport(3, 5, 2));
+  }
+
+  @Test
   void shouldKeepTheJsonOfGroups() {
     // given
     String json =

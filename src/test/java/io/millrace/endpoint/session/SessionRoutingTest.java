@@ -132,7 +132,9 @@ class SessionRoutingTest {
       fixture.transport.take();
       fixture.reports.put(new NodeId(5), new ClientReport(20, 0, 0).toJson());
       fixture.reports.put(new NodeId(1), new ClientReport(onOtherNode, 50, 0).toJson());
-      new ClientBalancer().add(fixture.loop);
+      NodeSessions sessions = new NodeSessions();
+      sessions.add(fixture.loop);
+      new ClientBalancer(sessions).add(fixture.loop);
 
       // when
       for (int round = 0; round < 10; round++) {
