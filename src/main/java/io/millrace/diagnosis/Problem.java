@@ -151,6 +151,7 @@ public record Problem(
     DRAINING("a node is being drained", "nodes are being drained"),
     MOVING("a topic's replicas are moving", "topics' replicas are moving"),
     UNEVEN_DISKS("a disk is much fuller than the others", "disks are much fuller than the others"),
+    DISK_UNREPORTED("balancing skips a node", "nodes are skipped by balancing"),
     SHARED_RACK("a topic is not spread over the racks", "topics are not spread over the racks"),
     LEARNER("a node is not a voter yet", "nodes are not voters yet"),
     UPGRADE_PENDING("an upgrade is not finished", "upgrades are not finished"),
@@ -187,6 +188,7 @@ public record Problem(
               || this == MOVING
               || this == SHARED_RACK
               || this == UNEVEN_DISKS
+              || this == DISK_UNREPORTED
               || this == LEARNER
               || this == UPGRADE_PENDING
               || this == NOT_EXAMINED

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,7 @@ final class DiskReports {
   private final Map<NodeId, DiskReport> reports = new HashMap<>();
   private final Set<NodeId> nearlyFull = new HashSet<>();
   private final Map<NodeId, Long> missingSinceNanos = new HashMap<>();
-  private final Set<NodeId> overdue = new HashSet<>();
+  private final Set<NodeId> overdue = ConcurrentHashMap.newKeySet();
   private boolean areExpected;
 
   void expect() {
@@ -83,6 +84,11 @@ final class DiskReports {
         LOG.warn("balancing skips a node until it reports its disk use: nodeId={}", node);
       }
     }
+  }
+
+  /** The brokers that plans no longer wait for; callable on any thread. */
+  List<NodeId> overdue() {
+    return List.copyOf(overdue);
   }
 
   /** The brokers whose reports plans still wait for. */

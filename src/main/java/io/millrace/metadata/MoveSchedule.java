@@ -107,6 +107,11 @@ public final class MoveSchedule {
     return reports.awaited(latest.get());
   }
 
+  /** The running brokers that plans leave out for want of a report; callable on any thread. */
+  public List<NodeId> overdueReports() {
+    return reports.overdue();
+  }
+
   /** Whether plans consider bytes. */
   public boolean balancesBytes() {
     return reports.sizes(latest.get()).balancesBytes();

@@ -36,6 +36,7 @@ import io.millrace.diagnosis.StoreProblems;
 import io.millrace.diagnosis.StrayRecords;
 import io.millrace.diagnosis.UncheckedIds;
 import io.millrace.diagnosis.UnleasedLeader;
+import io.millrace.diagnosis.UnreportedDisks;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.http.HttpEndpoint;
@@ -467,6 +468,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(new UnleasedLeader(metadataLog.self(), replication().lease()));
     sources.add(new ControllerProblems(metadataLog.self(), metadata::decisionFailures));
     sources.add(new SingleLogProblems(metadata::singleLogElections));
+    sources.add(new UnreportedDisks(metadataLog.self(), metadata::overdueDiskReports));
     sources.add(new SlowNetwork(metadataLog.self(), loops::replicationFrom));
     sources.add(new RetentionProblems());
     sources.add(new ListenerProblems(metadataLog.self()));

@@ -3,11 +3,14 @@ package io.millrace.metadata;
 import static io.millrace.metadata.DiskCluster.GB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.diagnosis.Problem;
+import io.millrace.diagnosis.UnreportedDisks;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,9 +104,23 @@ class BalanceIntentTest {
     assertThat(cluster.replicas(silent)).isEqualTo(own);
     assertThat(cluster.replicas(5)).isEqualTo(ofOthers);
     assertThat(cluster.rules.controller.brokers().moves().missingReports()).isEmpty();
+    assertThat(notesOfNodeOne(1)).containsExactly("Balancing skips node " + silent + ".");
+    assertThat(notesOfNodeOne(3)).isEmpty();
     cluster.silent.clear();
     assertThat(cluster.settle().gap()).isZero();
     assertThat(stored()).isEqualTo(BalanceIntent.NONE);
+    assertThat(notesOfNodeOne(1)).isEmpty();
+  }
+
+  private Stream<String> notesOfNodeOne(int controller) {
+    return new UnreportedDisks(
+            new NodeId(1), cluster.rules.controller.brokers().moves()::overdueReports)
+            .problems(
+                cluster
+                    .image()
+                    .withQuorum(cluster.image().quorum().withController(new NodeId(controller))))
+            .stream()
+            .map(Problem::text);
   }
 
   @Test

@@ -67,6 +67,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   private volatile @Nullable IsrProposals proposals;
   private volatile Supplier<List<DecisionFailure>> failures = List::of;
   private volatile Supplier<List<SingleLogElection>> singleLogs = List::of;
+  private volatile Supplier<List<NodeId>> overdueDisks = List::of;
   private volatile DiskReporter.@Nullable Source disk;
   private Runnable diskTick = () -> {};
   private long maintenanceDueNanos;
@@ -93,6 +94,11 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   /** The elections that this node has held from one log; callable on any thread. */
   public List<SingleLogElection> singleLogElections() {
     return singleLogs.get();
+  }
+
+  /** The nodes whose disk reports this node last missed as the controller; for any thread. */
+  public List<NodeId> overdueDiskReports() {
+    return overdueDisks.get();
   }
 
   private void confirm(List<VerifiedReplica> replicas) {
@@ -182,6 +188,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
       return;
     }
     driver.inform(own -> own.brokers().moves().expectReports());
+    overdueDisks = driver.read(own -> own.brokers().moves())::overdueReports;
     DiskReporter reporter = new DiskReporter(environment, source, controller);
     MovePlanning planning =
         new MovePlanning(
