@@ -38,8 +38,9 @@ finish() {
 }
 fail() { echo "$*; see $NODES_DIR" >&2; exit 1; }
 within() {
-  local deadline=$((SECONDS + $1))
+  local pid deadline=$((SECONDS + $1))
   until "${@:2}" >/dev/null; do
+    for pid in "${others[@]}"; do [[ -d /proc/$pid ]] || fail 'the clients or the proxy have ended'; done
     ((SECONDS < deadline)) || fail "not within $1 s: ${*:2}"
     sleep 1
   done
@@ -90,7 +91,8 @@ replace() {
   local old new
   within 30 post 1 /v1/topics/presence '{"settings": {"presence.enable": true}}'
   start_proxy
-  exec 4> >(exec node --experimental-websocket src/test/resources/javascript/steady-pages.mjs http://127.0.0.1:30100 "$pages" \
+  # Linux divides the CPU among sessions. The pages get their own, as each node does.
+  exec 4> >(exec setsid node --experimental-websocket src/test/resources/javascript/steady-pages.mjs http://127.0.0.1:30100 "$pages" \
     >"$NODES_DIR/pages.log" 2>&1 3>&-)
   pages_pid=$!
   others+=("$pages_pid")
@@ -137,7 +139,8 @@ for node in 1 2 3; do start_node "$node" 3; done
 for node in 1 2 3; do await_node "$node" 120; done
 within 90 is_healthy 1
 within 30 post 1 /v1/topics/numbers '{"partitions": 6}'
-exec 3> >(exec "${java[@]}" -cp "$jar" src/test/java/io/millrace/process/SteadyClients.java "$(addresses tcp 1 2 3)" >"$NODES_DIR/java.log" 2>&1)
+exec 3> >(MILLRACE_LOG_LEVEL=info exec "${java[@]}" -cp "$jar" src/test/java/io/millrace/process/SteadyClients.java \
+  "$(addresses tcp 1 2 3)" >"$NODES_DIR/java.log" 2>&1)
 java_pid=$!
 others+=("$java_pid")
 within 120 grep -s ^started "$NODES_DIR/java.log"
@@ -153,5 +156,5 @@ if [[ $2 == replace ]]; then
   sleep 2
   exec 4>&-
   wait "$pages_pid" || fail 'a page has failed'
-  tail -n 1 "$NODES_DIR/pages.log"
+  tail -n 2 "$NODES_DIR/pages.log"
 fi

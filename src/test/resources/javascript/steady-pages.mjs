@@ -1,11 +1,17 @@
 // Pages that stay in rooms and follow one key each, until the standard input ends: node steady-pages.mjs URL PAGES. Run by 81-nodes-replaced.sh.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
 
 const [url, pages] = process.argv.slice(2);
 const KEYS = 50;
 const lastNumbers = Array(Number(pages)).fill(-1);
+
+// All pages share one thread. If it is starved, they cannot reconnect within the grace period.
+const stalls = monitorEventLoopDelay({ resolution: 100 });
+stalls.enable();
+process.on('exit', () => console.log(`the pages' longest stall was ${Math.round(stalls.max / 1e6)} ms`));
 
 /** A socket that prints a line for each handshake. */
 class LoggedSocket extends WebSocket {
