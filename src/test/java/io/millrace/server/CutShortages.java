@@ -44,7 +44,7 @@ final class CutShortages {
             frames ->
                 frames.anyMatch(
                     frame ->
-                        frame.getClassName().endsWith(".FollowerReplyHandler")
+                        frame.getClassName().endsWith(".LogChanges")
                             && frame.getMethodName().contains("truncation")));
   }
 }

@@ -26,7 +26,7 @@ final class FollowedPartition {
   /** The time for which a leader lets writes wait for a replica that is about to join. */
   private static final long JOINING_NANOS = 2_000_000_000;
 
-  private final HostedPartition hosted;
+  private final HostedReplica hosted;
   private final NodeId leader;
   private final int leaderEpoch;
   private final boolean adding;
@@ -45,14 +45,14 @@ final class FollowedPartition {
   private boolean hasBacklog;
   private long backlogSinceNanos;
 
-  FollowedPartition(HostedPartition hosted, NodeId leader, int leaderEpoch, boolean adding) {
+  FollowedPartition(HostedReplica hosted, NodeId leader, int leaderEpoch, boolean adding) {
     this.hosted = hosted;
     this.leader = leader;
     this.leaderEpoch = leaderEpoch;
     this.adding = adding;
   }
 
-  HostedPartition hosted() {
+  HostedReplica hosted() {
     return hosted;
   }
 

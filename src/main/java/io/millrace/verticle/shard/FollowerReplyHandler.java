@@ -2,15 +2,10 @@ package io.millrace.verticle.shard;
 
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
-import io.millrace.log.LogTask;
-import io.millrace.log.TransientDiskException;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.PartitionId;
-import io.millrace.model.Removal.Cut;
 import io.millrace.partition.FollowerAction;
 import io.millrace.partition.Partition;
-import io.millrace.partition.PartitionLogs;
 import io.millrace.record.RecordSlice;
 import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
@@ -33,16 +28,7 @@ final class FollowerReplyHandler {
   /** A reply from this size on goes through the heap, since each shard keeps its direct buffer. */
   private static final int MAX_SCRATCH_BYTES = 2 << 20;
 
-  private final PartitionLogs logs;
-  private final FlushScheduler flushes;
-  private final ShardMaintenance upkeep;
   private ByteBuffer scratch = ByteBuffer.allocateDirect(16 * 1024);
-
-  FollowerReplyHandler(PartitionLogs logs, FlushScheduler flushes, ShardMaintenance upkeep) {
-    this.logs = logs;
-    this.flushes = flushes;
-    this.upkeep = upkeep;
-  }
 
   /** The next state of the partition's fetch loop. */
   enum Next {
@@ -82,7 +68,7 @@ final class FollowerReplyHandler {
    * replicas that go then may have the only synced copies. A fetch that may confirm a transaction
    * marker waits too.
    */
-  boolean flushForMove(HostedPartition hosted) {
+  boolean flushForMove(HostedReplica hosted) {
     Partition partition = hosted.partition();
     boolean needsSync =
         partition.replication().mayCompleteMove() || partition.replication().mayConfirmUnsynced();
@@ -90,7 +76,7 @@ final class FollowerReplyHandler {
       return false;
     }
     partition.requestFlush();
-    flushes.touched(hosted);
+    hosted.scheduleFlush();
     return true;
   }
 
@@ -105,7 +91,7 @@ final class FollowerReplyHandler {
    * @param whenDone called later, exactly once, if this returns BUSY
    */
   Next take(FollowedPartition followed, ReplicaFetchReply.Result result, Runnable whenDone) {
-    HostedPartition hosted = followed.hosted();
+    HostedReplica hosted = followed.hosted();
     Partition partition = hosted.partition();
     FollowerAction next;
     try {
@@ -120,21 +106,21 @@ final class FollowerReplyHandler {
       partition.onFailed(new IOException("an invariant of the log is broken: " + e, e));
       return Next.STOP;
     }
-    flushes.touched(hosted);
+    hosted.scheduleFlush();
     if (result.error() == ErrorCode.NONE
         && (partition.log().startOffset() >= result.logStartOffset()
             || partition.tier().keepsHistory())) {
       followed.onLeadersStart(); // That of a log with history is in the metadata.
     }
     if (partition.replication().takeRefilled()) {
-      storeRepaired(hosted);
+      hosted.storeRepaired();
     }
     if (next instanceof FollowerAction.Truncate truncate) {
-      truncate(hosted, truncate, whenDone);
+      hosted.truncate(truncate, whenDone);
       return Next.BUSY;
     }
     if (next instanceof FollowerAction.Delete delete) {
-      delete(hosted, delete.task());
+      hosted.delete(delete.task());
       return Next.FETCH;
     }
     if (next instanceof FollowerAction.BackOff backOff) {
@@ -146,7 +132,7 @@ final class FollowerReplyHandler {
       return Next.BACK_OFF;
     }
     if (next instanceof FollowerAction.Fetch && hosted.hasStartFailed()) {
-      delete(hosted, () -> true);
+      hosted.delete(() -> true);
       return Next.BACK_OFF;
     }
     return next instanceof FollowerAction.Stop ? Next.STOP : Next.FETCH;
@@ -184,85 +170,5 @@ final class FollowerReplyHandler {
       }
     }
     return scratch.flip();
-  }
-
-  /** An earlier checkpoint must not overwrite the new recovery point, so it finishes first. */
-  void truncate(HostedPartition hosted, FollowerAction.Truncate truncate, Runnable whenDone) {
-    Partition partition = hosted.partition();
-    LogTask<?> truncation = truncation(partition, truncate);
-    if (truncate.cut() == Cut.LOST_BY_LEADER) {
-      LOGGER.error(
-          "the leader lacks committed records, keeping them in stray/: topic={} partition={} fromOffset={} highWatermark={}",
-          partition.name().topic(),
-          partition.name().partition(),
-          partition.log().endOffset(),
-          truncate.highWatermark());
-    }
-    LOGGER.info(
-        "truncating log to match the leader: topic={} partition={} offset={}",
-        partition.name().topic(),
-        partition.name().partition(),
-        partition.log().endOffset());
-    upkeep.whenNotCheckpointing(
-        () ->
-            hosted.maintain(
-                () -> HostedPartition.ignoringResult(truncation),
-                done -> {
-                  partition.replication().onTruncated();
-                  flushes.touched(hosted);
-                  whenDone.run();
-                },
-                failure -> {
-                  if (failure instanceof TransientDiskException shortage) {
-                    logs.onCutInterrupted(partition.id(), truncate.cut(), shortage);
-                  }
-                  partition.replication().onTruncationFailed(failure);
-                  whenDone.run();
-                }));
-  }
-
-  private LogTask<?> truncation(Partition partition, FollowerAction.Truncate truncate) {
-    PartitionId id = partition.id();
-    LogTask<?> truncation =
-        logs.truncating(
-            id, truncate.cut(), truncate.highWatermark(), partition.progress(), truncate.task());
-    LogTask<?> lacks = truncate.lacksCommitted() ? logs.lacksCommitted(id, true) : () -> id;
-    return () -> {
-      lacks.run();
-      return truncation.run();
-    };
-  }
-
-  /**
-   * Stores that the replica has all committed records again. If this fails, the node only starts
-   * more cautiously than needed.
-   */
-  private void storeRepaired(HostedPartition hosted) {
-    hosted.maintain(
-        () -> HostedPartition.ignoringResult(logs.lacksCommitted(hosted.partition().id(), false)),
-        done -> {},
-        failure ->
-            LOGGER.warn(
-                "cannot store that the replica is repaired: topic={} partition={} cause={}",
-                hosted.partition().name().topic(),
-                hosted.partition().name().partition(),
-                failure.getMessage()));
-  }
-
-  /** Deletes the segments that a log has given up, as the log that it copies has. */
-  void delete(HostedPartition hosted, LogTask<?> task) {
-    hosted.storeStart(
-        logs,
-        task,
-        done -> {
-          hosted.reportSize();
-          flushes.onDeleted(hosted);
-        },
-        failure ->
-            LOGGER.warn(
-                "cannot delete old segments: topic={} partition={} cause={}",
-                hosted.partition().name().topic(),
-                hosted.partition().name().partition(),
-                failure.getMessage()));
   }
 }

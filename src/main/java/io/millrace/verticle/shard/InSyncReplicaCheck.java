@@ -27,7 +27,7 @@ final class InSyncReplicaCheck implements ShardListener {
   private static final long ASK_AGAIN_NANOS = 500_000_000;
 
   private final ShardPartitions partitions;
-  private final FollowerReplyHandler replies;
+  private final LogChanges logChanges;
   private final ReplicationEnvironment.Controller controller;
   private final Consumer<Runnable> handBack;
   private final TimeSource time;
@@ -42,10 +42,10 @@ final class InSyncReplicaCheck implements ShardListener {
   InSyncReplicaCheck(
       ShardEnvironment environment,
       ShardPartitions partitions,
-      FollowerReplyHandler replies,
+      LogChanges logChanges,
       Consumer<Runnable> handBack) {
     this.partitions = partitions;
-    this.replies = replies;
+    this.logChanges = logChanges;
     this.controller = environment.replication().controller();
     this.handBack = handBack;
     this.time = environment.time();
@@ -66,7 +66,7 @@ final class InSyncReplicaCheck implements ShardListener {
         .partition()
         .replication()
         .takeMissedDeletion()
-        .ifPresent(task -> replies.delete(hosted, task));
+        .ifPresent(task -> logChanges.delete(hosted, task));
   }
 
   @Override
@@ -87,7 +87,7 @@ final class InSyncReplicaCheck implements ShardListener {
           if (replication.leadsFromGivenStart() && !hosted.isStartStored()) {
             // The metadata forgets that start once the other replicas are in sync.
             if (askAgain && hosted.hasStartFailed()) {
-              replies.delete(hosted, () -> true);
+              logChanges.delete(hosted, () -> true);
             }
             return true;
           }

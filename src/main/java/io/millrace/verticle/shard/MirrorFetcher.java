@@ -36,7 +36,7 @@ final class MirrorFetcher implements ShardListener {
   private final TimeSource time;
   private final Tasks tasks;
   private final FlushScheduler flushes;
-  private final FollowerReplyHandler deletions;
+  private final LogChanges deletions;
   private final Consumer<Runnable> handBack;
   private final Map<PartitionId, Copy> copies = new HashMap<>();
   private final Set<Copy> waiting = new LinkedHashSet<>();
@@ -65,7 +65,7 @@ final class MirrorFetcher implements ShardListener {
       ShardEnvironment environment,
       Tasks tasks,
       FlushScheduler flushes,
-      FollowerReplyHandler deletions,
+      LogChanges deletions,
       Consumer<Runnable> handBack) {
     this.mirrors = environment.mirrors();
     this.time = environment.time();

@@ -28,7 +28,7 @@ import java.util.Set;
  * <p>Threading: the shard's thread.
  */
 final class PendingDeletions {
-  private final ShardPartitions partitions;
+  private final LeaderLogs partitions;
   private final Outbox outbox;
   private final TimeSource time;
   private final Map<PartitionId, List<Deletion>> waiting = new HashMap<>();
@@ -40,7 +40,7 @@ final class PendingDeletions {
   private record Deletion(
       ShardRequest.DeleteRecords request, long start, Set<NodeId> told, Set<NodeId> confirmed) {}
 
-  PendingDeletions(ShardPartitions partitions, Outbox outbox, TimeSource time) {
+  PendingDeletions(LeaderLogs partitions, Outbox outbox, TimeSource time) {
     this.partitions = partitions;
     this.outbox = outbox;
     this.time = time;
@@ -109,7 +109,7 @@ final class PendingDeletions {
     List<NodeId> followers =
         partitions
             .get(request.partition())
-            .flatMap(hosted -> hosted.partition().replication().electableFollowers())
+            .flatMap(partition -> partition.replication().electableFollowers())
             .orElse(null);
     if (followers == null) {
       answer(request, ErrorCode.NOT_LEADER_OR_FOLLOWER, "the leader has changed meanwhile", -1);

@@ -7,6 +7,7 @@ import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.TimeSource;
 import io.millrace.partition.FetchWatch;
+import io.millrace.partition.Partition;
 import io.millrace.partition.ReplicaRead;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BufferSlice;
@@ -46,9 +47,8 @@ final class ReplicaFetchHandler {
   /** The share of a reply that a partition with a backlog gets, however many others have one. */
   private static final int MIN_TURN_BYTES = 1 << 20;
 
-  private final ShardPartitions partitions;
+  private final LeaderLogs partitions;
   private final PendingDeletions deletions;
-  private final Tasks tasks;
   private final Outbox outbox;
   private final TimeSource time;
   private final Executor afterwards;
@@ -56,16 +56,14 @@ final class ReplicaFetchHandler {
   private final Set<Pass> waiting = new LinkedHashSet<>();
 
   ReplicaFetchHandler(
-      ShardPartitions partitions,
+      LeaderLogs partitions,
       PendingDeletions deletions,
-      Tasks tasks,
       Outbox outbox,
       TimeSource time,
       Executor afterwards,
       boolean followersServeReads) {
     this.partitions = partitions;
     this.deletions = deletions;
-    this.tasks = tasks;
     this.outbox = outbox;
     this.time = time;
     this.afterwards = afterwards;
@@ -161,9 +159,7 @@ final class ReplicaFetchHandler {
       watch = Optional.of(news);
       waiting.add(this);
       for (ReplicaFetchRequest.Entry entry : request.entries()) {
-        partitions
-            .get(entry.partition())
-            .ifPresent(hosted -> news.watchAsReplica(hosted.partition()));
+        partitions.get(entry.partition()).ifPresent(news::watchAsReplica);
       }
     }
 
@@ -174,12 +170,9 @@ final class ReplicaFetchHandler {
 
     /** Reads one entry; false if the pass continues later. */
     private boolean readNext(ReplicaFetchRequest.Entry entry) {
-      HostedPartition hosted = partitions.get(entry.partition()).orElse(null);
-      if (hosted == null) {
-        MissingPartitionError error = MissingPartitionError.of(partitions, entry.partition());
-        add(
-            ReplicaFetchReply.Result.failed(
-                entry.partition(), error.error(), error.reason(), entry.fetchOffset()));
+      Partition partition = partitions.get(entry.partition()).orElse(null);
+      if (partition == null) {
+        add(partitions.missing(entry));
         return true;
       }
       ReplicaFetch fetch =
@@ -190,37 +183,35 @@ final class ReplicaFetchHandler {
               entry.lastFetchedEpoch(),
               entry.highWatermark());
       if (mayWait) { // Only the first pass may.
-        hosted
-            .partition()
+        partition
             .replication()
             .onFetchArrived(request.replica(), request.brokerEpoch(), entry.highWatermark());
       }
       int most = (int) Math.max(sizeBytes == 0 ? 1 : 0, limitBytes - sizeBytes);
-      if (entry.fetchOffset() < hosted.partition().highWatermark()) {
+      if (entry.fetchOffset() < partition.highWatermark()) {
         // No write waits for records that are committed, so those take turns.
         int turnBytes = Math.max(MIN_TURN_BYTES, request.maxBytes() / request.entries().size());
         most = isFull ? 0 : Math.min(most, turnBytes);
       }
       ReplicaRead read =
-          hosted
-              .partition()
+          partition
               .replication()
               .onReplicaFetch(request.replica(), request.brokerEpoch(), fetch, most);
       if (read.batches() instanceof ReadOutcome.Cold cold && !isFull) {
-        readCold(hosted, entry, read.answer(), cold);
+        readCold(partition, entry, read.answer(), cold);
         return false;
       }
-      take(hosted, entry, read.answer(), read.batches());
+      take(partition, entry, read.answer(), read.batches());
       return true;
     }
 
     private void readCold(
-        HostedPartition hosted,
+        Partition partition,
         ReplicaFetchRequest.Entry entry,
         ReplicaReply answer,
         ReadOutcome.Cold cold) {
       hasNews = true; // Earlier partitions may get records meanwhile, which no watch would notice.
-      if (!tasks.hasRoom(Tasks.Pool.READ)) {
+      if (!partitions.hasRoomToRead()) {
         fail(
             entry,
             ErrorCode.THROTTLED,
@@ -228,24 +219,25 @@ final class ReplicaFetchHandler {
         run();
         return;
       }
-      tasks.run(
-          Tasks.Pool.READ,
-          cold.task().within(roomBytes(), Long.MAX_VALUE),
-          outcome -> {
-            if (outcome instanceof ReadOutcome.Nothing
-                || (sizeBytes > 0 && time.monotonicNanos() - begunNanos > MAX_DISK_NANOS)) {
-              isFull = true;
-            }
-            take(hosted, entry, answer, outcome);
-            run();
-          },
-          failure -> {
-            fail(
-                entry,
-                ErrorCode.STORAGE_ERROR,
-                "cannot read the records from disk; see the server's log");
-            run();
-          });
+      partitions
+          .readers()
+          .run(
+              cold.task().within(roomBytes(), Long.MAX_VALUE),
+              outcome -> {
+                if (outcome instanceof ReadOutcome.Nothing
+                    || (sizeBytes > 0 && time.monotonicNanos() - begunNanos > MAX_DISK_NANOS)) {
+                  isFull = true;
+                }
+                take(partition, entry, answer, outcome);
+                run();
+              },
+              failure -> {
+                fail(
+                    entry,
+                    ErrorCode.STORAGE_ERROR,
+                    "cannot read the records from disk; see the server's log");
+                run();
+              });
     }
 
     /** The size of the largest batch that the reply takes; any, while it has only small ones. */
@@ -265,12 +257,12 @@ final class ReplicaFetchHandler {
     }
 
     private void take(
-        HostedPartition hosted,
+        Partition partition,
         ReplicaFetchRequest.Entry entry,
         ReplicaReply answer,
         ReadOutcome batches) {
       if (batches instanceof ReadOutcome.Damaged damaged) {
-        hosted.partition().checkHealth();
+        partition.checkHealth();
         fail(entry, ErrorCode.STORAGE_ERROR, damaged.reason());
         return;
       }
@@ -290,11 +282,9 @@ final class ReplicaFetchHandler {
         isFull |= slice.isEmpty();
         hasNews = true;
       }
-      hasNews |= hosted.partition().replication().tellStart(request.replica(), answer);
+      hasNews |= partition.replication().tellStart(request.replica(), answer);
       readNewHighWatermark |= answer.highWatermark() > entry.highWatermark();
-      if (sizeBytes > 0
-          && slice.isEmpty()
-          && entry.fetchOffset() < hosted.partition().log().endOffset()) {
+      if (sizeBytes > 0 && slice.isEmpty() && entry.fetchOffset() < partition.log().endOffset()) {
         results.add(withheld++, result(entry, answer, slice));
       } else {
         add(result(entry, answer, slice));

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the shard's thread.
  */
-final class ReplicaFetcher implements ShardListener {
+final class ReplicaFetcher {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaFetcher.class);
   private static final long NANOS_PER_MS = 1_000_000;
 
@@ -45,13 +45,13 @@ final class ReplicaFetcher implements ShardListener {
   /** A shorter backlog of an in-sync replica is a burst, for which no other replica pauses. */
   private static final long LASTING_BACKLOG_NANOS = 500 * NANOS_PER_MS;
 
-  private final ShardEnvironment environment;
+  private final FetcherEnvironment environment;
   private final FetchWindows windows;
 
   private final NodeId self;
   private final TimeSource time;
   private final ReplicaPeers peers;
-  private final FollowerReplyHandler steps;
+  private final FollowerReplyHandler steps = new FollowerReplyHandler();
   private final LongSupplier brokerEpoch;
   private final Supplier<ClusterImage> latestImage;
   private final LongSupplier imageVersion;
@@ -67,19 +67,17 @@ final class ReplicaFetcher implements ShardListener {
   private long throttleBytesPerSecond;
 
   ReplicaFetcher(
-      ShardEnvironment environment,
+      FetcherEnvironment environment,
       ReplicaPeers peers,
-      FollowerReplyHandler steps,
       LongSupplier imageVersion,
       Supplier<ClusterImage> latestImage) {
     this.environment = environment;
-    this.windows = environment.limits().fetchWindows();
+    this.windows = environment.windows();
 
     this.self = environment.self();
     this.time = environment.time();
     this.peers = peers;
-    this.steps = steps;
-    this.brokerEpoch = environment.replication().brokerEpoch();
+    this.brokerEpoch = environment.brokerEpoch();
     this.imageVersion = imageVersion;
     this.latestImage = latestImage;
     this.settings = environment.settings();
@@ -87,19 +85,19 @@ final class ReplicaFetcher implements ShardListener {
     this.backoffNanos = settings.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MS) * NANOS_PER_MS;
     this.backoffMaxNanos =
         settings.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MAX_MS) * NANOS_PER_MS;
-    this.addingBudget = environment.limits().moveThrottle();
+    this.addingBudget = environment.moveThrottle();
     this.throttleBytesPerSecond =
         settings.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC);
   }
 
-  @Override
-  public void onSettings(SettingValues broker) {
+  /** Applies changed settings of the broker. */
+  void onSettings(SettingValues broker) {
     throttleBytesPerSecond = broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC);
     addingBudget.setRate(throttleBytesPerSecond, time.monotonicNanos());
   }
 
-  @Override
-  public void onFollowed(HostedPartition hosted, PartitionImage image) {
+  /** Starts, continues or stops fetching a partition that has applied an image. */
+  void onFollowed(HostedReplica hosted, PartitionImage image) {
     PartitionId id = hosted.partition().id();
     FollowedPartition known = followed.get(id);
     boolean isInSync = image.inSyncReplicas().contains(self);
@@ -153,9 +151,9 @@ final class ReplicaFetcher implements ShardListener {
     }
   }
 
-  @Override
-  public void onClosing(HostedPartition closing) {
-    FollowedPartition known = followed.get(closing.partition().id());
+  /** Stops fetching a partition. */
+  void onClosing(PartitionId closing) {
+    FollowedPartition known = followed.get(closing);
     if (known != null) {
       forget(known);
     }

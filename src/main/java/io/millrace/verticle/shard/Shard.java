@@ -92,10 +92,10 @@ final class Shard {
     this.partitions = new ShardPartitions(environment, tasks, peers, verifier(transactions));
     ShardMaintenance upkeep = new ShardMaintenance(environment, tasks, flushes);
     KeyIndexScheduler keyIndexes = KeyIndexScheduler.of(environment, tasks, partitions, upkeep);
-    FollowerReplyHandler replies = new FollowerReplyHandler(logs, flushes, upkeep);
+    LogChanges logChanges = new LogChanges(logs, flushes, upkeep);
     this.fetcher =
         new ReplicaFetcher(
-            environment, peers, replies, partitions::imageVersion, partitions::latestImage);
+            environment.ofFetcher(), peers, partitions::imageVersion, partitions::latestImage);
     this.turns = new AppendTurns(tasks, afterOthers, time);
     this.appends = new AppendHandler(environment, partitions, flushes, outbox, turns, onWrite);
     this.reads =
@@ -112,12 +112,12 @@ final class Shard {
     this.keys = new KeysHandler(partitions, keyIndexes, environment.keyIndexes(), tasks, outbox);
     long decompressionBytes = environment.keyIndexes().decompressionBytes();
     this.rows = new RowsHandler(partitions, keyIndexes, decompressionBytes, tasks, outbox);
-    PendingDeletions pendingDeletions = new PendingDeletions(partitions, outbox, time);
+    LeaderLogs leaderLogs = new ShardLeaderLogs(partitions, tasks);
+    PendingDeletions pendingDeletions = new PendingDeletions(leaderLogs, outbox, time);
     this.replicaFetches =
         new ReplicaFetchHandler(
-            partitions,
+            leaderLogs,
             pendingDeletions,
-            tasks,
             outbox,
             time,
             afterwards::add,
@@ -125,11 +125,11 @@ final class Shard {
     this.deletions = new DeletionHandler(partitions, logs, flushes, pendingDeletions, time);
     this.descriptions = new DescriptionHandler(partitions, outbox);
     // Tiers come first: a tiered partition needs its host before another part uses it.
-    parts.add(new TierScheduler(environment, tasks, partitions, upkeep, replies, handBack));
+    parts.add(new TierScheduler(environment, tasks, partitions, upkeep, logChanges, handBack));
     parts.add(new SyncedMarks(environment, tasks, partitions::latestImage));
     parts.add(new MessageIdScheduler(environment, tasks));
-    parts.addAll(List.of(keyIndexes, upkeep, fetcher));
-    parts.add(new MirrorFetcher(environment, tasks, flushes, replies, handBack));
+    parts.addAll(List.of(keyIndexes, upkeep, new FetcherListener(fetcher, logChanges)));
+    parts.add(new MirrorFetcher(environment, tasks, flushes, logChanges, handBack));
     parts.add(new ReplicaMoves(environment, tasks, flushes, partitions::latestImage));
     parts.add(shares);
     logs.keyHistory()
@@ -141,7 +141,7 @@ final class Shard {
     parts.add(new UnconfirmedRetention(environment, partitions));
     if (!environment.isAlone()) {
       parts.add(new CleanStop(environment, partitions::latestImage));
-      parts.add(new InSyncReplicaCheck(environment, partitions, replies, handBack));
+      parts.add(new InSyncReplicaCheck(environment, partitions, logChanges, handBack));
     }
     partitions.reportTo(parts);
   }

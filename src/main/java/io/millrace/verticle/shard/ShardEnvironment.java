@@ -52,4 +52,16 @@ public record ShardEnvironment(
   boolean isAlone() {
     return replication.equals(ReplicationEnvironment.ALONE);
   }
+
+  FetcherEnvironment ofFetcher() {
+    return new FetcherEnvironment(
+        shard,
+        self,
+        bus,
+        settings,
+        time,
+        replication.brokerEpoch(),
+        limits.fetchWindows(),
+        limits.moveThrottle());
+  }
 }

@@ -33,7 +33,7 @@ final class TierScheduler implements ShardListener {
   private final ShardTier shard;
   private final ShardPartitions partitions;
   private final ShardMaintenance upkeep;
-  private final FollowerReplyHandler logChanges;
+  private final LogChanges logChanges;
   private final Consumer<Runnable> handBack;
   private final Set<HostedPartition> attached = new HashSet<>();
   private final PartitionRound round = new PartitionRound(TimeUnit.MINUTES.toNanos(1) / TICK_NANOS);
@@ -49,7 +49,7 @@ final class TierScheduler implements ShardListener {
       Tasks tasks,
       ShardPartitions partitions,
       ShardMaintenance upkeep,
-      FollowerReplyHandler logChanges,
+      LogChanges logChanges,
       Consumer<Runnable> handBack) {
     this.environment = environment.tiers();
     this.partitions = partitions;

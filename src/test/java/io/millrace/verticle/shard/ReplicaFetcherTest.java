@@ -199,7 +199,7 @@ class ReplicaFetcherTest {
       shards.produce(1, 1);
 
       // when
-      shards.pass(FetchLoop.GATHER_NANOS / 1_000_000);
+      shards.pass(Followers.GATHER_NANOS / 1_000_000);
 
       // then
       assertThat(shards.followerEndOffset(0) + shards.followerEndOffset(1)).isEqualTo(1);

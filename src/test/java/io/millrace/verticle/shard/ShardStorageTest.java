@@ -91,7 +91,7 @@ final class ShardStorageTest {
   private DataDirectory directory;
   private FlushScheduler flushes;
   private ShardMaintenance upkeep;
-  private FollowerReplyHandler replies;
+  private LogChanges logChanges;
   private ShardPartitions partitions;
   private int imageVersion;
 
@@ -142,10 +142,13 @@ final class ShardStorageTest {
         .start(Optional.empty(), position -> {}, time.monotonicNanos());
     flushes = new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(() -> 100, 1), tasks, null);
     upkeep = new ShardMaintenance(environment, tasks, flushes);
-    replies = new FollowerReplyHandler(logs, flushes, upkeep);
+    logChanges = new LogChanges(logs, flushes, upkeep);
     ReplicaFetcher idle =
         new ReplicaFetcher(
-            environment, (leader, question, listener) -> {}, replies, () -> 1, ClusterImage::empty);
+            environment.ofFetcher(),
+            (leader, question, listener) -> {},
+            () -> 1,
+            ClusterImage::empty);
     partitions =
         new ShardPartitions(
             environment,
@@ -157,9 +160,9 @@ final class ShardStorageTest {
             environment, tasks, flushes, () -> ClusterImage.empty().withMetadataVersion(8));
     partitions.reportTo(
         List.of(
-            new TierScheduler(environment, tasks, partitions, upkeep, replies, Runnable::run),
+            new TierScheduler(environment, tasks, partitions, upkeep, logChanges, Runnable::run),
             upkeep,
-            idle,
+            new FetcherListener(idle, logChanges),
             new MirrorFetcher(environment, null, null, null, null),
             moves));
   }
@@ -624,10 +627,9 @@ final class ShardStorageTest {
       long fetchOffset, long logStartOffset, long divergingEnd, Optional<RecordSlice> batches) {
     HostedPartition hosted = partitions.get(ID).orElseThrow();
     ReplicaFetch fetch = hosted.partition().replication().nextFetch();
-    FollowedPartition followed = new FollowedPartition(hosted, OTHER, fetch.leaderEpoch(), false);
-    followed.toInFlight(1, fetch.lastFetchedEpoch());
-    replies.take(
-        followed,
+    Followers.reply(
+        logChanges.replicaOf(hosted),
+        OTHER,
         new ReplicaFetchReply.Result(
             ID,
             ErrorCode.NONE,
@@ -638,8 +640,7 @@ final class ShardStorageTest {
             logStartOffset,
             1,
             divergingEnd,
-            batches),
-        () -> {});
+            batches));
     tasks.runAll();
   }
 
