@@ -5,7 +5,7 @@ import io.millrace.cluster.ClusterNode;
 import io.millrace.model.TimeSource;
 import io.millrace.verticle.GatewayEnvironment;
 import io.millrace.verticle.NodeGateway;
-import io.millrace.verticle.shard.ReplicationVerticle;
+import io.millrace.verticle.replication.ReplicationVerticle;
 import io.vertx.core.Deployable;
 import java.util.ArrayList;
 import java.util.List;

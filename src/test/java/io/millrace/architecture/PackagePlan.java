@@ -202,10 +202,15 @@ final class PackagePlan {
           row("verticle", "what all verticles share, and the gateway for other nodes")
               .importing("bus.*", "record", "model.*")
               .using(VERTX_CORE),
-          row("verticle.shard", "log shards: append, read, flush, maintain, replicate")
+          row("verticle.replication", "followers' fetch loops, and the leaders' answers")
+              .importing(
+                  "bus.*", "verticle", "partition", "replication", "log", "record", "model.*")
+              .using(VERTX_CORE),
+          row("verticle.shard", "log shards: append, read, flush, maintain")
               .importing(
                   "bus.*",
                   "verticle",
+                  "verticle.replication",
                   "partition",
                   "link",
                   "share",

@@ -371,7 +371,7 @@ class OperatorMutationSimulationTest {
             MOVE_THERE_AND_BACK,
             0,
             piece(
-                "verticle/shard/ReplicaFetcher",
+                "verticle/replication/ReplicaFetcher",
                 "steps.flushForMove(partition.hosted())",
                 "false")),
         mistake(

@@ -7,6 +7,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionLogs;
 import io.millrace.partition.RecordDeletion;
+import io.millrace.verticle.replication.PendingDeletions;
 import java.util.Map;
 
 /**

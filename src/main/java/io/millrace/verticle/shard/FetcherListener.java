@@ -2,6 +2,7 @@ package io.millrace.verticle.shard;
 
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.verticle.replication.ReplicaFetcher;
 
 /** The part of a shard that passes its events to its {@link ReplicaFetcher}. */
 record FetcherListener(ReplicaFetcher fetcher, LogChanges logChanges) implements ShardListener {

@@ -7,6 +7,7 @@ import io.millrace.model.Removal.Cut;
 import io.millrace.partition.FollowerAction;
 import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionLogs;
+import io.millrace.verticle.replication.HostedReplica;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -15,6 +15,7 @@ import io.millrace.model.transaction.TransactionReply;
 import io.millrace.model.transaction.TransactionRequest;
 import io.millrace.verticle.Outbox;
 import io.millrace.verticle.PeerOutbox;
+import io.millrace.verticle.replication.ReplicaPeers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;

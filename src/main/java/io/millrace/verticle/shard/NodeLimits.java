@@ -9,6 +9,7 @@ import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.ShareSettings;
 import io.millrace.partition.MessageIdMemory;
+import io.millrace.verticle.replication.FetchWindows;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -12,6 +12,7 @@ import io.millrace.model.ReplyRoute;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.replication.ReplicaFetch;
+import io.millrace.verticle.replication.ReplicaPeers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

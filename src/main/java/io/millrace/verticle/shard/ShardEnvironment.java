@@ -11,6 +11,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.UnservedPartitions;
 import io.millrace.partition.PartitionLogs;
+import io.millrace.verticle.replication.FetcherEnvironment;
 import java.util.function.Supplier;
 
 /**

@@ -5,6 +5,7 @@ import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.log.Workers;
 import io.millrace.model.PartitionId;
 import io.millrace.partition.Partition;
+import io.millrace.verticle.replication.LeaderLogs;
 import java.util.Optional;
 
 /** A shard's partitions and its read pool, as the handler of followers' fetches sees them. */

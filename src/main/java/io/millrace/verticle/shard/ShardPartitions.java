@@ -21,6 +21,7 @@ import io.millrace.partition.PartitionLogs.OpenedLog;
 import io.millrace.partition.PartitionLogs.Progress;
 import io.millrace.partition.TransactionVerifier;
 import io.millrace.replication.IsrProposal;
+import io.millrace.verticle.replication.ReplicaPeers;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

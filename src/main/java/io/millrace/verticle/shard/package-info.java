@@ -1,6 +1,6 @@
 /**
  * The log shards: verticles that own open partitions, append, read, flush and maintain their logs,
- * and fetch from leaders on other nodes.
+ * and run their replication.
  *
  * <p>Threading: one shard runs on one thread at a time.
  */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.record.BatchHeader;
+import io.millrace.verticle.replication.Followers;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

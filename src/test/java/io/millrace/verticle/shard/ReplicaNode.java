@@ -22,6 +22,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.replication.IsrProposal;
 import io.millrace.testing.TestLoop;
+import io.millrace.verticle.replication.ReplicationVerticle;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Vertx;
 import java.nio.ByteBuffer;

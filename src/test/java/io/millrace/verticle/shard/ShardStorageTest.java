@@ -48,6 +48,8 @@ import io.millrace.record.BatchHeader;
 import io.millrace.record.BufferSlice;
 import io.millrace.record.RecordSlice;
 import io.millrace.replication.ReplicaFetch;
+import io.millrace.verticle.replication.Followers;
+import io.millrace.verticle.replication.ReplicaFetcher;
 import io.vertx.core.Vertx;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.millrace.verticle.shard;
+package io.millrace.verticle.replication;
 
 import io.millrace.bus.client.ReplicaClient;
 import io.millrace.model.NodeId;
@@ -10,6 +10,6 @@ import io.millrace.model.NodeId;
  * <p>Threading: called on the shard's thread, and calls the listener there.
  */
 @FunctionalInterface
-interface ReplicaPeers {
+public interface ReplicaPeers {
   void fetch(NodeId leader, ReplicaClient.Question question, ReplicaClient.Listener listener);
 }

@@ -1,4 +1,4 @@
-package io.millrace.verticle.shard;
+package io.millrace.verticle.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.millrace.verticle.shard;
+package io.millrace.verticle.replication;
 
 import io.millrace.bus.client.ReplicaClient;
 import io.millrace.bus.request.ReplicaFetchReply;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the shard's thread.
  */
-final class ReplicaFetcher {
+public final class ReplicaFetcher {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaFetcher.class);
   private static final long NANOS_PER_MS = 1_000_000;
 
@@ -66,7 +66,7 @@ final class ReplicaFetcher {
   private long lastCall;
   private long throttleBytesPerSecond;
 
-  ReplicaFetcher(
+  public ReplicaFetcher(
       FetcherEnvironment environment,
       ReplicaPeers peers,
       LongSupplier imageVersion,
@@ -91,13 +91,13 @@ final class ReplicaFetcher {
   }
 
   /** Applies changed settings of the broker. */
-  void onSettings(SettingValues broker) {
+  public void onSettings(SettingValues broker) {
     throttleBytesPerSecond = broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC);
     addingBudget.setRate(throttleBytesPerSecond, time.monotonicNanos());
   }
 
   /** Starts, continues or stops fetching a partition that has applied an image. */
-  void onFollowed(HostedReplica hosted, PartitionImage image) {
+  public void onFollowed(HostedReplica hosted, PartitionImage image) {
     PartitionId id = hosted.partition().id();
     FollowedPartition known = followed.get(id);
     boolean isInSync = image.inSyncReplicas().contains(self);
@@ -152,7 +152,7 @@ final class ReplicaFetcher {
   }
 
   /** Stops fetching a partition. */
-  void onClosing(PartitionId closing) {
+  public void onClosing(PartitionId closing) {
     FollowedPartition known = followed.get(closing);
     if (known != null) {
       forget(known);
@@ -160,7 +160,7 @@ final class ReplicaFetcher {
   }
 
   /** Sends the fetches of partitions that are ready; called after every event. */
-  void run() {
+  public void run() {
     if (followed.isEmpty()) {
       return;
     }
@@ -186,7 +186,7 @@ final class ReplicaFetcher {
     }
   }
 
-  int followedCount() {
+  public int followedCount() {
     return followed.size();
   }
 

@@ -1,17 +1,17 @@
-package io.millrace.verticle.shard;
+package io.millrace.verticle.replication;
 
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.model.NodeId;
 import io.millrace.replication.ReplicaFetch;
 
 /** A follower's steps, for the tests of whole shards. */
-final class Followers {
-  static final long GATHER_NANOS = FetchLoop.GATHER_NANOS;
+public final class Followers {
+  public static final long GATHER_NANOS = FetchLoop.GATHER_NANOS;
 
   private Followers() {}
 
   /** Applies a result as the reply to the replica's next fetch. */
-  static void reply(HostedReplica replica, NodeId leader, ReplicaFetchReply.Result result) {
+  public static void reply(HostedReplica replica, NodeId leader, ReplicaFetchReply.Result result) {
     ReplicaFetch fetch = replica.partition().replication().nextFetch();
     FollowedPartition followed = new FollowedPartition(replica, leader, fetch.leaderEpoch(), false);
     followed.toInFlight(1, fetch.lastFetchedEpoch());

@@ -1,4 +1,4 @@
-package io.millrace.verticle.shard;
+package io.millrace.verticle.replication;
 
 import io.millrace.log.LogTask;
 import io.millrace.partition.FollowerAction;
@@ -9,7 +9,7 @@ import io.millrace.partition.Partition;
  *
  * <p>Threading: called on the shard's thread, and calls back there.
  */
-interface HostedReplica {
+public interface HostedReplica {
   Partition partition();
 
   /** Whether the log start offset is on disk. */

@@ -1,4 +1,4 @@
-package io.millrace.verticle.shard;
+package io.millrace.verticle.replication;
 
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
@@ -27,7 +27,7 @@ import java.util.Set;
  *
  * <p>Threading: the shard's thread.
  */
-final class PendingDeletions {
+public final class PendingDeletions {
   private final LeaderLogs partitions;
   private final Outbox outbox;
   private final TimeSource time;
@@ -40,14 +40,14 @@ final class PendingDeletions {
   private record Deletion(
       ShardRequest.DeleteRecords request, long start, Set<NodeId> told, Set<NodeId> confirmed) {}
 
-  PendingDeletions(LeaderLogs partitions, Outbox outbox, TimeSource time) {
+  public PendingDeletions(LeaderLogs partitions, Outbox outbox, TimeSource time) {
     this.partitions = partitions;
     this.outbox = outbox;
     this.time = time;
   }
 
   /** Answers the request once all electable followers have this log start offset. */
-  void add(ShardRequest.DeleteRecords request, long start) {
+  public void add(ShardRequest.DeleteRecords request, long start) {
     Deletion deletion = new Deletion(request, start, new HashSet<>(), new HashSet<>());
     if (!tryAnswer(deletion)) {
       waiting.computeIfAbsent(request.partition(), first -> new ArrayList<>()).add(deletion);
@@ -125,7 +125,8 @@ final class PendingDeletions {
     return true;
   }
 
-  void answer(ShardRequest.DeleteRecords request, ErrorCode error, String reason, long start) {
+  public void answer(
+      ShardRequest.DeleteRecords request, ErrorCode error, String reason, long start) {
     outbox.reply(
         request.replyTo(),
         new ShardReply.RecordsDeleted(request.correlationId(), error, reason, start));

@@ -1,4 +1,4 @@
-package io.millrace.verticle.shard;
+package io.millrace.verticle.replication;
 
 import io.millrace.bus.TypedBus;
 import io.millrace.model.ByteRateLimit;
@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * @param windows shared by the shards of this node
  * @param moveThrottle shared by the shards of this node
  */
-record FetcherEnvironment(
+public record FetcherEnvironment(
     int shard,
     NodeId self,
     TypedBus bus,

@@ -1,4 +1,4 @@
-package io.millrace.verticle.shard;
+package io.millrace.verticle.replication;
 
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.model.NodeId;
@@ -28,7 +28,7 @@ import java.util.Optional;
  *
  * <p>Threading: thread-safe.
  */
-final class FetchWindows {
+public final class FetchWindows {
   private static final long MS = 1_000_000;
   private static final int ROUND_TRIPS = 24;
 
@@ -60,7 +60,7 @@ final class FetchWindows {
   private long reservedBytes;
   private long backlogUntilNanos;
 
-  FetchWindows(SettingValues settings, long nowNanos) {
+  public FetchWindows(SettingValues settings, long nowNanos) {
     this.memoryBytes = settings.get(ReplicationSettings.REPLICA_FETCH_MEMORY_BYTES) / 2;
     int allowed = settings.get(ReplicationSettings.REPLICA_FETCH_RESPONSE_MAX_BYTES);
     // The replies to all fetches of a shard can share a frame.
@@ -80,7 +80,7 @@ final class FetchWindows {
   record Grant(int maxBytes, long reservedBytes, boolean isCatchUp, long sinceNanos) {}
 
   /** Sets the task, called on any thread, that has a shard ask again before its next tick. */
-  synchronized void wakeWith(int shard, Runnable waker) {
+  public synchronized void wakeWith(int shard, Runnable waker) {
     wakers.put(shard, waker);
   }
 

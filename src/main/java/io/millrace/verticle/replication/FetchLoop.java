@@ -1,4 +1,4 @@
-package io.millrace.verticle.shard;
+package io.millrace.verticle.replication;
 
 import io.millrace.model.ByteRateLimit;
 import io.millrace.model.config.ReplicationSettings;

@@ -1,4 +1,4 @@
-package io.millrace.verticle.shard;
+package io.millrace.verticle.replication;
 
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * <p>Threading: called on the shard's thread, and calls back there.
  */
-interface LeaderLogs {
+public interface LeaderLogs {
   /** The partition, if it is open on this shard. */
   Optional<Partition> get(PartitionId id);
 

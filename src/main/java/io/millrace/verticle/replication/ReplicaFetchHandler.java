@@ -1,4 +1,4 @@
-package io.millrace.verticle.shard;
+package io.millrace.verticle.replication;
 
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
@@ -38,7 +38,7 @@ import java.util.concurrent.Executor;
  *
  * <p>Threading: the shard's thread.
  */
-final class ReplicaFetchHandler {
+public final class ReplicaFetchHandler {
   private static final long HIGH_WATERMARK_WAIT_NANOS = 20_000_000;
 
   /** The time after which a reply leaves with the records so far, before its follower gives up. */
@@ -55,7 +55,7 @@ final class ReplicaFetchHandler {
   private final boolean followersServeReads;
   private final Set<Pass> waiting = new LinkedHashSet<>();
 
-  ReplicaFetchHandler(
+  public ReplicaFetchHandler(
       LeaderLogs partitions,
       PendingDeletions deletions,
       Outbox outbox,
@@ -70,7 +70,7 @@ final class ReplicaFetchHandler {
     this.followersServeReads = followersServeReads;
   }
 
-  void handle(ReplicaFetchRequest request) {
+  public void handle(ReplicaFetchRequest request) {
     deletions.onFetch(request);
     new Pass(request, time.monotonicNanos(), true).run();
   }
@@ -79,7 +79,7 @@ final class ReplicaFetchHandler {
    * Answers the fetches whose wait time is over, or whose follower lacks a high watermark or a log
    * start offset.
    */
-  void expire() {
+  public void expire() {
     deletions.settle();
     if (waiting.isEmpty()) {
       return;
