@@ -220,11 +220,12 @@ public abstract class FrameListener extends ListenerVerticle {
   }
 
   private void refuseForeign(FrameHandler handler, String peer, ForeignProtocol protocol) {
-    String mistake =
-        "sent %s to the %s port"
-            .formatted(protocol, listener == Listener.KAFKA ? "Kafka" : "stream protocol's");
-    services.logins().journal().refusals().onWrongProtocol(peer, mistake, protocol.explanation);
-    handler.onMalformed(new StreamException(ErrorCode.INVALID_REQUEST, "the client " + mistake));
+    String mistake = protocol.mistake(listener);
+    String explanation = protocol.explanation(listener);
+    services.logins().journal().refusals().onWrongProtocol(peer, mistake, explanation);
+    handler.onMalformed(
+        new StreamException(
+            ErrorCode.INVALID_REQUEST, "the client " + mistake + "; " + explanation));
   }
 
   private void onRefused(String peer, String reason) {
