@@ -37,16 +37,19 @@ class DesignDocumentTest {
   @Test
   void shouldShowThePackageTableThatTheRulesEnforce() throws IOException {
     // given
-    List<String> expected = PackagePlan.ROWS.stream().map(PackageRow::toMarkdown).toList();
+    List<String> expected = tablesByLayer();
 
     // when
-    List<String> shown = tableRows(Files.readAllLines(PACKAGES));
+    List<String> shown =
+        Files.readAllLines(PACKAGES).stream().dropWhile(line -> !line.startsWith("## ")).toList();
 
     // then
     Files.write(AS_IT_SHOULD_BE, expected);
     assertThat(shown)
         .as("the table in %s (as it should be, to copy: %s)", PACKAGES, AS_IT_SHOULD_BE)
         .isEqualTo(expected);
+    assertThat(shown)
+        .containsOnlyOnceElementsOf(PackagePlan.ROWS.stream().map(PackageRow::toMarkdown).toList());
   }
 
   @Test
@@ -147,9 +150,30 @@ class DesignDocumentTest {
     return pattern.endsWith(".*") ? pattern.substring(0, pattern.length() - 2) : pattern;
   }
 
-  private static List<String> tableRows(List<String> lines) {
-    int header = lines.indexOf(HEADER);
-    assertThat(header).as("line '%s' in %s", HEADER, PACKAGES).isNotNegative();
-    return lines.stream().skip(header + 2L).takeWhile(line -> line.startsWith("|")).toList();
+  /** A heading and a table for each layer that the design document lists. */
+  private static List<String> tablesByLayer() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (String layer : layerRows()) {
+      String name = layer.substring(2, layer.indexOf(" | "));
+      String heading = "## " + Character.toUpperCase(name.charAt(0)) + name.substring(1);
+      lines.addAll(List.of("", heading, "", HEADER, "|---|---|---|"));
+      PackagePlan.ROWS.stream()
+          .filter(row -> layer.contains("`" + topPackage(row) + "`"))
+          .forEach(row -> lines.add(row.toMarkdown()));
+    }
+    return lines.subList(1, lines.size());
+  }
+
+  /** The root package has only the main class, which belongs with the server. */
+  private static String topPackage(PackageRow row) {
+    return row.name().isEmpty() ? "server" : row.name().split("\\.", -1)[0];
+  }
+
+  private static List<String> layerRows() throws IOException {
+    return Files.readAllLines(DESIGN).stream()
+        .dropWhile(line -> !line.equals("| layer | packages |"))
+        .skip(2)
+        .takeWhile(line -> line.startsWith("|"))
+        .toList();
   }
 }
