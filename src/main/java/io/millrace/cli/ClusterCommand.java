@@ -67,7 +67,13 @@ final class ClusterCommand extends CommandGroup {
     } else {
       health.warning().ifPresent(this::print);
       lines(health.cluster()).forEach(this::print);
-      clients.summary().ifPresent(this::print);
+      clients
+          .summary(
+              health.cluster().nodes().stream()
+                  .filter(node -> !node.fenced())
+                  .map(NodeDetails::nodeId)
+                  .toList())
+          .ifPresent(this::print);
       health.backupMs().ifPresent(ms -> print("last backup: " + ClusterBackupCommand.time(ms)));
       if (health.cluster().controller() >= 0 && health.cluster().nodes().size() > 1) {
         ClusterMovesCommand.status(client).forEach(this::print);

@@ -21,13 +21,17 @@ record ConnectedClients(List<ClientCount> counts) {
     return counts.stream().filter(count -> count.nodeId() == node).findFirst();
   }
 
-  /** A line about all nodes, if any has clients. */
-  Optional<String> summary() {
+  /** A line about the running nodes, if any is known to have clients. */
+  Optional<String> summary(List<Integer> running) {
     return counts.stream().allMatch(count -> count.connected() == 0)
         ? Optional.empty()
         : Optional.of(
-            counts.stream()
-                .map(count -> count.connected() + " on node " + count.nodeId())
+            running.stream()
+                .map(
+                    node ->
+                        of(node).map(count -> String.valueOf(count.connected())).orElse("unknown")
+                            + " on node "
+                            + node)
                 .collect(Collectors.joining(", ", "clients: ", "")));
   }
 

@@ -15,7 +15,8 @@ class ConnectedClientsTest {
         new ConnectedClients(List.of(new ClientCount(1, 20, 17), new ClientCount(2, 0, 0)));
 
     // when // then
-    assertThat(clients.summary()).contains("clients: 20 on node 1, 0 on node 2");
+    assertThat(clients.summary(List.of(1, 2, 3)))
+        .contains("clients: 20 on node 1, 0 on node 2, unknown on node 3");
     assertThat(clients.beforeStop(1).orElseThrow())
         .startsWith("clients connected: 20, of which 3 cannot follow");
     assertThat(clients.beforeStop(2)).isEmpty();
