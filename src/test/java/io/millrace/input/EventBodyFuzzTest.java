@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import io.millrace.model.StreamException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,10 @@ final class EventBodyFuzzTest {
           }
           if (format != EventFormat.LINES) {
             requireOneJsonValue(value);
+            for (ByteBuffer part :
+                OtlpRequest.divide(ByteBuffer.wrap(value), value.length * 3 / 4)) {
+              requireOneJsonValue(part.array());
+            }
           }
         }
       }

@@ -7,6 +7,7 @@ import io.millrace.endpoint.session.write.RecordRules;
 import io.millrace.input.EventFormat;
 import io.millrace.input.EventSplitter;
 import io.millrace.input.EventSplitter.Event;
+import io.millrace.input.OtlpRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
@@ -89,7 +90,11 @@ final class EventWrites {
     EventBodies.Content content = null;
     try {
       content = bodies.content(context, bytes -> unchargedBytes.accumulateAndGet(bytes, Math::max));
-      List<Event> events = split(content.bytes().array(), options);
+      List<Event> events =
+          split(
+              content.bytes().array(),
+              options,
+              RecordRules.maxValueBytes(loop, access, topic, options.key()));
       if (events.isEmpty()) {
         JsonReply.send(context, 200, new JsonObject().put("results", List.of()));
       } else {
@@ -104,13 +109,23 @@ final class EventWrites {
     }
   }
 
-  private List<Event> split(byte[] body, Options options) {
+  private List<Event> split(byte[] body, Options options, int maxValueBytes) {
     int maxEvents = bodies.maxEvents();
     return loop.services()
         .decodeMemory()
         .decode(
             body.length,
-            () -> EventSplitter.split(body, options.format(), options.keyField(), maxEvents));
+            () -> {
+              List<Event> events =
+                  EventSplitter.split(body, options.format(), options.keyField(), maxEvents);
+              if (events.size() != 1 || options.format() != EventFormat.JSON || options.encodes()) {
+                return events;
+              }
+              Event only = events.get(0);
+              return OtlpRequest.divide(only.value(), maxValueBytes).stream()
+                  .map(part -> new Event(only.line(), only.key(), part))
+                  .toList();
+            });
   }
 
   private void write(

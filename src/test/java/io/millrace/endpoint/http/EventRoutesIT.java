@@ -135,6 +135,28 @@ class EventRoutesIT {
     assertAnswer(request, 200, "results");
   }
 
+  @Test
+  void shouldDivideADefaultBatchOfTheOpenTelemetryCollector() throws IOException {
+    // given
+    String topic = topic("");
+    String item = "{'body':{'stringValue':'" + "x".repeat(300) + "'}}";
+    String body =
+        json(
+            "{'resourceLogs':[{'scopeLogs':[{'logRecords':[%s]}]}]}"
+                .formatted(String.join(",", Collections.nCopies(8_192, item))));
+
+    // when
+    HttpResponse<String> answer = Http.send(post(admin, topic, "", "application/json", gzip(body)));
+
+    // then
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    assertThat(
+            Http.objects(new JsonObject(answer.body()), "results").stream()
+                .mapToInt(range -> range.getInteger("count"))
+                .sum())
+        .isEqualTo(3);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

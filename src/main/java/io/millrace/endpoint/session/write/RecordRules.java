@@ -11,7 +11,9 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.RecordBatchBuilder;
+import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rules for single records, checked for a whole request in advance. Partitions check them batch
@@ -31,6 +33,20 @@ public final class RecordRules {
         : SubjectStamp.sizeBytes(topic, access.identity().holder());
   }
 
+  private static int overheadBytes(ClientAccess access, TopicImage topic) {
+    return BatchHeader.SIZE_BYTES
+        + OWN_HEADER_BYTES
+        + SubjectStamp.sizeBytes(topic, access.identity().holder());
+  }
+
+  /** The size of the largest value that the topic takes with this key, and without headers. */
+  public static int maxValueBytes(
+      SessionLoop loop, ClientAccess access, TopicImage topic, @Nullable ByteBuffer key) {
+    return loop.settings().ofTopic(topic).get(TopicSettings.MAX_MESSAGE_BYTES)
+        - overheadBytes(access, topic)
+        - Math.toIntExact(RecordBatchBuilder.recordSizeUpperBoundBytes(key, null, List.of()));
+  }
+
   /**
    * Checks that the client may write each record, and that the topic takes it.
    *
@@ -42,10 +58,7 @@ public final class RecordRules {
     SettingValues settings = loop.settings().ofTopic(topic);
     boolean needsKeys = settings.get(TopicSettings.CLEANUP_POLICY).contains(CleanupPolicy.COMPACT);
     int maxBytes = settings.get(TopicSettings.MAX_MESSAGE_BYTES);
-    int overheadBytes =
-        BatchHeader.SIZE_BYTES
-            + OWN_HEADER_BYTES
-            + SubjectStamp.sizeBytes(topic, access.identity().holder());
+    int overheadBytes = overheadBytes(access, topic);
     for (int index = 0; index < records.size(); index++) {
       PlainRecord record = records.get(index);
       long sizeBytes =
