@@ -416,7 +416,7 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
     ProduceRequest.Entry entry = request.entries().get(0);
     if (refusal != null && refusal != ErrorCode.UNKNOWN_OUTCOME) {
       entry.batch().cancel();
-      return new ProduceReply(List.of(BatchResult.failed(refusal, "refused")));
+      return new ProduceReply(List.of(BatchResult.failed(refusal, "refused; nothing was written")));
     }
     if (!entry.batch().take()) {
       throw new IllegalStateException("a batch was cancelled before it was answered");

@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -129,6 +130,26 @@ final class ProduceTest {
     assertThat(answers.get(3))
         .isEqualTo(new Produced(4L, List.of(new ProducedRange(0, 3L, 1, -1L, List.of()))));
     assertThat(logged()).containsExactly("a", "b", "c", "d");
+  }
+
+  @Test
+  void shouldNotSayThatNothingWasWrittenOfAPartialWrite() {
+    // given
+    broker.topic("two", 2);
+    List<PlainRecord> records =
+        IntStream.range(0, 2)
+            .mapToObj(
+                partition ->
+                    new PlainRecord(null, ByteBuffer.allocate(1), List.of(), null, partition))
+            .toList();
+    broker.refusals.add(ErrorCode.DISK_FULL);
+
+    // when
+    fixture.send(new ProduceRecords(1L, "two", records, -1, 0));
+    broker.answerProduces();
+
+    // then
+    error(take().get(0), ErrorCode.DISK_FULL, "refused (1 of 2 records are written)");
   }
 
   @Test
