@@ -116,7 +116,9 @@ public enum Feature {
   BALANCE_INTENT(11),
 
   /** Replicas download the records that only the object store has, when the controller asks. */
-  LOG_DOWNLOADS(11);
+  LOG_DOWNLOADS(11),
+  /** Topics have the setting erasure.hide.keyless.markers. */
+  HIDDEN_MARKERS(11);
 
   private final int version;
 

@@ -615,18 +615,21 @@ final class ErasureIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"compact, sink, 0", "delete, plain, 1", "compact, millrace-link-old, 3"})
-  void shouldHideKeylessMarkersFromKafkasConsumers(String policy, String client, int keyless)
-      throws IOException {
+  @CsvSource({
+    "cleanup.policy, compact, sink, 0",
+    "cleanup.policy, delete, plain, 1",
+    "cleanup.policy, compact, millrace-link-old, 3",
+    "erasure.hide.keyless.markers, true, keyed-sink, 0"
+  })
+  void shouldHideKeylessMarkersFromKafkasConsumers(
+      String setting, String value, String client, int keyless) throws IOException {
     // given
     create(client, 3);
     http.post("/v1/topics/" + client + "/records", JsonObject.of("value", "1", "partition", 0));
     write(client, "ann=1", "bob=2");
     erase(client, JsonObject.of("partition", 0, "offset", 0));
     http.call(
-        "PATCH",
-        "/v1/topics/" + client,
-        JsonObject.of("settings", JsonObject.of("cleanup.policy", policy)));
+        "PATCH", "/v1/topics/" + client, JsonObject.of("settings", JsonObject.of(setting, value)));
 
     // when
     String id = erase(client, JsonObject.of("key", "ann"));

@@ -45,6 +45,8 @@ class RowsTest {
               Feature.ADDRESS_RANGES,
               Feature.LINK_SAFEGUARDS,
               Feature.LOG_DOWNLOADS,
+              Feature.HIDDEN_MARKERS,
+              TopicSettings.ERASURE_HIDE_KEYLESS_MARKERS,
               Feature.TICKET_CONDITIONS,
               Feature.PERSONAL_TICKETS,
               Feature.TICKET_WRITES_AND_FIELDS,

@@ -260,6 +260,16 @@ public final class TopicSettings {
           .withoutBrokerDefault()
           .doc("Whether the records of a key, or single records, can be erased.");
 
+  public static final Setting<Boolean> ERASURE_HIDE_KEYLESS_MARKERS =
+      Setting.bool("erasure.hide.keyless.markers", false)
+          .in(KEEPING)
+          .since(Feature.HIDDEN_MARKERS)
+          .notInKafka()
+          .notMirrored()
+          .withoutBrokerDefault()
+          .doc(
+              "Whether Kafka's consumers skip the marker of an erased record, as sinks that need keys must.");
+
   public static final Setting<Long> MESSAGE_ID_WINDOW_MS =
       Setting.longInteger("message.id.window.ms", 0, 0, 7 * 24 * 3_600_000L)
           .in(RECORDS)

@@ -13,6 +13,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.config.TieredTopics;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.kafka.SliceRecords;
 import io.millrace.record.ReadResult;
@@ -163,14 +164,15 @@ final class FetchResponseBuilder {
           partition,
           ConvertedRecords.withoutEmptyBatches(
               result,
-              KeylessMarkers.hiddenFrom(call.head().clientId(), () -> isCompacted(partition))));
+              KeylessMarkers.hiddenFrom(call.head().clientId(), () -> needsKeys(partition))));
     }
   }
 
-  private boolean isCompacted(FetchedPartition partition) {
+  private boolean needsKeys(FetchedPartition partition) {
     TopicImage topic = topics.find(partition.key().topic(), partition.key().topicId());
     return topic != null
-        && TieredTopics.isCompacted(call.connection().loop().settings().ofTopic(topic));
+        && (topic.settings().get(TopicSettings.ERASURE_HIDE_KEYLESS_MARKERS)
+            || TieredTopics.isCompacted(call.connection().loop().settings().ofTopic(topic)));
   }
 
   private boolean mayRead(FetchedPartition partition) {

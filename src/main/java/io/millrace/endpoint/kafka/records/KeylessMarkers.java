@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The erasure markers without a key that Kafka's consumers do not get, since tables and keyed sinks
  * fail at them. For a whole key they get the tombstone in its own partition instead. The marker of
- * one record has no such substitute, so only a compacted topic hides it.
+ * one record has no such substitute, so a topic hides it only if it is compacted or set to.
  */
-record KeylessMarkers(BooleanSupplier isCompacted) implements Predicate<ByteBuffer> {
+record KeylessMarkers(BooleanSupplier needsKeys) implements Predicate<ByteBuffer> {
   /** The test whether a marker's batch is hidden from a client. Links need every marker. */
-  static Predicate<ByteBuffer> hiddenFrom(@Nullable String clientId, BooleanSupplier isCompacted) {
+  static Predicate<ByteBuffer> hiddenFrom(@Nullable String clientId, BooleanSupplier needsKeys) {
     return clientId != null && clientId.startsWith(LinkSettings.CLIENT_ID_PREFIX)
         ? marker -> false
-        : new KeylessMarkers(isCompacted);
+        : new KeylessMarkers(needsKeys);
   }
 
   @Override
@@ -31,7 +31,7 @@ record KeylessMarkers(BooleanSupplier isCompacted) implements Predicate<ByteBuff
     try (RecordReader record = RecordReader.of(marker, 0, 0)) {
       return record.advance()
           && record.keySizeBytes() < 0
-          && (erasure.isOfWholeKey() || isCompacted.getAsBoolean());
+          && (erasure.isOfWholeKey() || needsKeys.getAsBoolean());
     }
   }
 }
