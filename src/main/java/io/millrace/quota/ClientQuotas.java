@@ -10,6 +10,8 @@ import io.millrace.model.quota.RateLimit;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop.
  */
 public final class ClientQuotas {
+  /** The reason for which a write is refused while the client {@link #isOverdrawn}. */
+  public static final String OVERDRAWN =
+      "the client has used up its quota producer_byte_rate; nothing was written";
+
+  /** Clients give up on a request after this time, so a longer pause cannot slow them. */
+  private static final long OVERDRAWN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** Nobody repeats a write without acks, so it is refused much later. */
+  private static final long FAR_OVERDRAWN_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private static final int LOW_BYTES_PER_SECOND = 1 << 20;
+
   private final NodeQuotas node;
   private final String user;
   private final Map<QuotaKey, Optional<LimitUse>> limits = new EnumMap<>(QuotaKey.class);
@@ -138,6 +152,32 @@ public final class ClientQuotas {
   public boolean isExceeded(QuotaKey key) {
     LimitUse limit = strictest(key);
     return limit != null && limit.pauseMs(node.nowNanos()) > 0;
+  }
+
+  /**
+   * Whether the client has written so far beyond its quota that pauses do not hold it to it. Each
+   * pause is short, and a new connection has none.
+   */
+  public boolean isOverdrawn() {
+    return anyWriteLimit(limit -> limit.owedNanos(node.nowNanos()) > OVERDRAWN_NANOS);
+  }
+
+  /** Whether a write, with or without acks, must be refused now. */
+  public boolean refusesWrite(boolean isSilent) {
+    return isSilent
+        ? anyWriteLimit(limit -> limit.owedNanos(node.nowNanos()) > FAR_OVERDRAWN_NANOS)
+        : isOverdrawn();
+  }
+
+  /** Whether requests in flight could write minutes' worth of the quota before they are counted. */
+  public boolean hasLowWriteRate() {
+    return anyWriteLimit(limit -> limit.limit().rate() < LOW_BYTES_PER_SECOND);
+  }
+
+  private boolean anyWriteLimit(Predicate<LimitUse> test) {
+    LimitUse shared = limit(QuotaKey.PRODUCER_BYTE_RATE);
+    LimitUse own = limitOfSubject(QuotaKey.PRODUCER_BYTE_RATE);
+    return (shared != null && test.test(shared)) || (own != null && test.test(own));
   }
 
   /** How long the client must pause now because of any of these, in milliseconds. */

@@ -20,6 +20,7 @@ final class LimitUse {
   private static final long MAX_OWED_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
   private static final int MAX_PAUSE_MS = 10_000;
   private static final int MAX_SHORT_PAUSE_MS = 1_000;
 
@@ -62,6 +63,10 @@ final class LimitUse {
         Math.min(
             isShort ? MAX_SHORT_PAUSE_MS : MAX_PAUSE_MS,
             TimeUnit.NANOSECONDS.toMillis(owedNanos + 999_999));
+  }
+
+  long owedNanos(long nowNanos) {
+    return usedUntilNanos.get() - nowNanos;
   }
 
   /** A client has to pause. Pauses are counted anew when there was none for long. */

@@ -326,6 +326,11 @@ public final class RecordReader implements AutoCloseable {
     return new StreamException(ErrorCode.CORRUPT_MESSAGE, message);
   }
 
+  /** The bytes that it has decompressed so far. */
+  public long decompressedBytes() {
+    return source.decompressedBytes();
+  }
+
   @Override
   public void close() {
     source.close();

@@ -57,6 +57,10 @@ final class RecordSource implements AutoCloseable {
     return chunk;
   }
 
+  long decompressedBytes() {
+    return decompressedBytes;
+  }
+
   /** The end of the bytes that can be read now. */
   int limit() {
     return limit;

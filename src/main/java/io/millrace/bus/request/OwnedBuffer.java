@@ -23,12 +23,24 @@ public final class OwnedBuffer {
 
   private final ByteBuf buffer;
   private final int sizeBytes;
+  private volatile long expansionBytes;
   private final AtomicReference<State> state = new AtomicReference<>(State.QUEUED);
 
   /** Takes ownership of one reference to the buffer. */
   public OwnedBuffer(ByteBuf buffer) {
     this.buffer = buffer;
     this.sizeBytes = buffer.readableBytes();
+  }
+
+  /**
+   * The bytes beyond its size that count for its sender's quota, once a local shard has replied.
+   */
+  public long expansionBytes() {
+    return expansionBytes;
+  }
+
+  public void setExpansionBytes(long bytes) {
+    expansionBytes = bytes;
   }
 
   public int sizeBytes() {

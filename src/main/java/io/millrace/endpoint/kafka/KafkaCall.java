@@ -90,7 +90,7 @@ public final class KafkaCall {
     return handler;
   }
 
-  int sizeBytes() {
+  public int sizeBytes() {
     return sizeBytes;
   }
 

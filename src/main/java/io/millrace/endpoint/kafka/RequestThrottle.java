@@ -26,6 +26,9 @@ final class RequestThrottle {
   private boolean isPaused;
   private long pausedUntilNanos;
 
+  /** Whether the pause lasts while the client is overdrawn: a refusal would lose its records. */
+  private boolean awaitsQuota;
+
   RequestThrottle(KafkaConnection connection) {
     this.connection = connection;
   }
@@ -47,7 +50,8 @@ final class RequestThrottle {
   }
 
   /**
-   * Counts a call that is about to be answered. If its client must pause, the answer says so.
+   * Counts a call that is about to be answered, except for the bytes that it has written. If its
+   * client must pause, the answer says so.
    *
    * @param answer null if the client wants none
    */
@@ -58,7 +62,7 @@ final class RequestThrottle {
     }
     int pauseMs = quotas.pauseAfterChangesMs();
     if (call.head().api() == ApiMessageType.PRODUCE) {
-      quotas.use(PRODUCER_BYTE_RATE, call.sizeBytes());
+      awaitsQuota = answer == null;
       pauseMs = quotas.pauseMs(REQUEST_PERCENTAGE, PRODUCER_BYTE_RATE);
     } else if (answer instanceof FetchResponseData || answer instanceof ShareFetchResponseData) {
       quotas.use(CONSUMER_BYTE_RATE, (double) recordBytes(answer));
@@ -97,6 +101,14 @@ final class RequestThrottle {
   /** Ends the pause if its time is over; true if it does. */
   boolean tryResume(long nowNanos) {
     boolean isOver = isPaused && nowNanos - pausedUntilNanos >= 0;
+    if (isOver
+        && awaitsQuota
+        && !connection.isDisconnected()
+        && connection.quotas().isOverdrawn()) {
+      int pauseMs = connection.quotas().pauseMs(PRODUCER_BYTE_RATE);
+      pausedUntilNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(pauseMs);
+      return false;
+    }
     isPaused &= !isOver;
     return isOver;
   }

@@ -4,6 +4,8 @@ import static io.millrace.model.quota.QuotaKey.CONSUMER_BYTE_RATE;
 import static io.millrace.model.quota.QuotaKey.PRODUCER_BYTE_RATE;
 import static io.millrace.model.quota.QuotaKey.REQUEST_PERCENTAGE;
 
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceIf;
@@ -14,6 +16,7 @@ import io.millrace.protocol.stream.message.ProduceWithId;
 import io.millrace.protocol.stream.message.SetPresence;
 import io.millrace.protocol.stream.message.Throttle;
 import io.millrace.quota.ClientQuotas;
+import io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
 import org.apache.avro.specific.SpecificRecord;
 
@@ -27,52 +30,113 @@ public final class SessionThrottle {
   /** Clients take a server for dead that is silent for some seconds. */
   private static final long REPEATED_AFTER_MS = 1_000;
 
+  /** Credit, acknowledgements and commits grow by less than this when they are inflated. */
+  private static final int FREE_INFLATION_BYTES = 4_096;
+
   private final StreamSession session;
+  private long inflationBytes;
+  private boolean isPaused;
+  private long pausedUntilNanos;
+
+  /** Whether the pause lasts while the client is overdrawn, since no refusal would slow it. */
+  private boolean awaitsQuota;
+
   private boolean isReceiving = true;
 
   SessionThrottle(StreamSession session) {
     this.session = session;
   }
 
-  /** Counts a message of the client that was handled. */
-  void onHandled(SpecificRecord message, int sizeBytes) {
-    ClientQuotas quotas = session.quotas();
-    if (quotas.isUnlimited()) {
+  /** Notes by how much the next message has grown when it was inflated. */
+  public void onInflated(long addedBytes) {
+    inflationBytes += addedBytes > FREE_INFLATION_BYTES ? addedBytes : 0;
+  }
+
+  /** Has the session handle a message, and counts it. An overdrawn client's write is refused. */
+  void admit(SpecificRecord message, ByteBuf frame) {
+    long inflatedBytes = inflationBytes;
+    inflationBytes = 0;
+    if (session.quotas().isUnlimited()) {
+      session.handle(message, frame);
       return;
     }
-    boolean isWrite =
-        message instanceof Produce
-            || message instanceof ProduceRecords
-            || message instanceof ProduceIf
-            || message instanceof ProduceOnce
-            || message instanceof ProduceWithId
-            || message instanceof SetPresence
-            || message instanceof ProduceTransaction;
-    if (isWrite) {
-      quotas.use(PRODUCER_BYTE_RATE, (double) Math.max(sizeBytes, WrittenBytes.of(message)));
+    boolean isWrite = hasRecords(message) || message instanceof SetPresence;
+    boolean isSilent = Request.silentTopic(message) != null;
+    if (hasRecords(message) && session.quotas().refusesWrite(isSilent)) {
+      refuse(message, ClientQuotas.OVERDRAWN);
+    } else {
+      session.handle(message, frame);
+      long bytes =
+          isWrite ? Math.max(frame.readableBytes(), WrittenBytes.of(message)) : inflatedBytes;
+      session.quotas().use(PRODUCER_BYTE_RATE, (double) bytes);
     }
+    if (isWrite || inflatedBytes > 0) {
+      pause(isSilent || inflatedBytes > 0, REQUEST_PERCENTAGE, PRODUCER_BYTE_RATE);
+    } else {
+      pause(false, REQUEST_PERCENTAGE);
+    }
+  }
+
+  void refuse(SpecificRecord message, String reason) {
+    session.loop().meters(message).onError(ErrorCode.QUOTA_EXCEEDED.name());
+    session.fail(message, new StreamException(ErrorCode.QUOTA_EXCEEDED, reason));
+  }
+
+  boolean isPaused() {
+    return isPaused;
+  }
+
+  private static boolean hasRecords(SpecificRecord message) {
+    return message instanceof Produce
+        || message instanceof ProduceRecords
+        || message instanceof ProduceIf
+        || message instanceof ProduceOnce
+        || message instanceof ProduceWithId
+        || message instanceof ProduceTransaction;
+  }
+
+  /** See {@link ClientQuotas#hasLowWriteRate}. */
+  public boolean hasLowWriteRate() {
+    return session.quotas().hasLowWriteRate();
+  }
+
+  /** Counts the bytes by which a partition has expanded a compressed batch. */
+  public void onExpanded(long addedBytes, boolean isSilent) {
+    if (addedBytes > 0) {
+      session.quotas().use(PRODUCER_BYTE_RATE, (double) addedBytes);
+      pause(isSilent, PRODUCER_BYTE_RATE);
+    }
+  }
+
+  private void pause(boolean whileOverdrawn, QuotaKey... keys) {
     // A single request cannot pause; the next one is refused.
-    if (session.transport().isLasting()) {
-      int pauseMs =
-          isWrite
-              ? quotas.pauseMs(REQUEST_PERCENTAGE, PRODUCER_BYTE_RATE)
-              : quotas.pauseMs(REQUEST_PERCENTAGE);
-      if (pauseMs > 0) {
+    int pauseMs = session.transport().isLasting() ? session.quotas().pauseMs(keys) : 0;
+    if (pauseMs > 0) {
+      awaitsQuota |= whileOverdrawn;
+      pausedUntilNanos = session.loop().inMs(pauseMs);
+      if (!isPaused) {
+        isPaused = true;
         session.setPaused(true);
-        pauseUntil(session.loop().inMs(pauseMs));
+        continuePause();
       }
     }
   }
 
-  private void pauseUntil(long untilNanos) {
+  private void continuePause() {
     SessionLoop loop = session.loop();
-    long leftMs = TimeUnit.NANOSECONDS.toMillis(untilNanos - loop.nowNanos());
+    long leftMs = TimeUnit.NANOSECONDS.toMillis(pausedUntilNanos - loop.nowNanos());
+    if (leftMs <= 0 && awaitsQuota && !session.isClosed() && session.quotas().isOverdrawn()) {
+      leftMs = session.quotas().pauseMs(PRODUCER_BYTE_RATE);
+      pausedUntilNanos = loop.inMs(leftMs);
+    }
     if (leftMs <= 0) {
+      isPaused = false;
+      awaitsQuota = false;
       session.setPaused(false);
       return;
     }
     session.send(new Throttle((int) leftMs, "the client has used up a quota"));
-    loop.after(Math.min(leftMs, REPEATED_AFTER_MS), () -> pauseUntil(untilNanos));
+    loop.after(Math.min(leftMs, REPEATED_AFTER_MS), this::continuePause);
   }
 
   /** Counts records that were sent to the client. */

@@ -73,7 +73,6 @@ public final class StreamSession implements FrameHandler {
   private Isolation isolation = Isolation.COMMITTED;
   private boolean decodesSchemas;
   private @Nullable UrlOptions urlOptions;
-  private boolean isOverQuota;
   private boolean takesLateWrites;
   private boolean wantsEmptyRecords;
   private boolean hasLeft;
@@ -122,10 +121,9 @@ public final class StreamSession implements FrameHandler {
     if (Request.silentTopic(message) == null) {
       return;
     }
-    if (isOverQuota) {
+    if (throttle.isPaused()) {
       // A wait would let a throttled client fill the node's memory through closed connections.
-      loop.meters(message).onError(ErrorCode.QUOTA_EXCEEDED.name());
-      fail(message, new StreamException(ErrorCode.QUOTA_EXCEEDED));
+      throttle.refuse(message, ErrorCode.QUOTA_EXCEEDED.sentence());
     } else {
       dispatch(message, frame);
     }
@@ -164,11 +162,10 @@ public final class StreamSession implements FrameHandler {
       close(CloseCode.WRONG_ORDER, text);
       return;
     }
-    handle(message, frame);
-    throttle.onHandled(message, frame.readableBytes());
+    throttle.admit(message, frame);
   }
 
-  private void handle(SpecificRecord message, ByteBuf frame) {
+  void handle(SpecificRecord message, ByteBuf frame) {
     try {
       quotas().timed(() -> loop.dispatch(this, message, frame));
     } catch (RuntimeException e) {
@@ -482,8 +479,11 @@ public final class StreamSession implements FrameHandler {
 
   /** Sets whether the client has to pause, so that the socket is not read. */
   void setPaused(boolean paused) {
-    isOverQuota = paused;
     backpressure.setPaused(paused && !takesLateWrites);
+  }
+
+  boolean isClosed() {
+    return phase == Phase.CLOSED;
   }
 
   private void closeIfDrained() {

@@ -293,6 +293,7 @@ final class BoundedFrameDecoder extends WebSocket13FrameDecoder implements Incom
       }
     }
     ByteBuf plain = memory.end(channel.alloc(), message.inflate(channel.alloc(), inflatedBytes));
+    session.throttle().onInflated(inflatedBytes - fragmentBytes);
     endMessage();
     receiver.accept(message.toFrame(plain));
   }

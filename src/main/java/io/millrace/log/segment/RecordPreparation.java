@@ -10,6 +10,7 @@ import io.millrace.record.BatchRewriter;
 import io.millrace.record.CompressionType;
 import io.millrace.record.ForwardedMarkers;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,10 +19,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: made on the log's owner thread, then one thread at a time.
  */
 final class RecordPreparation implements Preparation {
+  /** Validation alone counts as an expansion only beyond this ratio of compression. */
+  private static final int USUAL_RATIO = 20;
+
   private final ByteBuffer batch;
   private final LogConfig config;
   private final LogLimits limits;
   private final long nowMs;
+  private LongConsumer onExpansion = bytes -> {};
   private boolean isDone;
   private @Nullable Refused refusal;
   private @Nullable ByteBuffer recompressed;
@@ -51,6 +56,11 @@ final class RecordPreparation implements Preparation {
   }
 
   @Override
+  public void onExpansion(LongConsumer listener) {
+    onExpansion = listener;
+  }
+
+  @Override
   public void run() {
     // A corrected timestamp comes with a new CRC, which would hide a corruption.
     if (AppendValidator.structure(batch, config) == null) {
@@ -67,6 +77,9 @@ final class RecordPreparation implements Preparation {
         refusal = recompress(records.forwarded());
       }
       isDone = true;
+      int stored = toStore().remaining() - batch.remaining();
+      long inflated = records.decompressedBytes() - (long) USUAL_RATIO * batch.remaining();
+      onExpansion.accept(Math.max(0, Math.max(stored, inflated)));
     }
     return refusal;
   }

@@ -40,6 +40,7 @@ final class RecordValidator {
   private final List<RecordError> errors = new ArrayList<>(0);
   private ErrorCode error = ErrorCode.INVALID_RECORD;
   private int refused;
+  private long decompressedBytes;
   private final ForwardedMarkers forwarded;
   private boolean hasForwarded;
   private long newestMs = Segment.NO_TIMESTAMP;
@@ -84,7 +85,11 @@ final class RecordValidator {
   @Nullable Refused check(ByteBuffer batch, long decompressionBytes) {
     int at = batch.position();
     try (RecordReader reader = RecordReader.of(batch, at, decompressionBytes)) {
-      readAll(reader);
+      try {
+        readAll(reader);
+      } finally {
+        decompressedBytes = reader.decompressedBytes();
+      }
     } catch (StreamException e) {
       return new Refused(
           e.code() == ErrorCode.CORRUPT_MESSAGE ? ErrorCode.INVALID_RECORD : e.code(),
@@ -98,6 +103,10 @@ final class RecordValidator {
       BatchHeader.setMaxTimestamp(batch, at, newestMs);
     }
     return null;
+  }
+
+  long decompressedBytes() {
+    return decompressedBytes;
   }
 
   /** The reader checks that the offsets are contiguous. */

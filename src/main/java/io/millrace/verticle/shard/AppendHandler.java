@@ -144,6 +144,9 @@ final class AppendHandler {
         recall = keys.recall(bytes);
       }
       preparation = partition.log().preparationOf(bytes);
+      if (preparation != null) {
+        preparation.onExpansion(entry.batch()::setExpansionBytes);
+      }
       if (BatchCheck.readsRecords(partition.settings())
           && bytes.remaining() >= BatchHeader.SIZE_BYTES) {
         earlyCheck = new EarlyCheck(partition);

@@ -6,6 +6,7 @@ import static org.apache.kafka.common.quota.ClientQuotaEntity.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.quota.ClientQuotas;
 import io.millrace.testing.Await;
 import java.io.IOException;
 import java.net.Socket;
@@ -46,6 +47,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Quotas as Kafka's own clients change, describe and feel them. */
 final class ClientQuotasIT {
@@ -150,6 +153,35 @@ final class ClientQuotasIT {
       // Neither waits for the end of its pause.
       producer.close(Duration.ZERO);
       consumer.close(CloseOptions.timeout(Duration.ZERO));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"compression.type, uncompressed", "cleanup.policy, compact"})
+  void shouldCountAnExpandedBatchAndThenRefuseANewConnection(String setting, String name) {
+    // given
+    alter(new ClientQuotaEntity(Map.of(CLIENT_ID, name)), new Op("producer_byte_rate", 1_000.0));
+    KafkaBroker.await(
+        admin
+            .createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(Map.of(setting, name))))
+            .all());
+
+    // when
+    writeZeros(name);
+
+    // then
+    assertThatThrownBy(() -> writeZeros(name)).hasStackTraceContaining(ClientQuotas.OVERDRAWN);
+  }
+
+  private static void writeZeros(String name) {
+    Properties client = broker.client();
+    client.putAll(Map.of("client.id", name, "compression.type", "gzip", "retries", 0));
+    Producer<byte[], byte[]> producer =
+        new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer());
+    try {
+      KafkaBroker.await(producer.send(new ProducerRecord<>(name, new byte[1], new byte[900_000])));
+    } finally {
+      producer.close(Duration.ZERO);
     }
   }
 

@@ -11,9 +11,13 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.Throttle;
+import io.millrace.quota.ClientQuotas;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SessionThrottleTest {
   @AutoClose
@@ -43,6 +47,68 @@ final class SessionThrottleTest {
     fixture.pass(1);
     assertThat(fixture.transport.reading).isTrue();
     assertThat(fixture.transport.closedWith).isNull();
+  }
+
+  @Test
+  void shouldRefuseWritesWithoutCountingThemWhileTheClientIsOverdrawn() {
+    // given
+    fixture.quotas.set(new Quota(QuotaEntity.ofClientId("test"), PRODUCER_BYTE_RATE, 100));
+    fixture.send(write(-1));
+    fixture.broker.answerProduces();
+    passPause();
+
+    // when
+    fixture.send(write(-1));
+
+    // then
+    assertThat(fixture.transport.take().toString()).contains(ClientQuotas.OVERDRAWN);
+    assertThat(fixture.broker.produces).hasSize(1);
+    passPause();
+    fixture.send(write(-1));
+    assertThat(fixture.broker.produces).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldPauseWhileOverdrawnAfterInflatingOrWithoutAcks(boolean inflates) {
+    // given
+    fixture.quotas.set(new Quota(QuotaEntity.ofClientId("test"), PRODUCER_BYTE_RATE, 100));
+
+    // when
+    fixture.session.throttle().onInflated(inflates ? 5_500 : 0);
+    fixture.send(inflates ? SessionFixture.subscribe(1, "t", "earliest") : write(0));
+    fixture.broker.answerProduces();
+
+    // then
+    passPause();
+    assertThat(fixture.transport.reading).isFalse();
+    passPause();
+    assertThat(fixture.transport.reading).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"600, 1", "601, 0"})
+  void shouldDropAWriteWithoutAcksOnlyFarBeyondTheQuota(int owedSeconds, int written) {
+    // given
+    fixture.quotas.set(new Quota(QuotaEntity.ofClientId("test"), PRODUCER_BYTE_RATE, 1));
+    fixture.session.quotas().use(PRODUCER_BYTE_RATE, 10 + owedSeconds);
+
+    // when
+    fixture.send(write(0));
+
+    // then
+    assertThat(fixture.broker.produces).hasSize(written);
+  }
+
+  private void passPause() {
+    fixture.pass(9_999);
+    fixture.pass(1);
+  }
+
+  /** A write of 55 seconds' worth. */
+  private static ProduceRecords write(int acks) {
+    return new ProduceRecords(
+        1L, "t", List.of(SessionFixture.plain(null, "v".repeat(5_500))), acks, 0);
   }
 
   private static Throttle throttle(int delayMs) {

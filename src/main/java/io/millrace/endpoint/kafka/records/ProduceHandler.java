@@ -20,9 +20,11 @@ import io.millrace.model.TopicName;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.quota.QuotaKey;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionVersion;
 import io.millrace.protocol.kafka.RecordRange;
+import io.millrace.quota.ClientQuotas;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressionType;
 import io.netty.buffer.ByteBuf;
@@ -57,6 +59,9 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
   /** Nobody resends a batch without acks, so it outwaits a stalled disk. */
   private static final int SILENT_TIMEOUT_MS = 86_400_000;
 
+  /** The protocol has no error for a write beyond a quota. All clients retry after this one. */
+  private static final Errors OVERDRAWN = Errors.NOT_ENOUGH_REPLICAS;
+
   private final UnacknowledgedBatches unacknowledged = new UnacknowledgedBatches();
 
   ProduceHandler(KafkaLoop loop) {
@@ -88,6 +93,10 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     ProduceResponseBuilder answer =
         new ProduceResponseBuilder(call, request.acks() == 0, unacknowledged);
     Errors whole = refusal(request, call.access());
+    ClientQuotas quotas = call.access().quotas();
+    if (whole != OVERDRAWN) {
+      quotas.use(QuotaKey.PRODUCER_BYTE_RATE, call.sizeBytes());
+    }
     Optional<ProducerTransaction> transaction = transaction(request, call.version());
     Iterator<RecordRange> ranges = call.recordRanges().iterator();
     TopicLookup topics = new TopicLookup(call.access(), WRITE, call.version() >= TOPIC_ID_VERSION);
@@ -124,7 +133,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     }
     send(request, answer);
     for (ProduceRequest.Entry entry : answer.entries()) {
-      if (loop.partitions().isCrowded(entry.partition())) {
+      if (loop.partitions().isCrowded(entry.partition()) || quotas.hasLowWriteRate()) {
         call.connection().pauseUntilAnswered(call);
         break;
       }
@@ -176,6 +185,8 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
   private Errors refusal(ProduceRequestData request, ClientAccess access) {
     if (request.acks() < -1 || request.acks() > 1) {
       return Errors.INVALID_REQUIRED_ACKS;
+    } else if (access.quotas().refusesWrite(request.acks() == 0)) {
+      return OVERDRAWN;
     } else if (request.transactionalId() == null) {
       return Errors.NONE;
     } else if (!access.allows(WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
@@ -246,7 +257,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     return switch (error) {
       case INVALID_REQUEST -> "this broker does not support transactions";
       case INVALID_RECORD -> "expected exactly one record batch in format v2";
-      default -> error.message();
+      default -> error == OVERDRAWN ? ClientQuotas.OVERDRAWN : error.message();
     };
   }
 }

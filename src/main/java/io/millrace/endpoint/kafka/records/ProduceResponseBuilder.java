@@ -15,6 +15,7 @@ import io.millrace.model.RecordError;
 import io.millrace.model.access.Operation;
 import io.millrace.model.config.RequestSizes;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.quota.QuotaKey;
 import io.millrace.model.transaction.ProducerTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -190,6 +191,10 @@ final class ProduceResponseBuilder {
     for (int i = 0; i < expected.size(); i++) {
       BatchResult result = settle(reply.results().get(i), expected.get(i).sequenced());
       PartitionProduceResponse slot = expected.get(i).slot();
+      long expansionBytes = entries.get(i).batch().expansionBytes();
+      if (expansionBytes > 0) {
+        call.access().quotas().use(QuotaKey.PRODUCER_BYTE_RATE, (double) expansionBytes);
+      }
       if (result.error() == ErrorCode.NONE) {
         slot.setBaseOffset(result.baseOffset())
             .setLogAppendTimeMs(result.logAppendTimeMs())

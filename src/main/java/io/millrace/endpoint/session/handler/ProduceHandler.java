@@ -21,6 +21,7 @@ import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.CompressionType;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
@@ -84,6 +85,7 @@ final class ProduceHandler implements MessageHandler<Produce> {
               acks,
               loop.image().version(),
               deadlineNanos);
+      boolean isAwaited = isCompressed(message.getBatch()) && session.throttle().hasLowWriteRate();
       Promise<BatchResult> replied = Promise.promise();
       loop.partitions().produce(produce, reply -> replied.complete(reply.results().get(0)));
       Future<BatchResult> result = replied.future();
@@ -94,9 +96,10 @@ final class ProduceHandler implements MessageHandler<Produce> {
       result.onSuccess(
           done -> {
             frame.release();
+            session.throttle().onExpanded(batch.expansionBytes(), acks == Acks.NONE);
             answer(request, message, acks, done);
           });
-      if (!result.isComplete() && loop.partitions().isCrowded(partition)) {
+      if (!result.isComplete() && (isAwaited || loop.partitions().isCrowded(partition))) {
         session.pauseUntil(result);
       }
     }
@@ -113,6 +116,11 @@ final class ProduceHandler implements MessageHandler<Produce> {
               .flatMap(PartitionImage::leader)
               .isPresent();
     }
+  }
+
+  private static boolean isCompressed(ByteBuffer batch) {
+    return batch.remaining() >= BatchHeader.SIZE_BYTES
+        && BatchHeader.compressionId(batch, batch.position()) != CompressionType.NONE.id();
   }
 
   private static ByteBuf batch(WireFormat format, Produce message, ByteBuf frame, int size) {
