@@ -89,6 +89,12 @@ public final class CommittedSlice implements RecordSlice {
             BatchHeader.maxTimestampMs(bytes, 0)));
   }
 
+  /** The batches other than erasure markers without a key. References are shared with the slice. */
+  public static RecordSlice withoutKeylessErasures(RecordSlice slice) throws IOException {
+    return only(
+        slice, batch -> !(batch.isErasureMarker() && ErasureMarker.isKeyless(batch.read(), 0)));
+  }
+
   private interface Visibility {
     boolean test(BatchHeaderIterator batch) throws IOException;
   }

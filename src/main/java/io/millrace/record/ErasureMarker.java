@@ -106,6 +106,16 @@ public final class ErasureMarker {
         && !BatchHeader.isControl(buffer, at);
   }
 
+  /** Whether the whole batch at this position is a valid marker, and no tombstone. */
+  public static boolean isKeyless(ByteBuffer buffer, int at) {
+    if (read(buffer, at) == null) {
+      return false;
+    }
+    try (RecordReader record = RecordReader.of(buffer, at, 0)) {
+      return record.advance() && record.keySizeBytes() < 0;
+    }
+  }
+
   /** The erasure of the whole batch at this position; null unless it is a valid marker. */
   public static @Nullable Erasure read(ByteBuffer buffer, int at) {
     if (!isAt(buffer, at)) {

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -640,6 +641,30 @@ final class ErasureIT {
     assertThat(fetchAll(client, client)).containsExactlyInAnyOrderElementsOf(expected);
     complete(client, id);
     assertThat(fetchAll(client, client)).containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  @Test
+  void shouldShowNoLagForMarkersThatAConsumerDoesNotGet() throws IOException {
+    // given
+    create("idle", 1);
+    write("idle", "ann=1", "bob=2", "cy=3");
+    try (var consumer =
+        new KafkaConsumer<>(
+            Map.<String, Object>of("bootstrap.servers", broker.kafka(), "group.id", "idle"),
+            new StringDeserializer(),
+            new StringDeserializer())) {
+      consumer.commitSync(Map.of(new TopicPartition("idle", 0), new OffsetAndMetadata(3)));
+    }
+
+    // when
+    for (int offset = 0; offset < 3; offset++) {
+      erase("idle", JsonObject.of("partition", 0, "offset", offset));
+    }
+
+    // then
+    assertThat(http.get("/v1/groups/idle").getString("lag")).isEqualTo("0");
+    erase("idle", JsonObject.of("key", "ann"));
+    assertThat(http.get("/v1/groups/idle").getString("lag")).as("a tombstone").isNotEqualTo("0");
   }
 
   private static List<String> fetchAll(String topic, String clientId) {

@@ -240,10 +240,12 @@ public final class RecordTimes {
       return none;
     }
     try {
-      RecordSlice visible =
+      RecordSlice committed =
           start.isolation() == Isolation.COMMITTED
               ? CommittedSlice.of(result, slice)
               : CommittedSlice.withoutMarkers(slice);
+      // Kafka's consumers may never get these, and so never commit past them.
+      RecordSlice visible = CommittedSlice.withoutKeylessErasures(committed);
       OptionalLong timestampMs = BatchHeader.firstTimestampMs(visible);
       return timestampMs.isEmpty()
           ? new FirstRecord(slice.nextOffset(), FirstRecord.UNKNOWN_MS)

@@ -3,7 +3,6 @@ package io.millrace.endpoint.kafka.records;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.record.Erasure;
 import io.millrace.record.ErasureMarker;
-import io.millrace.record.RecordReader;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -25,13 +24,8 @@ record KeylessMarkers(BooleanSupplier needsKeys) implements Predicate<ByteBuffer
   @Override
   public boolean test(ByteBuffer marker) {
     Erasure erasure = ErasureMarker.read(marker, 0);
-    if (erasure == null) {
-      return false;
-    }
-    try (RecordReader record = RecordReader.of(marker, 0, 0)) {
-      return record.advance()
-          && record.keySizeBytes() < 0
-          && (erasure.isOfWholeKey() || needsKeys.getAsBoolean());
-    }
+    return erasure != null
+        && ErasureMarker.isKeyless(marker, 0)
+        && (erasure.isOfWholeKey() || needsKeys.getAsBoolean());
   }
 }
