@@ -73,7 +73,8 @@ start_proxy() {
 daemon off; master_process off; pid nginx.pid; events { worker_connections 8192; }
 http {
   access_log off;
-  upstream nodes { $(for node in 1 2 3 4 5 6; do echo "server $(addresses http "$node") fail_timeout=2s;"; done) }
+  # Otherwise a node that was down counts as failed until one of its connections ends, and these pages never leave.
+  upstream nodes { $(for node in 1 2 3 4 5 6; do echo "server $(addresses http "$node") max_fails=0;"; done) }
   server {
     listen 127.0.0.1:30100;
     location / {
