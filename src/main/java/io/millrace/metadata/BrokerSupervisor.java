@@ -94,9 +94,13 @@ public final class BrokerSupervisor {
    * the time of a session: a broker that is cut off is fenced by then.
    */
   public CompletionStage<Void> applied(long imageVersion, long nowNanos) {
+    return applied(imageVersion, nowNanos, sessionTimeoutMs);
+  }
+
+  /** As {@link #applied(long, long)}, with another time limit. */
+  public CompletionStage<Void> applied(long imageVersion, long nowNanos, long limitMs) {
     Applied one =
-        new Applied(
-            imageVersion, nowNanos + sessionTimeoutMs * 1_000_000L, new CompletableFuture<>());
+        new Applied(imageVersion, nowNanos + limitMs * 1_000_000L, new CompletableFuture<>());
     waiting.add(one);
     completeApplied(nowNanos);
     return one.done();
@@ -104,11 +108,11 @@ public final class BrokerSupervisor {
 
   private void completeApplied(long nowNanos) {
     for (Applied one : List.copyOf(waiting)) {
-      List<NodeId> behind = sessions.behind(one.imageVersion());
+      List<NodeId> behind = leading ? sessions.behind(one.imageVersion()) : List.of();
       if (behind.isEmpty() || one.untilNanos() - nowNanos <= 0) {
         if (!behind.isEmpty()) {
           LOG.warn(
-              "brokers do not follow the metadata; users, ACLs and settings are outdated there: nodeIds={}",
+              "brokers do not follow the metadata; topics, users, ACLs and settings are outdated there: nodeIds={}",
               behind);
         }
         waiting.remove(one);

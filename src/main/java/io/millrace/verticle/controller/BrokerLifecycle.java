@@ -169,6 +169,7 @@ final class BrokerLifecycle {
   /** Called when the shards have applied this image. */
   void onImageApplied(ClusterImage image) {
     boolean becomesReady = isRegisteredIn(image) && !isRegisteredIn(appliedImage);
+    boolean hasGrown = isReady() && image.partitionCount() > appliedImage.partitionCount();
     appliedImage = image;
     lease.onImageApplied(image.version());
     if (becomesReady) {
@@ -176,6 +177,9 @@ final class BrokerLifecycle {
       applied.tryComplete();
     }
     nameListeners();
+    if (hasGrown && incarnation != NOT_REGISTERED) {
+      sendHeartbeat(); // The creator of the partitions waits for it.
+    }
   }
 
   /** Whether the cluster could know this node's listeners by their names, and does not. */

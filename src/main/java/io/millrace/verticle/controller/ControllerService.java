@@ -5,6 +5,7 @@ import io.millrace.metadata.Controller;
 import io.millrace.metadata.ControllerDriver;
 import io.millrace.metadata.Decision;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.control.ControllerCommand;
@@ -59,6 +60,8 @@ import java.util.function.Function;
  * <p>Threading: the metadata verticle's context.
  */
 final class ControllerService {
+  private static final long NEW_PARTITIONS_WAIT_MS = 2_000;
+
   private final ControllerDriver driver;
   private final BrokerSupervisor supervisor;
   private final TimeSource time;
@@ -138,7 +141,9 @@ final class ControllerService {
     on(AlterTopic.class, this::alterTopic);
     on(
         CreatePartitions.class,
-        ask -> topic(c -> c.createPartitions(ask.name(), ask.totalPartitions())));
+        ask ->
+            topic(c -> c.createPartitions(ask.name(), ask.totalPartitions()))
+                .compose(this::onceKnown));
     on(
         AlterReplicationFactor.class,
         ask -> done(c -> c.brokers().alterReplicationFactor(ask.name(), ask.replicationFactor())));
@@ -254,13 +259,28 @@ final class ControllerService {
 
   private Future<TopicChanged> createTopic(CreateTopic ask) {
     return topic(
-        c ->
-            c.createTopic(
-                ask.name(),
-                ask.partitions(),
-                ask.replicationFactor(),
-                ask.settings(),
-                ask.validateOnly()));
+            c ->
+                c.createTopic(
+                    ask.name(),
+                    ask.partitions(),
+                    ask.replicationFactor(),
+                    ask.settings(),
+                    ask.validateOnly()))
+        .compose(
+            created -> ask.validateOnly() ? Future.succeededFuture(created) : onceKnown(created));
+  }
+
+  /**
+   * Answers when all brokers know the new partitions, since a client behind a proxy uses them
+   * through another node next. A broker that has failed delays the answer only briefly.
+   */
+  private Future<TopicChanged> onceKnown(TopicChanged changed) {
+    if (!driver.committed().supports(Feature.ACCESS_CONTROL)) {
+      return Future.succeededFuture(changed); // Heartbeats have no image version then.
+    }
+    return StageFuture.of(
+            supervisor.applied(version(), time.monotonicNanos(), NEW_PARTITIONS_WAIT_MS))
+        .map(changed);
   }
 
   private Future<TopicChanged> alterTopic(AlterTopic ask) {

@@ -24,6 +24,7 @@ final class ReplicaStreamsIT {
       Http http = nodes.http(1);
       Await.until(() -> http.tree("POST", "/v1/topics/t", "{'replicationFactor':2}"));
       int follower = 3 - http.partition("t").get("leader").asInt();
+      Await.until(() -> nodes.http(follower).partition("t"));
       URI topic = nodes.http(follower).request("/v1/topics/t").build().uri();
       int port = nodes.port(follower, Listener.HTTP);
 

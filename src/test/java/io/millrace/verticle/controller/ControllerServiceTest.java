@@ -14,10 +14,12 @@ import io.millrace.metadata.Proposal;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
+import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.image.ProcessIncarnation;
 import io.millrace.testing.MonotonicTime;
 import io.vertx.core.Future;
@@ -28,6 +30,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ControllerServiceTest {
   private static final NodeId NODE = new NodeId(0);
@@ -40,9 +44,9 @@ class ControllerServiceTest {
           new Controller(BrokerSettings.of(Map.of()), new SplittableRandom(1)),
           state -> {},
           failure -> {});
+  private final BrokerSupervisor supervisor = new BrokerSupervisor(driver, 3_000, 1_000);
   private final ControllerService service =
-      new ControllerService(
-          driver, new BrokerSupervisor(driver, 3_000, 1_000), (MonotonicTime) () -> 0);
+      new ControllerService(driver, supervisor, (MonotonicTime) () -> 0);
 
   @Test
   void shouldHaveAHandlerForEveryCommand() {
@@ -62,24 +66,60 @@ class ControllerServiceTest {
     log.loses = true;
 
     // when
-    Future<ControllerResult> answer =
-        service.execute(
-            new ControllerCommand.RegisterBroker(
-                "cluster",
-                new BrokerRegistration(
-                    NODE,
-                    "disk",
-                    Optional.empty(),
-                    List.of(),
-                    MetadataState.SUPPORTED_VERSION,
-                    false,
-                    new ProcessIncarnation(1, "life"))));
+    Future<ControllerResult> answer = register();
 
     // then
     assertThat(answer.cause())
         .isInstanceOfSatisfying(
             StreamException.class,
             error -> assertThat(error.code()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldConfirmATopicWhenTheBrokersKnowItOrAfterAWhile(boolean isReported) {
+    // given
+    driver.start();
+    driver.execute(controller -> controller.initialize("cluster"));
+    long life = ((ControllerResult.Registered) register().result()).incarnation();
+    supervisor.onLeading(driver.committed(), 0);
+    reportImage(life);
+    supervisor.onImage(driver.committed(), 0);
+    Future<ControllerResult> created =
+        service.execute(
+            new ControllerCommand.CreateTopic(new TopicName("t"), 1, 1, Map.of(), false));
+    assertThat(created.isComplete()).as("%s", created).isFalse();
+
+    // when
+    if (isReported) {
+      reportImage(life);
+    } else {
+      supervisor.tick(2_000_000_000L);
+    }
+
+    // then
+    assertThat(created.succeeded()).isTrue();
+  }
+
+  private void reportImage(long life) {
+    supervisor.onHeartbeat(
+        new HeartbeatRequest(
+            NODE, life, true, false, Map.of(), driver.committed().version(), false),
+        0);
+  }
+
+  private Future<ControllerResult> register() {
+    return service.execute(
+        new ControllerCommand.RegisterBroker(
+            "cluster",
+            new BrokerRegistration(
+                NODE,
+                "disk",
+                Optional.empty(),
+                List.of(),
+                MetadataState.SUPPORTED_VERSION,
+                false,
+                new ProcessIncarnation(1, "life"))));
   }
 
   /** A log that this node leads, and that loses proposals when a test says so. */
