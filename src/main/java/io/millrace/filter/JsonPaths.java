@@ -26,7 +26,7 @@ final class JsonPaths {
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
           .build();
   private static final ByteBuffer BYTE_ORDER_MARK = StandardCharsets.UTF_8.encode("\uFEFF");
-  private static final JsonPaths ROOT = new JsonPaths(List.of(List.of()));
+  static final JsonPaths ROOT = new JsonPaths(List.of(List.of()));
 
   private final Map<Object, JsonPaths> children = new LinkedHashMap<>();
   private boolean isEnd;

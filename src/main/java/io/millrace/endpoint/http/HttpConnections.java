@@ -50,7 +50,7 @@ final class HttpConnections implements AutoCloseable {
   private final long requestTimeoutNanos;
   private final boolean loginRequired;
   private final Refusals diagnosis;
-  private final Map<HttpConnection, Entry> entries = new HashMap<>();
+  private final Map<Channel, Entry> entries = new HashMap<>();
   private final RefusedConnections refusals = new RefusedConnections();
   private final Metrics.Counter refused;
   private final Metrics.Counter timedOut;
@@ -97,7 +97,15 @@ final class HttpConnections implements AutoCloseable {
     private @Nullable HttpServerResponse response;
     private @Nullable ChannelFuture written;
 
-    Entry(ConnectionLimits.Slot slot, boolean isProxied, long deadlineNanos) {
+    /** Null after an upgrade, since it holds several kilobytes that a WebSocket does not need. */
+    private @Nullable HttpConnection connection;
+
+    Entry(
+        HttpConnection connection,
+        ConnectionLimits.Slot slot,
+        boolean isProxied,
+        long deadlineNanos) {
+      this.connection = connection;
       this.isProxied = isProxied;
       this.slot = slot;
       this.loginDeadlineNanos = deadlineNanos;
@@ -119,13 +127,15 @@ final class HttpConnections implements AutoCloseable {
       refuse(connection, address, e);
       return;
     }
-    OutboundLimit unused = OutboundLimit.of(channel(connection), memory, outstandingBytes);
+    Channel channel = channel(connection);
+    OutboundLimit unused = OutboundLimit.of(channel, memory, outstandingBytes);
     entries.put(
-        connection, new Entry(slot, isProxied, time.monotonicNanos() + handshakeTimeoutNanos));
+        channel,
+        new Entry(connection, slot, isProxied, time.monotonicNanos() + handshakeTimeoutNanos));
     open = entries.size();
     // The channel's future, because an upgrade to WebSocket disables the connection's own close
     // handler.
-    channel(connection).closeFuture().addListener(closed -> remove(connection));
+    channel.closeFuture().addListener(closed -> remove(channel));
   }
 
   private void requireQuota(String address) {
@@ -153,15 +163,15 @@ final class HttpConnections implements AutoCloseable {
       entry.slot.serve(client);
       return true;
     } catch (StreamException e) {
-      remove(request.connection());
+      remove(channel(request.connection()));
       refuse(request.connection(), client, e);
       refusals.answer(request, time.monotonicNanos());
       return false;
     }
   }
 
-  private void remove(HttpConnection connection) {
-    Entry entry = entries.remove(connection);
+  private void remove(Channel channel) {
+    Entry entry = entries.remove(channel);
     if (entry != null) {
       entry.slot.close();
       open = entries.size();
@@ -180,7 +190,7 @@ final class HttpConnections implements AutoCloseable {
       request.connection().close();
       return false;
     }
-    Entry entry = entries.get(request.connection());
+    Entry entry = entries.get(channel(request.connection()));
     if (entry == null) {
       return !refusals.answer(request, time.monotonicNanos());
     }
@@ -209,8 +219,8 @@ final class HttpConnections implements AutoCloseable {
    */
   boolean isAllAnswered() {
     boolean answered = true;
-    for (Map.Entry<HttpConnection, Entry> each : entries.entrySet()) {
-      answered &= isAnswered(channel(each.getKey()), each.getValue());
+    for (Map.Entry<Channel, Entry> each : entries.entrySet()) {
+      answered &= isAnswered(each.getKey(), each.getValue());
     }
     return answered;
   }
@@ -240,7 +250,7 @@ final class HttpConnections implements AutoCloseable {
    * @param loggedIn false for the latter
    */
   void setKnown(HttpConnection connection, boolean loggedIn) {
-    Entry entry = entries.get(connection);
+    Entry entry = entries.get(channel(connection));
     if (entry != null) {
       entry.slot.setKnown();
       entry.loggedIn |= loggedIn;
@@ -251,7 +261,7 @@ final class HttpConnections implements AutoCloseable {
    * Sets whether the server itself has stopped reading a body, whose deadline then starts again.
    */
   void setHeldUp(HttpConnection connection, boolean heldUp) {
-    Entry entry = entries.get(connection);
+    Entry entry = entries.get(channel(connection));
     if (entry != null) {
       entry.deadlineNanos = time.monotonicNanos() + requestTimeoutNanos;
       entry.waitedFor = !heldUp;
@@ -265,8 +275,13 @@ final class HttpConnections implements AutoCloseable {
     List<HttpConnection> late = new ArrayList<>();
     List<HttpConnection> anonymous = new ArrayList<>();
     entries.forEach(
-        (connection, entry) -> {
-          if (entry.waitedFor && now - entry.deadlineNanos > 0) {
+        (channel, entry) -> {
+          HttpConnection connection = entry.connection;
+          if (connection == null) {
+            return;
+          } else if (entry.response == null && !entry.waitedFor && isUpgraded(channel)) {
+            entry.connection = null;
+          } else if (entry.waitedFor && now - entry.deadlineNanos > 0) {
             late.add(connection);
           } else if (entry.isProxied) {
             // The proxy keeps it for its next client. An upgrade has no response.
@@ -276,7 +291,7 @@ final class HttpConnections implements AutoCloseable {
           } else if (loginRequired
               && !entry.loggedIn
               && now - entry.loginDeadlineNanos > 0
-              && isIdle(connection, entry)) {
+              && isIdle(channel, entry)) {
             anonymous.add(connection);
           }
         });
@@ -285,10 +300,13 @@ final class HttpConnections implements AutoCloseable {
     anonymous.forEach(HttpConnection::close);
   }
 
-  /** A WebSocket, which has no HTTP encoder any more, has a deadline of its own for the log-in. */
-  private static boolean isIdle(HttpConnection connection, Entry entry) {
-    return channel(connection).pipeline().context(HttpResponseEncoder.class) != null
-        && (entry.response == null || entry.response.ended());
+  private static boolean isUpgraded(Channel channel) {
+    return channel.pipeline().context(HttpResponseEncoder.class) == null;
+  }
+
+  /** A WebSocket has a deadline of its own for the log-in. */
+  private static boolean isIdle(Channel channel, Entry entry) {
+    return !isUpgraded(channel) && (entry.response == null || entry.response.ended());
   }
 
   private static Channel channel(HttpConnection connection) {

@@ -46,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpEndpoint extends ListenerVerticle {
   private static final long SWEEP_MS = 1_000;
-  private static final int WEBSOCKET_CLOSING_SECONDS = 2;
   private static final int[] ERROR_STATUSES = {400, 404, 405, 406, 413, 415, 417, 500};
 
   private final HttpServices services;
@@ -96,8 +95,7 @@ public final class HttpEndpoint extends ListenerVerticle {
         .setMaxWebSocketFrameSize(maxFrameBytes)
         .setMaxWebSocketMessageSize(maxFrameBytes)
         .setPerMessageWebSocketCompressionSupported(false)
-        .setPerFrameWebSocketCompressionSupported(false)
-        .setWebSocketClosingTimeout(WEBSOCKET_CLOSING_SECONDS);
+        .setPerFrameWebSocketCompressionSupported(false);
   }
 
   @Override

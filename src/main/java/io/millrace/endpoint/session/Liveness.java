@@ -24,6 +24,12 @@ public final class Liveness {
 
   private static final int PINGS_PER_PRESENCE_TIMEOUT = 4;
 
+  /** Each further so many sessions on a loop add one interval between the pings of idle clients. */
+  private static final int SESSIONS_PER_INTERVAL = 500;
+
+  /** With the default interval, this stays well below the idle timeouts of common proxies. */
+  private static final int MAX_IDLE_INTERVALS = 10;
+
   private final SessionLimits limits;
   private final long startedNanos;
   private long heardNanos;
@@ -33,6 +39,7 @@ public final class Liveness {
   private boolean heartbeat;
   private boolean hasGotRecords;
   private long intervals;
+  private int spared;
   private long presenceTimeoutNanos;
 
   /**
@@ -72,6 +79,11 @@ public final class Liveness {
     hasGotRecords |= bytes > 0;
   }
 
+  /** Notes a progress message, which shows the client that the server lives, as records do. */
+  public void onProgress() {
+    hasGotRecords = true;
+  }
+
   /** Sets the timeout of a client that others see as online; 0 while it has no presence rows. */
   public void setPresenceTimeout(long timeoutMs) {
     presenceTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
@@ -87,8 +99,9 @@ public final class Liveness {
    *     nothing
    * @param unread while the server has stopped reading because the client does not read; this is
    *     limited by the long timeout
+   * @param sessions the number of sessions on this loop
    */
-  Action check(long nowNanos, boolean busy, boolean unread) {
+  Action check(long nowNanos, boolean busy, boolean unread, int sessions) {
     if (!hello) {
       boolean late = nowNanos - startedNanos > limits.handshakeTimeoutNanos();
       return late ? Action.NO_HELLO : Action.FINE;
@@ -125,10 +138,18 @@ public final class Liveness {
     }
     pingedNanos = nowNanos;
     // Records show that the server lives, so only the long timeout needs an answer.
-    long every =
+    long longest =
         Math.max(
             1, limits.idleTimeoutNanos() / PINGS_PER_IDLE_TIMEOUT / limits.pingIntervalNanos());
-    boolean isSpared = hasGotRecords && !heartbeat && !isPresent && ++intervals % every != 0;
+    long every = longest;
+    if (!hasGotRecords) {
+      int most = limits.isPingIntervalSet() ? 1 : MAX_IDLE_INTERVALS;
+      every = Math.min(every, Math.min(most, 1 + sessions / SESSIONS_PER_INTERVAL));
+    }
+    // A client that alternates between records and silence could miss every multiple of either
+    // count.
+    boolean isSpared = !heartbeat && !isPresent && ++intervals % every != 0 && spared < longest;
+    spared = isSpared ? spared + 1 : 0;
     hasGotRecords = false;
     return isSpared ? Action.FINE : Action.PING;
   }

@@ -31,6 +31,7 @@ public record SessionLimits(
     long urlCreditRecords,
     long urlCreditBytes,
     long pingIntervalNanos,
+    boolean isPingIntervalSet,
     long pingTimeoutNanos,
     long handshakeTimeoutNanos,
     long idleTimeoutNanos) {
@@ -56,6 +57,7 @@ public record SessionLimits(
         settings.get(StreamSettings.STREAM_URL_CREDIT_RECORDS),
         settings.get(StreamSettings.STREAM_URL_CREDIT_BYTES),
         TimeUnit.MILLISECONDS.toNanos(settings.get(StreamSettings.STREAM_PING_INTERVAL_MS)),
+        settings.given().containsKey(StreamSettings.STREAM_PING_INTERVAL_MS.name()),
         TimeUnit.MILLISECONDS.toNanos(settings.get(StreamSettings.STREAM_PING_TIMEOUT_MS)),
         TimeUnit.MILLISECONDS.toNanos(settings.get(ListenerSettings.HANDSHAKE_TIMEOUT_MS)),
         TimeUnit.MILLISECONDS.toNanos(settings.get(ListenerSettings.CONNECTIONS_MAX_IDLE_MS)));

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionStreams {
   private final StreamSession session;
-  private final Map<Integer, OpenStream> open = new LinkedHashMap<>();
+  private final Map<Integer, OpenStream> open = new LinkedHashMap<>(2);
   private final Map<Integer, Future<Void>> ending = new HashMap<>();
   private int first;
   private boolean keepsLocks;

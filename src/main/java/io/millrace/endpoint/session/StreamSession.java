@@ -501,7 +501,8 @@ public final class StreamSession implements FrameHandler {
       return;
     }
     routing.sweep();
-    switch (liveness.check(nowNanos, backpressure.isServerBusy(), backpressure.isUnread())) {
+    switch (liveness.check(
+        nowNanos, backpressure.isServerBusy(), backpressure.isUnread(), loop.openSessions())) {
       case FINE -> {}
       case PING -> transport.ping();
       case NO_HELLO -> endSilent(CloseCode.HANDSHAKE_TIMEOUT, ErrorCode.REQUEST_TIMED_OUT);

@@ -31,6 +31,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
 import io.netty.handler.timeout.IdleStateHandler;
@@ -40,7 +41,6 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
@@ -252,8 +252,7 @@ public final class StreamRoutes implements HttpRoutes {
     request
         .toWebSocket()
         .onSuccess(
-            socket ->
-                begin(socket, channel, HttpPeer.of(context), format, compresses, access, beginning))
+            socket -> begin(channel, HttpPeer.of(context), format, compresses, access, beginning))
         // Vert.x has answered with the reason why the handshake failed.
         .onFailure(failure -> request.connection().close());
   }
@@ -271,20 +270,20 @@ public final class StreamRoutes implements HttpRoutes {
   }
 
   private void begin(
-      ServerWebSocket socket,
       Channel channel,
       HttpPeer peer,
       WireFormat format,
       boolean compresses,
       ClientAccess access,
       BiConsumer<StreamSession, WebSocketTransport> beginning) {
+
     if (channel.pipeline().get(IdleStateHandler.class) != null) {
       // From here on the session detects idle peers.
       channel.pipeline().remove(IdleStateHandler.class);
     }
     WebSocketTransport transport =
         new WebSocketTransport(
-            socket,
+            takeOver(channel.pipeline()),
             peer.isConfidential(),
             channel.pipeline().context(WebSocket13FrameEncoder.class),
             outbound(channel),
@@ -305,6 +304,18 @@ public final class StreamRoutes implements HttpRoutes {
     channel.pipeline().addBefore("handler", "millrace", inbound);
     bound(channel, new BoundedFrameDecoder(transport, session, inbound, inputs));
     beginning.accept(session, transport);
+  }
+
+  /**
+   * Removes Vert.x from an upgraded connection. Its handlers would keep the HTTP request, with all
+   * headers, and two connection objects. Those take half of a socket's heap.
+   */
+  private static ClosingHandshake takeOver(ChannelPipeline pipeline) {
+    // This one drops all frames unless it finds the other behind it.
+    pipeline.remove("unsolicitedMessageHandler");
+    ClosingHandshake closing = new ClosingHandshake();
+    pipeline.replace("handler", "handler", closing);
+    return closing;
   }
 
   /** Replaces the codec's frame decoder by one that counts messages against the node's memory. */

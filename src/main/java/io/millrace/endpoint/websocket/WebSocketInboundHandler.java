@@ -25,11 +25,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel handler that takes WebSocket messages out of the pipeline before Vert.x sees them,
- * joins fragments, and passes the messages to the session without a copy. Pings are answered here;
- * other control frames go on to Vert.x, which answers the closing handshake. While the session is
- * not reading, received messages wait in order; they are at most what one read of the socket
- * brought.
+ * A channel handler that joins the fragments of WebSocket messages, and passes the messages to the
+ * session without a copy. Pings are answered here; other control frames go on to the {@link
+ * ClosingHandshake}. While the session is not reading, received messages wait in order; they are at
+ * most what one read of the socket brought.
  *
  * <p>Invariant: joined fragments are never larger than the largest message that the session accepts
  * now.
@@ -48,7 +47,7 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
   private final StreamSession session;
   private final TrafficMeters meters;
   private final boolean text;
-  private final ArrayDeque<Object> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Object> waiting = new ArrayDeque<>(2);
   private @Nullable ChannelHandlerContext context;
   private @Nullable CompositeByteBuf fragments;
   private boolean refused;

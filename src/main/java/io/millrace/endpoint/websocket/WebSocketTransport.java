@@ -13,7 +13,6 @@ import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.vertx.core.http.ServerWebSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,9 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A transport that sends a session's messages over one WebSocket. It writes frames to the channel
- * directly, below Vert.x and the codec: headers go into space that {@link #newFrame} reserved, and
- * bytes that a thousand sockets share are written to each as a view, never copied. The closing
- * handshake is left to Vert.x.
+ * directly, below the codec: headers go into space that {@link #newFrame} reserved, and bytes that
+ * a thousand sockets share are written to each as a view, never copied.
  *
  * <p>Threading: its socket's event loop.
  */
@@ -51,7 +49,7 @@ final class WebSocketTransport implements SessionTransport {
   /** The same for any other client, which may only be slow. */
   private static final long SLOW_CLOSE_MS = 30_000;
 
-  private final ServerWebSocket socket;
+  private final ClosingHandshake closing;
   private final ChannelHandlerContext channel;
   private final OutboundLimit outbound;
   private final FlushQueue flushes;
@@ -73,7 +71,7 @@ final class WebSocketTransport implements SessionTransport {
    * @param deflater null unless compression was negotiated
    */
   WebSocketTransport(
-      ServerWebSocket socket,
+      ClosingHandshake closing,
       boolean isConfidential,
       ChannelHandlerContext channel,
       OutboundLimit outbound,
@@ -81,7 +79,7 @@ final class WebSocketTransport implements SessionTransport {
       FlushQueue flushes,
       TrafficMeters meters,
       @Nullable MessageDeflater deflater) {
-    this.socket = socket;
+    this.closing = closing;
     this.isConfidential = isConfidential;
     this.channel = channel;
     this.outbound = outbound;
@@ -350,7 +348,7 @@ final class WebSocketTransport implements SessionTransport {
     // The closing handshake must be read even if the client does not read its messages.
     setReading(true);
     channel.flush();
-    socket.close((short) code.code(), fitting(reason));
+    closing.begin(code.code(), fitting(reason));
     boolean isDead = code == CloseCode.SILENT_PEER || code == CloseCode.IDLE_TIMEOUT;
     CloseDeadline.set(channel.channel(), isDead ? DEAD_CLOSE_MS : SLOW_CLOSE_MS);
   }

@@ -12,9 +12,12 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.record.RecordReader;
+import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.vertx.core.http.impl.http1.Http1ServerConnection;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocketHandshakeException;
@@ -23,6 +26,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.management.ObjectName;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,6 +68,42 @@ class WebSocketIT {
       }
     }
     return values;
+  }
+
+  @Test
+  void shouldKeepNoHttpConnectionOfAnOpenSocket() throws Exception {
+    // given
+    int before = liveHttpConnections();
+
+    // when
+    List<SocketClient> clients = Stream.generate(() -> subscribe("")).limit(20).toList();
+
+    // then
+    try {
+      Await.until(
+          () -> {
+            Await.require(
+                liveHttpConnections() < before + clients.size() / 2,
+                "sockets hold their HTTP connections");
+            return true;
+          });
+    } finally {
+      clients.forEach(SocketClient::close);
+    }
+  }
+
+  private static int liveHttpConnections() throws Exception {
+    Object histogram =
+        ManagementFactory.getPlatformMBeanServer()
+            .invoke(
+                new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                "gcClassHistogram",
+                new Object[] {null},
+                new String[] {String[].class.getName()});
+    Matcher line =
+        Pattern.compile("(\\d+) +\\d+ +" + Http1ServerConnection.class.getName() + "\\s")
+            .matcher(histogram.toString());
+    return line.find() ? Integer.parseInt(line.group(1)) : 0;
   }
 
   @Test

@@ -43,7 +43,7 @@ final class OperationQueue {
     }
   }
 
-  private final ArrayDeque<Operation<?, ?>> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Operation<?, ?>> waiting = new ArrayDeque<>(2);
   private final Pump pump = new Pump(this::step);
   private @Nullable Operation<?, ?> running;
 

@@ -79,7 +79,7 @@ public final class StreamCursor {
   public StreamCursor(PartitionId partition, TopicName topic, long position) {
     this.partition = partition;
     this.topic = topic;
-    this.topicIdText = partition.topicId().toString();
+    this.topicIdText = partition.topicId().toString().intern();
     this.position = position;
   }
 

@@ -23,7 +23,7 @@ public final class StreamCursors {
   private final int streamId;
   private final SubscribedTopics topics;
   private final int maxPartitions;
-  private final Map<PartitionId, StreamCursor> byPartition = new LinkedHashMap<>();
+  private final Map<PartitionId, StreamCursor> byPartition = new LinkedHashMap<>(2);
 
   public StreamCursors(int streamId, SubscribedTopics topics, int maxPartitions) {
     this.streamId = streamId;

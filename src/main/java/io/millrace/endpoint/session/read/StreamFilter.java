@@ -41,7 +41,7 @@ final class StreamFilter {
   private final KeyHints hints;
 
   /** The position at which each cursor began to skip records that the client has not heard of. */
-  private final Map<StreamCursor, Long> untold = new LinkedHashMap<>();
+  private final Map<StreamCursor, Long> untold = new LinkedHashMap<>(2);
 
   private long undecodable;
   private long toldUndecodable;

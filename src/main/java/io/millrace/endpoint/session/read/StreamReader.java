@@ -45,7 +45,7 @@ final class StreamReader {
   private final RecordStream stream;
   private final SessionLoop loop;
   private final Pump pump = new Pump(this::step);
-  private final Set<StreamCursor> wanting = new LinkedHashSet<>();
+  private final Set<StreamCursor> wanting = new LinkedHashSet<>(2);
   private PartitionClient.@Nullable Waiting fetch;
   private boolean fetching;
   private @Nullable AvroDelivery unfinished;

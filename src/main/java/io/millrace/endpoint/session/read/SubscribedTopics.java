@@ -51,7 +51,7 @@ public final class SubscribedTopics {
    *     does not exist, TOPIC_AUTHORIZATION_FAILED if the client may not read a named topic
    */
   public static SubscribedTopics of(Subscribe message, ClientAccess access, int maxPatternSize) {
-    Set<TopicName> names = new LinkedHashSet<>();
+    Set<TopicName> names = new LinkedHashSet<>(2);
     message.getTopics().forEach(name -> names.add(new TopicName(name)));
     String pattern = message.getPattern();
     if (names.isEmpty() == (pattern == null)) {

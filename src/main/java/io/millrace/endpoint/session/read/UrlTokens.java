@@ -100,6 +100,7 @@ final class UrlTokens {
   void sendProgress(long undecodableRecords) {
     List<Position> positions = isInEachMessage() ? List.of() : stream.positions();
     session.send(new Progress(stream.id(), positions, take(), undecodableRecords));
+    session.liveness.onProgress();
   }
 
   /** The token for a message that is sent now. */
