@@ -37,12 +37,11 @@ async function enter(tab, label, text) {
 
 async function openTab(profile, user) {
   const tab = await profile.newPage();
-  const batches = new Set();
   tab.on('pageerror', (error) => failures.push(error.message));
   tab.on('websocket', (socket) => {
     let logins = 0;
     socket.on('framereceived', ({ payload }) => payload.includes('"done":true') && logins++ && counts.renewals++);
-    socket.on('framesent', ({ payload }) => payload.includes('produceOnce') && (batches.has(payload) ? counts.retries++ : batches.add(payload)));
+    socket.on('framesent', ({ payload }) => payload.includes('produceOnce') && counts.retries++);
   });
   await tab.goto(`https://chat.example.org:${PROXY_PORT}/`);
   if (user) await enter(tab, 'Your name', user);

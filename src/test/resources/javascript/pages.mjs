@@ -76,10 +76,15 @@ class Broker {
     return reply;
   }
 
+  produceBatches({ batches }) {
+    const baseOffsets = batches.map((batch) => this.produceOnce(batch).results?.[0].baseOffset ?? -1);
+    return { baseOffsets, unknownPartitions: [], partitionCount: 2, looksUpKeys: false };
+  }
+
   /** Loses the reply to the next batch, and runs an action meanwhile. */
   loseReply(action) {
     this.fault = ({ type }) => {
-      if (type !== 'produceOnce') return null;
+      if (type !== 'produceOnce' && type !== 'produceBatches') return null;
       this.fault = () => null;
       queueMicrotask(action);
       return 'after';
@@ -87,8 +92,14 @@ class Broker {
   }
 }
 
+/** Runs a case against a broker of 0.6.0, and against one that takes all batches in one request. */
 async function should(name, body) {
+  for (const features of [[], ['produceBatches']]) await runWith(features, `${name} ${features}`, body);
+}
+
+async function runWith(features, name, body) {
   const broker = new Broker();
+  broker.features.push(...features);
   class WebSocket {
     readyState = 1;
     logins = 0;

@@ -59,8 +59,17 @@ const OF_ROWS = { prefix: BYTES, ...allOf(TEXT, 'after select'), limit: intFrom(
 /** The starts that use each kind of position; the first is meant if none is given. */
 const STARTS = { offsets: ['continue', 'offsets', 'table'], timestampMs: ['timestamp'], lastRecords: ['last'], resumeToken: ['resume', 'table'] };
 
-/** @type {(message: unknown) => string} */
-export const toJson = (message) => JSON.stringify(message, (name, value) => (typeof value === 'bigint' ? String(value) : value));
+/**
+ * The JSON of a message, with strings for bigints. A replacer makes JSON.stringify several times slower, so it is used only after a failure.
+ * @type {(message: unknown) => string}
+ */
+export function toJson(message) {
+  try {
+    return JSON.stringify(message);
+  } catch {
+    return JSON.stringify(message, (name, value) => (typeof value === 'bigint' ? String(value) : value));
+  }
+}
 
 /** @type {(name: string, value: unknown, kind: Kind) => void} */
 export function requireKind(name, value, kind) {
@@ -252,12 +261,15 @@ export function rowOptions(given) {
   return withoutNulls({ cursor: given.after, limit: given.limit, select, decode: given.decode === 'schema' });
 }
 
+const PLAIN_SEND = Object.freeze({ condition: Object.freeze({}), schemaId: null });
+
 /**
  * The options of send. The schemaId is null for records that are written as they are, and 0 for the topic's latest schema.
  * @type {(options: Members) => {condition: Members, schemaId: number | null, messageId?: string}}
  */
 export function sendOptions(options) {
   requireKind('the condition', options, OBJECT);
+  if (Object.getPrototypeOf(options) === Object.prototype && !Object.keys(options).length) return PLAIN_SEND;
   check(options, { ...CONDITIONS, messageId: MESSAGE_ID, encode: CODING, schemaId: { name: 'the id of a schema', fits: (id) => INT.fits(id) && id > 0 } });
   const { encode, schemaId, messageId, ...condition } = options;
   if ('messageId' in options) requireKind('messageId', messageId, MESSAGE_ID);

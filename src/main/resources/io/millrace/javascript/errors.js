@@ -17,6 +17,7 @@ const FEATURES = {
   filters: 'filters and tables',
   keys: 'latest values and conditional writes',
   messageIds: 'message ids', produceOnce: 'retries of writes',
+  produceBatches: 'writes in one round trip',
   keyHistory: 'the history of keys',
   historyBounds: 'time bounds for the history of keys',
   rows: 'lists of rows',

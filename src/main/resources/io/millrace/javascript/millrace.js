@@ -758,10 +758,9 @@ class Reader {
   }
 
   /** Whether the loop has got past this offset already, before a connection was lost. */
-  #isBehind = (message, offset) => BigInt(offset) < this.#positions.get(keyOf(message))?.offset;
+  #isBehind = (key, offset) => offset < this.#positions.get(key)?.offset;
 
-  #move({ topic, partition, topicId, leaderEpoch }, offset) {
-    const key = keyOf({ topic, partition });
+  #move({ topic, partition, topicId, leaderEpoch }, offset, key = keyOf({ topic, partition })) {
     this.#positions.set(key, { topic, partition, offset: BigInt(offset) });
     if (leaderEpoch !== undefined) this.#logs.set(key, { topicId: topicId ?? this.#logs.get(key)?.topicId, leaderEpoch });
   }
@@ -825,7 +824,7 @@ class Reader {
         }
         if (message.type === 'gap') this.#skip(message);
         else if (message.type === 'caughtUp') this.#options.onCaughtUp?.();
-        else yield* this.#records(message);
+        else for (const record of this.#records(message)) yield record;
       }
     } finally {
       this.close();
@@ -842,12 +841,13 @@ class Reader {
   *#records(message) {
     this.#current = message;
     const { topic, partition } = message;
+    const key = keyOf(message);
     for (const fields of message.records) {
       if (message.isDropped) break;
       const position = { topic, partition, offset: BigInt(fields.offset) };
       if (this.#options.group) this.#noticeReuse(position, Number(fields.timestampMs));
-      if (this.#isBehind(message, position.offset)) continue;
-      this.#move(message, position.offset + 1n);
+      if (this.#isBehind(key, position.offset)) continue;
+      this.#move(message, position.offset + 1n, key);
       this.#inHand = position;
       const record = toRecord(position, fields, this.#stream.isDecoded);
       if (fields.erased) this.#options.onErased?.(toErasure(position, fields));
@@ -856,7 +856,7 @@ class Reader {
       this.#inHand = null;
       this.#commitAtTimes();
     }
-    if (!message.isDropped && !this.#isBehind(message, message.nextOffset)) this.#move(message, message.nextOffset);
+    if (!message.isDropped && !this.#isBehind(key, BigInt(message.nextOffset))) this.#move(message, message.nextOffset, key);
     this.#current = null;
     this.#release();
     if (message.type === 'records' && !message.isOfLostConnection && !this.#isEnded) this.#returnCredit(message);

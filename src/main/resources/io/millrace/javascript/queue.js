@@ -287,7 +287,8 @@ export class QueueStream {
     const offset = BigInt(fields.offset);
     const { deliveryCount } = fields;
     const record = /** @type {QueueRecord} */ ({
-      ...toRecord({ topic, topicId, partition, offset }, fields, this.#stream.isDecoded),
+      ...toRecord({ topic, partition, offset }, fields, this.#stream.isDecoded),
+      topicId,
       deliveryCount,
       lockMs,
       accept: () => this.#answer(lock, 'accept'),

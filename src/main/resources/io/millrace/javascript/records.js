@@ -11,6 +11,9 @@ const RECORDS = listOf('records', OBJECT.fits);
 const HEADERS = listOf('headers', (header) => TEXT.fits(header?.name));
 const DECODED_MEMBERS = 'keyJson keySchemaId keySchemaError keyMessageType keyUnknownFields valueJson schemaId schemaError messageType unknownFields'.split(' ');
 
+/** @type {Record<string, string[]>} */
+const FORMS = { key: ['key', 'keyJson', 'keyBase64'], value: VALUE_FORMS };
+
 /** The escapes, quotes and punctuation of a JSON text. */
 const SIGNS = /\\.|["{}[\],]/g;
 
@@ -48,6 +51,7 @@ function memberTexts(json, name, atDepth) {
  */
 export function parseExactly(json) {
   const message = JSON.parse(json);
+  if (!json.includes('Json":')) return message;
   /** @type {(Fields | null)[]} */
   const records = [message?.records ?? message].flat();
   for (const name of ['key', 'value']) {
@@ -69,12 +73,16 @@ function read(fields, name) {
   return JSON.stringify(fields[`${name}Json`]) ?? null;
 }
 
-/** @type {(name: string, value: unknown) => Fields} */
-function write(name, value) {
-  if (value instanceof Uint8Array) return { [`${name}Base64`]: btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join('')) };
+/**
+ * Adds a field of bytes to an object, and returns that.
+ * @type {(target: Fields, name: string, value: unknown) => Fields}
+ */
+function write(target, name, value) {
+  if (value instanceof Uint8Array) return Object.assign(target, { [`${name}Base64`]: btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join('')) });
   if (value != null && typeof value !== 'string') throw new TypeError(`a record's ${name} must be a string, a Uint8Array or null; ${name}Json takes other values`);
   if (value != null && !TEXT.fits(value)) throw new TypeError(`a record's ${name} has half of a character (a lone surrogate), as when an emoji is cut`);
-  return { [name]: value ?? null };
+  target[name] = value ?? null;
+  return target;
 }
 
 /**
@@ -105,19 +113,21 @@ function exactJson(form, value) {
 }
 
 /**
- * A key or value as the server takes it, from whichever of its three forms is given. A decoded record that is sent on has two forms, which agree.
- * @type {(fields: Fields, name: string) => Fields}
+ * Adds a key or value to an object as the server takes it, from whichever of its three forms is given. A decoded record that is sent on has two
+ * forms, which agree.
+ * @type {(target: Fields, fields: Fields, name: string) => Fields}
  */
-function content(fields, name) {
-  const jsonForm = `${name}Json`;
-  const [form = name, ...others] = [name, jsonForm, `${name}Base64`].filter((each) => fields[each] !== undefined);
+function addContent(target, fields, name) {
+  const jsonForm = FORMS[name][1];
+  const others = FORMS[name].filter((each) => fields[each] !== undefined);
+  const form = others.shift() ?? name;
   const other = others.find((each) => each !== jsonForm || exactJson(each, fields[each]) !== toJson(parsed(fields[name])));
   if (other) throw new TypeError(`a record has both ${form} and ${other}, expected one of them`);
-  if (form === name) return write(name, fields[name]);
-  if (form === jsonForm) return write(name, exactJson(form, fields[form]));
+  if (form === name) return write(target, name, fields[name]);
+  if (form === jsonForm) return write(target, name, exactJson(form, fields[form]));
   requireKind(`a record's ${form}`, fields[form], TEXT);
   try {
-    return { [form]: btoa(atob(fields[form])) };
+    return Object.assign(target, { [form]: btoa(atob(fields[form])) });
   } catch (cause) {
     throw new TypeError(`a record's ${form} is not base64`, { cause });
   }
@@ -126,20 +136,24 @@ function content(fields, name) {
 /** @type {(header: Fields) => Fields} */
 function toPlainHeader(header) {
   refuseIgnored(header, ['name', ...VALUE_FORMS], []);
-  return { name: header.name, ...content(header, 'value') };
+  return addContent({ name: header.name }, header, 'value');
 }
 
 /** @type {(record: Fields, isEncoded: boolean) => Fields} */
 function toPlainRecord(record, isEncoded) {
   const { headers = [], partition, timestampMs } = record;
-  check({ partition, timestampMs }, OF_RECORDS);
+  if (partition != null || timestampMs != null) check({ partition, timestampMs }, OF_RECORDS);
   if (VALUE_FORMS.every((form) => record[form] === undefined)) {
     throw new TypeError(`the record {${Object.keys(record).join(', ')}} has no value, valueJson or valueBase64; value: null deletes its key`);
   }
   refuseIgnored(record, RECORD_MEMBERS, MISPLACED_IN_RECORDS);
   if (!HEADERS.fits(headers)) throw new TypeError('each header must be {name, value} in an array, with a string as its name');
   refuseLostSchema(record, isEncoded);
-  return { ...content(record, 'key'), ...content(record, 'value'), headers: headers.map(toPlainHeader), partition, timestampMs };
+  const plain = addContent(addContent({}, record, 'key'), record, 'value');
+  if (headers.length) plain.headers = headers.map(toPlainHeader);
+  if (partition != null) plain.partition = partition;
+  if (timestampMs != null) plain.timestampMs = String(timestampMs);
+  return plain;
 }
 
 /**
@@ -176,21 +190,25 @@ export function toLookup(topic, key, isDecoded) {
   requireKind('topic', topic, TEXT);
   const isBytes = typeof key === 'string' || key instanceof Uint8Array;
   if (!isBytes && !isDecoded) throw new TypeError("the key must be a string or a Uint8Array, unless decode is 'schema'");
-  return { topic, ...write('key', isBytes ? key : exactJson('key', key)) };
+  return write({ topic }, 'key', isBytes ? key : exactJson('key', key));
 }
 
 /** @type {(prefix: unknown) => Fields} */
-export const toPrefix = (prefix) => write('prefix', prefix);
+export const toPrefix = (prefix) => write({}, 'prefix', prefix);
 
 /**
  * A received record. If it is decoded, a value that is plain JSON gets valueJson too, as do the fields that select has left of a value.
  * @type {(position: Fields, fields: Fields, isDecoded: boolean) => Fields}
  */
 export function toRecord(position, fields, isDecoded) {
-  const headers = (fields.headers ?? []).map((/** @type {Fields} */ header) => ({ name: header.name, value: read(header, 'value') }));
-  const record = { ...position, timestampMs: BigInt(fields.timestampMs), key: read(fields, 'key'), value: read(fields, 'value'), headers };
-  if (!isDecoded) return record;
+  const headers = fields.headers?.map((/** @type {Fields} */ header) => ({ name: header.name, value: read(header, 'value') })) ?? [];
+  const { topic, partition, offset } = position;
   /** @type {Fields} */
-  const decoded = { valueJson: parsed(fields.value), ...fields };
-  return { ...record, ...Object.fromEntries(DECODED_MEMBERS.filter((name) => decoded[name] !== undefined).map((name) => [name, decoded[name]])) };
+  const record = { topic, partition, offset, timestampMs: BigInt(fields.timestampMs), key: read(fields, 'key'), value: read(fields, 'value'), headers };
+  if (!isDecoded) return record;
+  for (const name of DECODED_MEMBERS) {
+    const member = name === 'valueJson' && fields.valueJson === undefined ? parsed(fields.value) : fields[name];
+    if (member !== undefined) record[name] = member;
+  }
+  return record;
 }

@@ -16,6 +16,7 @@ const REQUESTS = {
   produceRecords: { changes: 'the records' },
   placeRecords: { isIdempotent: true, feature: 'produceOnce' },
   produceOnce: { changes: 'the records', isIdempotent: true, feature: 'produceOnce' },
+  produceBatches: { changes: 'the records', feature: 'produceBatches' },
   produceIf: { changes: 'the records', feature: 'keys' },
   produceWithId: { changes: 'the records', isIdempotent: true, feature: 'messageIds' },
   produceTransaction: { changes: 'the transaction', isIdempotent: true },
@@ -40,6 +41,7 @@ const REQUESTS = {
  * @typedef {object} Traits the rules of a request of a stream, beside those of its kind
  * @property {boolean} [isIdempotent]
  * @property {boolean} [isHeld] true if hold has counted its records already
+ * @property {boolean} [isInDoubt] true if it repeats a request that may have had its effect
  * @property {() => boolean} [isReady] whether the server has its stream; if not, it waits for resume
  * @property {(features: string[]) => Message | null} [adapt] the members that differ for a server with these features
  *
@@ -69,8 +71,14 @@ function countItems(part) {
   return Object.values(part).reduce((sum, each) => sum + countItems(each), Array.isArray(part) ? part.length : 0);
 }
 
-/** @type {(message: Message, text?: string) => Size} */
-export const sizeOf = (message, text = toJson(message)) => ({ bytes: utf8.encode(text).length, items: countItems(message) });
+/** @type {(message: Message, text?: string) => number} */
+export const bytesOf = (message, text = toJson(message)) => (/[\u0080-\uffff]/.test(text) ? utf8.encode(text).length : text.length);
+
+/**
+ * The entries of a message are counted only if it can have too many. Each takes two characters or more.
+ * @type {(message: Message, text?: string) => Size}
+ */
+export const sizeOf = (message, text = toJson(message)) => ({ bytes: bytesOf(message, text), items: text.length > 2 * MAX_ITEMS ? countItems(message) : 0 });
 
 /**
  * The error for a message that the server would answer by closing the connection; null if it is small enough.
@@ -126,8 +134,10 @@ export class Requests {
   add(message, sinceMs = performance.now(), traits = {}) {
     return new Promise((resolve, reject) => {
       const requestId = String(++this.#lastId);
-      const text = toJson({ ...message, requestId });
-      const request = { requestId, kind: { ...REQUESTS[message.type], ...traits }, text, size: sizeOf(message, text), sinceMs, resolve, reject };
+      const text = `${toJson(message).slice(0, -1)},"requestId":"${requestId}"}`;
+      const kind = Object.assign({}, REQUESTS[message.type], traits);
+      const request = { requestId, kind, text, size: sizeOf(message, text), sinceMs, isInDoubt: traits.isInDoubt, resolve, reject };
+      if (request.isInDoubt && this.#closed && this.#closed.name !== 'CLOSED') return this.#fail(request, this.#closed);
       this.#reserve(traits.isHeld ? 0 : request.size.bytes);
       this.#pending.set(requestId, request);
       this.#post(request);
@@ -138,7 +148,7 @@ export class Requests {
    * Counts a message for bufferBytes while it waits for its turn. The returned function ends that.
    * @param {Message} message
    */
-  hold(message, bytes = sizeOf(message).bytes) {
+  hold(message, bytes = bytesOf(message)) {
     this.#reserve(bytes);
     return () => void (this.#bytes -= bytes);
   }
@@ -158,6 +168,14 @@ export class Requests {
   onWelcome(welcome) {
     this.#welcome = welcome;
     for (const request of this.#pending.values()) if (!request.isUnanswered) this.#post(request);
+  }
+
+  /**
+   * Whether there is a connection to a server with this feature.
+   * @param {string} feature
+   */
+  isOffered(feature) {
+    return this.#welcome?.features.includes(feature) ?? false;
   }
 
   get isIdle() {

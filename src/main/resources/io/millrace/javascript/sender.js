@@ -1,17 +1,15 @@
 /**
- * The sends of a client to one topic. They go in rounds. A round takes the sends that wait, asks the broker for their partitions, and
- * writes batches with a producer and a sequence. Requests repeats each batch unchanged, so the log stores it once. Sends with a condition or a
- * message id have rounds of their own, and go as they are.
+ * The sends of a client to one topic. They go in rounds. A round takes the sends that wait, and writes them as batches with a producer and a
+ * sequence. It predicts their partitions, or asks the broker. One request carries all batches, and a batch that it has not stored for certain is
+ * repeated alone and unchanged, so the log stores it once. Sends with a condition or a message id have rounds of their own, and go as they are.
  */
 import { MillraceError } from './errors.js';
-import { sizeOf } from './requests.js';
+import { Placement, keyBytes } from './placement.js';
+import { Producers } from './producers.js';
+import { bytesOf } from './requests.js';
 
 const ROUND_BYTES = 256 << 10;
 const MAX_NEW_PRODUCERS = 3;
-const MAX_SEQUENCE = 2 ** 30;
-
-/** An idle producer is replaced before the partition is likely to have evicted it. */
-const PRODUCER_IDLE_MS = 300_000;
 
 /**
  * @typedef {Record<string, any>} Json
@@ -20,11 +18,13 @@ const PRODUCER_IDLE_MS = 300_000;
  * @property {Json} message produceRecords, produceIf or produceWithId
  * @property {number} sinceMs
  * @property {number} bytes
+ * @property {Entry[]} entries
  * @property {Json} reply as if the message had been sent as it is
  * @property {Error} [error]
  * @property {() => void} settle
  *
- * @typedef {{send: Send, index: number, record: Json}} Entry
+ * @typedef {{send: Send, index: number, record: Json, bytes: number}} Entry
+ * @typedef {Map<number, {entries: Entry[], bytes: number}[]>} Batches those of each partition, in order
  */
 
 /** @type {(record: Json) => Json} */
@@ -38,13 +38,23 @@ const withoutContent = ({ key, keyBase64, value, valueBase64, headers = [], part
  * The names of the sequences in which a record keeps its place: that of its key's bytes, and that of the partition that it names.
  * @type {(record: Json) => string[]}
  */
-function orderOf({ key, keyBase64, partition }) {
-  const bytes = key == null ? keyBase64 && atob(keyBase64) : Array.from(new TextEncoder().encode(key), (byte) => String.fromCharCode(byte)).join('');
+function orderOf(record) {
+  const { partition } = record;
+  const bytes = keyBytes(record);
   return [...(bytes == null ? [] : [`key ${bytes}`]), ...(partition == null ? [] : [`partition ${partition}`])];
 }
 
-/** @type {(send: Send) => Entry[]} */
-const entriesOf = (send) => send.message.records.map((/** @type {Json} */ record, /** @type {number} */ index) => ({ send, index, record }));
+/** @type {(entry: Entry) => Json} */
+const recordOf = (entry) => entry.record;
+
+/**
+ * Adds the offsets of stored records to the replies of their sends.
+ * @type {(entries: Entry[], partition: number, baseOffset: string) => void}
+ */
+function noteStored(entries, partition, baseOffset) {
+  let offset = BigInt(baseOffset);
+  for (const { send, index } of entries) send.reply.results.push({ partition, baseOffset: offset++, count: 1, indexes: [index] });
+}
 
 /**
  * The error of a send. If some of its batches are stored, it must not suggest that nothing is.
@@ -61,8 +71,9 @@ export class Sender {
   #topic;
   /** @type {Send[]} The sends of the present round, then those that wait. */
   #sends = [];
-  /** @type {Map<number, {producer: string, sequence: number, usedMs: number}>} */
-  #producers = new Map();
+  #producers = new Producers();
+  #placement = new Placement();
+  #limits = { batchBytes: 0, recordBytes: 0 };
 
   /**
    * @param {import('./requests.js').Requests} requests
@@ -80,7 +91,7 @@ export class Sender {
    */
   add(message, sinceMs) {
     return new Promise((resolve, reject) => {
-      const { bytes } = sizeOf(message);
+      const bytes = bytesOf(message);
       const release = this.#requests.hold(message, bytes);
       const settle = () => {
         release();
@@ -88,7 +99,11 @@ export class Sender {
         else resolve(send.reply);
       };
       /** @type {Send} */
-      const send = { message, sinceMs, bytes, reply: { results: [] }, settle };
+      const send = { message, sinceMs, bytes, entries: [], reply: { results: [] }, settle };
+      const { records } = message;
+      for (let index = 0; index < records.length; index++) {
+        send.entries.push({ send, index, record: records[index], bytes: records.length > 1 ? bytesOf(records[index]) : bytes });
+      }
       if (this.#sends.push(send) === 1) this.#run();
     });
   }
@@ -101,7 +116,7 @@ export class Sender {
   async #run() {
     while (this.#sends.length) {
       const round = this.#nextRound();
-      await (round[0].message.type !== 'produceRecords' ? this.#sendAsTheyAre(round) : this.#sendOnce(round));
+      await (round[0].message.type !== 'produceRecords' ? this.#sendAsTheyAre(round) : this.#sendPredicted(round));
       for (const send of this.#sends.splice(0, round.length)) send.settle();
     }
   }
@@ -115,17 +130,19 @@ export class Sender {
     for (const send of this.#sends) {
       bytes += send.bytes;
       if (round.length && (bytes > ROUND_BYTES || send.message.type !== round[0].message.type)) break;
-      const own = send.message.type === 'produceWithId' ? send.message.records.flatMap(orderOf) : [];
-      if (own.some((/** @type {string} */ key) => keys.has(key))) break;
-      for (const key of own) keys.add(key);
+      if (send.message.type === 'produceWithId') {
+        const own = send.message.records.flatMap(orderOf);
+        if (own.some((/** @type {string} */ key) => keys.has(key))) break;
+        for (const key of own) keys.add(key);
+      }
       round.push(send);
-      if (entriesOf(send).some(({ record }) => withoutContent(record).value === null)) break;
+      if (send.entries.some(({ record }) => (record.value ?? record.valueBase64) == null)) break;
     }
     return round;
   }
 
-  /** @type {(message: Json, oldest: Send) => Promise<Json>} */
-  #request = (message, oldest) => this.#requests.add({ ...message, topic: this.#topic }, oldest.sinceMs, { isHeld: true });
+  /** @type {(message: Json, oldest: Send, isInDoubt?: boolean) => Promise<Json>} */
+  #request = (message, oldest, isInDoubt = false) => this.#requests.add(Object.assign(message, { topic: this.#topic }), oldest.sinceMs, { isHeld: true, isInDoubt });
 
   /** @param {Send[]} round */
   async #sendAsTheyAre(round) {
@@ -134,37 +151,84 @@ export class Sender {
   }
 
   /** @param {Send[]} round */
+  async #sendPredicted(round) {
+    const entries = [];
+    for (const send of round) for (const entry of send.entries) entries.push(entry);
+    const partitions = this.#placement.predict(entries.map(recordOf));
+    if (!partitions || !(await this.#writeTogether(round, toBatches(entries, partitions, this.#limits), true))) await this.#sendOnce(round);
+  }
+
+  /** @param {Send[]} round */
   async #sendOnce(round) {
     const sends = round.filter((send) => !send.error);
     if (!sends.length) return;
-    for (const [partition, { usedMs, sequence }] of this.#producers) {
-      if (Date.now() - usedMs > PRODUCER_IDLE_MS || sequence > MAX_SEQUENCE) this.#producers.delete(partition);
-    }
-    const entries = sends.flatMap(entriesOf);
-    let placed;
+    this.#producers.expire();
+    const entries = sends.flatMap((send) => send.entries);
+    const records = entries.map(recordOf);
+    let partitions;
     try {
-      placed = await this.#place(entries.map(({ record }) => record), sends[0]);
+      partitions = await this.#place(records, sends[0]);
     } catch (/** @type {any} */ error) {
       if (error.name === 'UNSUPPORTED_VERSION') await this.#sendAsTheyAre(sends);
       else if (sends.length === 1) sends[0].error = error;
       else for (const send of sends) await this.#sendOnce([send]); // One send's mistake fails no other.
       return;
     }
-    await Promise.all(Array.from(toBatches(entries, placed), async ([partition, batches]) => {
+    this.#placement.onPlaced(records, partitions);
+    const byPartition = toBatches(entries, partitions, this.#limits);
+    if (await this.#writeTogether(sends, byPartition, false)) return;
+    await Promise.all(Array.from(byPartition, async ([partition, batches]) => {
       for (const batch of batches) await this.#write(partition, batch.entries);
     }));
   }
 
   /**
+   * Writes one batch for each partition in one request.
+   * @param {Send[]} sends
+   * @param {Batches} byPartition
+   * @param {boolean} isPredicted whether the broker has to check the partitions of the keys
+   * @returns {Promise<boolean>} false if nothing is written, and the sends have to go in another way
+   */
+  async #writeTogether(sends, byPartition, isPredicted) {
+    if (!this.#requests.isOffered('produceBatches') || sends.some((send) => send.error)) return false;
+    const batches = [];
+    for (const [partition, own] of byPartition) {
+      if (own.length > 1 || !this.#producers.prepare(partition)) return false;
+      const { producer, sequence } = this.#producers.of(partition);
+      batches.push({ partition, producer, sequence, records: own[0].entries.map(isPredicted ? recordOf : ({ record }) => ({ ...record, partition })) });
+    }
+    let reply;
+    try {
+      reply = await this.#request({ type: 'produceBatches', batches }, sends[0]);
+      this.#placement.onProduced(reply);
+    } catch (/** @type {any} */ error) {
+      if (error.name !== 'UNKNOWN_OUTCOME') return false;
+    }
+    const retries = [];
+    let at = 0;
+    for (const [partition, [{ entries }]] of byPartition) {
+      const baseOffset = reply?.baseOffsets[at++];
+      if (baseOffset >= 0) {
+        this.#producers.advance(partition, entries.length);
+        noteStored(entries, partition, baseOffset);
+      } else {
+        retries.push(this.#write(partition, entries, MAX_NEW_PRODUCERS, !reply || reply.unknownPartitions.includes(partition)));
+      }
+    }
+    if (retries.length) await Promise.all(retries);
+    return true;
+  }
+
+  /**
    * @param {Json[]} records
    * @param {Send} oldest
+   * @returns {Promise<number[]>}
    */
   async #place(records, oldest) {
-    const placed = await this.#request({ type: 'placeRecords', records: records.map(withoutContent), knownPartitions: [...this.#producers.keys()] }, oldest);
-    for (const partition of placed.partitions) {
-      if (!this.#producers.has(partition)) this.#producers.set(partition, { producer: placed.producer, sequence: 0, usedMs: Date.now() });
-    }
-    return placed;
+    const placed = await this.#request({ type: 'placeRecords', records: records.map(withoutContent), knownPartitions: this.#producers.partitions() }, oldest);
+    this.#producers.onIssued(placed.producer, placed.partitions);
+    this.#limits = { batchBytes: placed.batchBytes, recordBytes: placed.recordBytes };
+    return placed.partitions;
   }
 
   /**
@@ -172,20 +236,21 @@ export class Sender {
    * @param {number} partition
    * @param {Entry[]} batch
    * @param {number} producersLeft with 0, it is sent without a producer, and not repeated
+   * @param {boolean} isInDoubt whether an earlier request may have stored it
    * @returns {Promise<void>}
    */
-  async #write(partition, batch, producersLeft = MAX_NEW_PRODUCERS) {
+  async #write(partition, batch, producersLeft = MAX_NEW_PRODUCERS, isInDoubt = false) {
+    if (isInDoubt && batch.some(({ send }) => send.error)) return this.#abandon(partition, batch);
     const entries = batch.filter(({ send }) => !send.error);
     if (!entries.length) return;
     const sends = [...new Set(entries.map(({ send }) => send))];
     const records = entries.map(({ record }) => ({ ...record, partition }));
     try {
-      const { results } = await (producersLeft ? this.#produce(partition, records, sends[0]) : this.#request({ type: 'produceRecords', records }, sends[0]));
-      /** @type {bigint[]} */
-      const offsets = results.flatMap((/** @type {Json} */ { baseOffset, count }) => Array.from({ length: count }, (_, at) => BigInt(baseOffset) + BigInt(at)));
-      entries.forEach(({ send, index }, at) => send.reply.results.push({ partition, baseOffset: offsets[at], count: 1, indexes: [index] }));
+      const { results } = await (producersLeft ? this.#produce(partition, records, sends[0], isInDoubt) : this.#request({ type: 'produceRecords', records }, sends[0]));
+      let at = 0;
+      for (const { baseOffset, count } of results) noteStored(entries.slice(at, (at += count)), partition, baseOffset);
     } catch (/** @type {any} */ error) {
-      this.#producers.delete(partition);
+      this.#producers.forget(partition);
       if (producersLeft && error.name === 'PRODUCER_FENCED') return this.#write(partition, entries, producersLeft - 1);
       if (producersLeft && error.name === 'UNSUPPORTED_VERSION') return this.#write(partition, entries, 0);
       for (const send of sends) {
@@ -197,28 +262,38 @@ export class Sender {
   }
 
   /**
+   * Ends the cancelled sends of a batch that may be stored.
+   * @param {number} partition
+   * @param {Entry[]} batch
+   */
+  #abandon(partition, batch) {
+    this.#producers.forget(partition);
+    for (const { send } of batch) {
+      if (send.error?.name !== 'UNKNOWN_OUTCOME') send.error = new MillraceError('UNKNOWN_OUTCOME', `the records may have been written: ${send.error?.message}`);
+    }
+  }
+
+  /**
    * @param {number} partition
    * @param {Json[]} records
    * @param {Send} oldest
+   * @param {boolean} isInDoubt
    */
-  async #produce(partition, records, oldest) {
+  async #produce(partition, records, oldest, isInDoubt) {
     if (!this.#producers.has(partition)) await this.#place(records.slice(0, 1), oldest);
-    const { producer, sequence } = /** @type {Json} */ (this.#producers.get(partition));
-    const reply = await this.#request({ type: 'produceOnce', partition, producer, sequence, records }, oldest);
-    this.#producers.set(partition, { producer, sequence: sequence + records.length, usedMs: Date.now() });
+    const { producer, sequence } = this.#producers.of(partition);
+    const reply = await this.#request({ type: 'produceOnce', partition, producer, sequence, records }, oldest, isInDoubt);
+    this.#producers.advance(partition, records.length);
     return reply;
   }
 }
 
-/**
- * The batches of each partition, in order.
- * @type {(entries: Entry[], placed: Json) => Map<number, {entries: Entry[], bytes: number}[]>}
- */
-function toBatches(entries, { partitions, batchBytes, recordBytes }) {
+/** @type {(entries: Entry[], partitions: number[], limits: {batchBytes: number, recordBytes: number}) => Batches} */
+function toBatches(entries, partitions, { batchBytes, recordBytes }) {
   const byPartition = new Map();
   entries.forEach((entry, at) => {
     const batches = byPartition.get(partitions[at]) ?? [];
-    const bytes = sizeOf(entry.record).bytes + recordBytes;
+    const bytes = entry.bytes + recordBytes;
     if (!batches.length || batches.at(-1).bytes + bytes > batchBytes) batches.push({ entries: [], bytes: 0 });
     batches.at(-1).entries.push(entry);
     batches.at(-1).bytes += bytes;

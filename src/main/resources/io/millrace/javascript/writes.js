@@ -22,8 +22,8 @@ const newTransactions = () => ({ transactionalId: randomId(), previousCommitId: 
 /** @type {(given: TopicRecords) => boolean} */
 const deletes = (given) => given.records.some(({ value }) => value === null);
 
-/** @type {(...calls: unknown[]) => Promise<void>} */
-const allEnded = (...calls) => Promise.allSettled(calls).then(() => {});
+/** @type {(calls: unknown[]) => Promise<void>} */
+const allEnded = (calls) => Promise.allSettled(calls).then(() => {});
 
 export class Writes {
   #requests;
@@ -42,10 +42,13 @@ export class Writes {
   #lastTurn = null;
 
   /**
-   * The ends of all writes so far, and of the deletions among them; null if those have ended.
+   * The ends of the writes before the recent ones, and of all deletions; null if those have ended.
    * @type {Earlier}
    */
-  #earlier = { writes: Promise.resolve(), deletions: null };
+  #ends = { writes: Promise.resolve(), deletions: null };
+
+  /** @type {Set<Promise<unknown>>} The unfinished writes for which no later call waits yet. */
+  #recent = new Set();
 
   /** @type {Map<string, Sender>} By topic. */
   #senders = new Map();
@@ -71,19 +74,19 @@ export class Writes {
   async send(topic, records, options) {
     const { condition, schemaId, messageId } = sendOptions(options);
     const given = toTopicRecords(topic, records, schemaId !== null);
-    const withoutId = { type: Object.keys(condition).length ? 'produceIf' : 'produceRecords', ...condition };
-    const head = messageId === undefined ? withoutId : { ...withoutId, type: 'produceWithId', messageId };
-    const sent = schemaId === null && !this.#lastTurn ? this.#submit({ ...head, ...given }) : this.#sendInTurn(head, given, schemaId);
+    const type = messageId !== undefined ? 'produceWithId' : Object.keys(condition).length ? 'produceIf' : 'produceRecords';
+    const head = Object.assign({ type, messageId }, condition);
+    const sent = schemaId === null && !this.#lastTurn ? this.#submit(Object.assign(head, given)) : this.#sendInTurn(head, given, schemaId);
     this.#note(sent, [given]);
     const reply = await sent;
     if (reply.type === 'conditionFailed') {
       throw Object.assign(new MillraceError('APPEND_CONDITION_FAILED', reply.message), { partition: reply.partition, actualOffset: BigInt(reply.actualOffset) });
     }
     const written = [];
-    const ofId = messageId === undefined ? {} : { duplicate: reply.duplicate };
     for (const { partition, baseOffset, count, indexes } of reply.results) {
-      for (let i = 0; i < count; i++) written[indexes.length ? indexes[i] : i] = { partition, offset: BigInt(baseOffset) + BigInt(i), ...ofId };
+      for (let i = 0; i < count; i++) written[indexes.length ? indexes[i] : i] = { partition, offset: BigInt(baseOffset) + BigInt(i) };
     }
+    if (messageId !== undefined) for (const position of written) Object.assign(position, { duplicate: reply.duplicate });
     return written;
   }
 
@@ -102,12 +105,21 @@ export class Writes {
    * @param {TopicRecords[]} topics
    */
   #note(write, topics) {
-    this.#earlier = { ...this.#earlier, writes: allEnded(this.#earlier.writes, write) };
+    const forget = () => this.#recent.delete(write);
+    this.#recent.add(write);
+    write.then(forget, forget);
     if (!topics.some(deletes)) return;
-    const deletions = allEnded(this.#earlier.deletions, write).then(() => {
-      if (this.#earlier.deletions === deletions) this.#earlier = { ...this.#earlier, deletions: null };
+    const deletions = allEnded([this.#ends.deletions, write]).then(() => {
+      if (this.#ends.deletions === deletions) this.#ends = { ...this.#ends, deletions: null };
     });
-    this.#earlier = { ...this.#earlier, deletions };
+    this.#ends = { ...this.#ends, deletions };
+  }
+
+  /** The ends of all writes so far. */
+  #earlier() {
+    this.#ends = { ...this.#ends, writes: allEnded([this.#ends.writes, ...this.#recent]) };
+    this.#recent.clear();
+    return this.#ends;
   }
 
   /**
@@ -119,7 +131,7 @@ export class Writes {
     const sinceMs = performance.now();
     const release = this.#requests.hold(given);
     const cancellation = this.#cancellation;
-    const turn = Promise.allSettled([schemaId === null ? given : this.#encode(given, schemaId, sinceMs, this.#earlier), this.#lastTurn?.then(() => {})]);
+    const turn = Promise.allSettled([schemaId === null ? given : this.#encode(given, schemaId, sinceMs, this.#earlier()), this.#lastTurn?.then(() => {})]);
     this.#lastTurn = turn;
     const [encoded] = await turn;
     if (this.#lastTurn === turn) this.#lastTurn = null;
@@ -156,7 +168,7 @@ export class Writes {
     const isEncoded = encodesTransaction(options);
     requireKind('the records by topic', recordsByTopic, OBJECT);
     const given = Object.entries(recordsByTopic).map(([topic, records]) => toTopicRecords(topic, records, isEncoded));
-    const earlier = this.#earlier;
+    const earlier = this.#earlier();
     const committed = Promise.all([this.#lastCommit, earlier.writes]).then(async () =>
       this.#commit(isEncoded ? await Promise.all(given.map((each) => this.#encode(each, 0, sinceMs, earlier))) : given, sinceMs),
     );

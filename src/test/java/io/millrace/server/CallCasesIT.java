@@ -122,6 +122,12 @@ class CallCasesIT {
   }
 
   @Test
+  void shouldSendFromJavaScriptInOneRoundTrip() throws Exception {
+    Tools.requireNode();
+    JavaScriptClientIT.run("src/test/resources/javascript/sends.mjs", url());
+  }
+
+  @Test
   void shouldHoldInJavaScript() throws Exception {
     Tools.requireNode();
     Process node =

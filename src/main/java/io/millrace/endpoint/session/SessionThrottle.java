@@ -8,6 +8,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.protocol.stream.message.Produce;
+import io.millrace.protocol.stream.message.ProduceBatches;
 import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProduceRecords;
@@ -91,6 +92,7 @@ public final class SessionThrottle {
         || message instanceof ProduceRecords
         || message instanceof ProduceIf
         || message instanceof ProduceOnce
+        || message instanceof ProduceBatches
         || message instanceof ProduceWithId
         || message instanceof ProduceTransaction;
   }

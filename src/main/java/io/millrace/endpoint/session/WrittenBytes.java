@@ -2,6 +2,7 @@ package io.millrace.endpoint.session;
 
 import io.millrace.protocol.stream.message.PlainHeader;
 import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.protocol.stream.message.ProduceBatches;
 import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProduceRecords;
@@ -30,6 +31,8 @@ final class WrittenBytes {
       return of(write.getRecords());
     } else if (message instanceof ProduceOnce write) {
       return of(write.getRecords());
+    } else if (message instanceof ProduceBatches write) {
+      return write.getBatches().stream().mapToLong(batch -> of(batch.getRecords())).sum();
     } else if (message instanceof ProduceWithId write) {
       return of(write.getRecords());
     } else if (message instanceof ProduceTransaction write) {

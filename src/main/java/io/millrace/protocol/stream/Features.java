@@ -132,6 +132,9 @@ public final class Features {
   /** All nodes know placeRecords and produceOnce. */
   public static final String PRODUCE_ONCE = "produceOnce";
 
+  /** The server knows produceBatches. */
+  public static final String PRODUCE_BATCHES = "produceBatches";
+
   /** The server knows produceWithId. */
   public static final String MESSAGE_IDS = "messageIds";
 

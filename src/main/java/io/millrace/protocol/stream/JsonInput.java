@@ -5,9 +5,11 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.millrace.protocol.stream.JsonFields.Member;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.BitSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,7 @@ import org.apache.avro.specific.SpecificRecord;
 final class JsonInput {
 
   private final JsonFields fields = new JsonFields();
+  private final IdentityHashMap<Field, Object> defaults = new IdentityHashMap<>();
   private final int maxItems;
 
   private int itemsLeft;
@@ -98,7 +101,7 @@ final class JsonInput {
     if (!field.hasDefaultValue()) {
       throw MessageFormatError.request(path + "." + field.name() + " is missing");
     }
-    Object value = field.defaultVal();
+    Object value = defaults.computeIfAbsent(field, Field::defaultVal);
     if (value == JsonProperties.NULL_VALUE) {
       return null;
     }
@@ -144,17 +147,24 @@ final class JsonInput {
     return valid(parser.getText(), path);
   }
 
-  /** A lone surrogate has no UTF-8 form, so it could not be stored unchanged. */
   private static String valid(String text, String path) {
+    if (hasLoneSurrogate(text)) {
+      throw wrong(path, "valid Unicode, without a lone surrogate");
+    }
+    return text;
+  }
+
+  /** A lone surrogate has no UTF-8 form, so it could not be stored unchanged. */
+  private static boolean hasLoneSurrogate(String text) {
     for (int at = 0; at < text.length(); at++) {
       if (Character.isSurrogate(text.charAt(at))) {
         if (Character.charCount(text.codePointAt(at)) == 1) {
-          throw wrong(path, "valid Unicode, without a lone surrogate");
+          return true;
         }
         at++;
       }
     }
-    return text;
+    return false;
   }
 
   private static long readLong(JsonParser parser, String path) throws IOException {
@@ -199,15 +209,15 @@ final class JsonInput {
     if (parser.currentToken() != JsonToken.VALUE_STRING) {
       throw wrong(path, "a string; for other JSON use " + lastName(path) + JsonFields.JSON_SUFFIX);
     }
-    byte[] text = JsonText.strictUtf8(parser.getText());
-    if (text.length == 0 && !parser.getText().isEmpty()) {
+    String text = parser.getText();
+    if (hasLoneSurrogate(text)) {
       throw wrong(
           path,
           "valid Unicode, without a lone surrogate; for other bytes use "
               + lastName(path)
               + "Base64");
     }
-    return ByteBuffer.wrap(text);
+    return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static ByteBuffer readBase64(JsonParser parser, String path) throws IOException {

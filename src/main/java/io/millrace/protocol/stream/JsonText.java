@@ -2,9 +2,6 @@ package io.millrace.protocol.stream;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
@@ -126,22 +123,6 @@ final class JsonText {
       digits++;
     }
     return digits;
-  }
-
-  /** The text's UTF-8; empty if it has a lone surrogate. */
-  static byte[] strictUtf8(String text) {
-    try {
-      ByteBuffer encoded =
-          StandardCharsets.UTF_8
-              .newEncoder()
-              .onMalformedInput(CodingErrorAction.REPORT)
-              .encode(CharBuffer.wrap(text));
-      byte[] bytes = new byte[encoded.remaining()];
-      encoded.get(bytes);
-      return bytes;
-    } catch (CharacterCodingException e) {
-      return new byte[0];
-    }
   }
 
   /**

@@ -16,6 +16,7 @@ import io.millrace.protocol.stream.message.Authenticate;
 import io.millrace.protocol.stream.message.Authentication;
 import io.millrace.protocol.stream.message.BackupDescribed;
 import io.millrace.protocol.stream.message.BackupRequested;
+import io.millrace.protocol.stream.message.BatchesProduced;
 import io.millrace.protocol.stream.message.BlockingTransactionsListed;
 import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.ChangeAcls;
@@ -131,6 +132,7 @@ import io.millrace.protocol.stream.message.PreviewSettings;
 import io.millrace.protocol.stream.message.Previewed;
 import io.millrace.protocol.stream.message.ProblemsDescribed;
 import io.millrace.protocol.stream.message.Produce;
+import io.millrace.protocol.stream.message.ProduceBatches;
 import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProduceRecords;
@@ -237,6 +239,8 @@ public enum MessageType {
   PLACE_RECORDS(PlaceRecords.class, 0x08a5c5cb59c9531dL),
   RECORDS_PLACED(RecordsPlaced.class, 0x88faf5890589f96bL),
   PRODUCE_ONCE(ProduceOnce.class, 0x816b9d6a86f24c39L),
+  PRODUCE_BATCHES(ProduceBatches.class, 0x037006e52838ae3dL),
+  BATCHES_PRODUCED(BatchesProduced.class, 0xe78fc228a8795ee8L),
   PRODUCE_WITH_ID(ProduceWithId.class, 0x43e990aeb01c27e5L),
   PRODUCED_WITH_ID(ProducedWithId.class, 0x04a703973ea3137dL),
   PRODUCE_TRANSACTION(ProduceTransaction.class, 0x42e572fd759cbcf6L),

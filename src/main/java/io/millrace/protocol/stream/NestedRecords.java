@@ -39,6 +39,7 @@ import io.millrace.protocol.stream.message.QueueRunEntry;
 import io.millrace.protocol.stream.message.QuotaEntry;
 import io.millrace.protocol.stream.message.RefusedRange;
 import io.millrace.protocol.stream.message.RestoredRange;
+import io.millrace.protocol.stream.message.SequencedBatch;
 import io.millrace.protocol.stream.message.SetAsideFolder;
 import io.millrace.protocol.stream.message.SettingDescription;
 import io.millrace.protocol.stream.message.SettingOnNodes;
@@ -104,6 +105,7 @@ final class NestedRecords {
               MirrorGapEntry::new,
               MirrorPartitionEntry::new,
               RefusedRange::new,
+              SequencedBatch::new,
               SettingDescription::new,
               SettingOnNodes::new,
               StartOffset::new,

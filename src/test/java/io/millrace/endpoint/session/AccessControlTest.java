@@ -98,6 +98,7 @@ class AccessControlTest {
           "'type':'initProducer'",
           "'type':'placeRecords','topic':'?','records':[],'knownPartitions':[]",
           "'type':'produceOnce','topic':'?','partition':0,'producer':'','sequence':0,'records':[]",
+          "'type':'produceBatches','topic':'?','batches':[]",
           "'type':'produceWithId','topic':'?','messageId':'a','records':[]",
           "'type':'locateKeys','topic':'?','records':[]",
           "'type':'produceIf','topic':'?','records':[],'ifKeyOffset':'-1'",

@@ -185,6 +185,28 @@ final class TicketSessionTest {
   }
 
   @Test
+  void shouldStampBatchesAndNameThoseThatMayBeStored() {
+    // given
+    String records = "'records':[{'key':'a','value':'v'}]";
+    String producer =
+        ask(page("ann"), "placeRecords", records + ",'topic':'messages','knownPartitions':[]")
+            .replaceAll(".*'producer':'(.*?)'.*", "$1");
+    String batch = "{" + records + ",'partition':0,'sequence':0,'producer':'" + producer + "'}";
+    String write = "'topic':'messages','batches':[" + batch + "]";
+    fixture.broker.refusals.add(ErrorCode.UNKNOWN_OUTCOME);
+
+    // when // then
+    assertThat(ask(page("bob"), "produceBatches", write)).contains("PRODUCER_FENCED");
+    assertThat(ask(page("ann"), "produceBatches", write.replace(batch, batch + "," + batch)))
+        .contains("is given twice");
+    assertThat(ask(page("ann"), "produceBatches", write))
+        .contains("'baseOffsets':['-1'],'unknownPartitions':[0]");
+    assertThat(ask(page("ann"), "produceBatches", write)).contains("'baseOffsets':['0']");
+    assertThat(subscribe(page("bob"), "'topics':['messages']"))
+        .containsOnlyOnce("'name':'author','value':'ann'");
+  }
+
+  @Test
   void shouldStoreARetryOnceAndRefuseTheProducerToOthers() {
     // given
     String records = "'topic':'messages','records':[{'key':'a','value':'v'}],";

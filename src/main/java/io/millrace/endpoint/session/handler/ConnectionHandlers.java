@@ -136,6 +136,7 @@ final class ConnectionHandlers {
                 Features.AUTH));
     if (loop.image().supports(Feature.PERSONAL_TICKETS)) {
       features.add(Features.PRODUCE_ONCE);
+      features.add(Features.PRODUCE_BATCHES);
     }
     if (loop.image().supports(Feature.QUEUES)) {
       features.add(Features.QUEUES);

@@ -116,6 +116,7 @@ import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PreviewDeletion;
 import io.millrace.protocol.stream.message.PreviewSettings;
 import io.millrace.protocol.stream.message.Produce;
+import io.millrace.protocol.stream.message.ProduceBatches;
 import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProduceRecords;
@@ -266,6 +267,7 @@ public final class MessageHandlers implements MessageDispatcher {
     TicketWrites ofTickets = new TicketWrites(producers);
     add(PlaceRecords.class, Needs.to(WRITE, TOPIC), ofTickets::place);
     add(ProduceOnce.class, Needs.to(WRITE, TOPIC), ofTickets::produce);
+    add(ProduceBatches.class, Needs.to(WRITE, TOPIC), ofTickets::produceBatches);
     add(
         SetPresence.class,
         Needs.to(WRITE, TOPIC),

@@ -2,6 +2,8 @@ package io.millrace.endpoint.session.write;
 
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.ProducerTokens;
+import io.millrace.endpoint.access.Topics;
 import io.millrace.endpoint.session.KeyPartitions;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
@@ -10,36 +12,48 @@ import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TicketProducerIds;
 import io.millrace.model.access.Identity;
 import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.BatchesProduced;
 import io.millrace.protocol.stream.message.PlaceRecords;
 import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.protocol.stream.message.ProduceBatches;
 import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.protocol.stream.message.RecordsPlaced;
+import io.millrace.protocol.stream.message.SequencedBatch;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.KeyHash;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The handlers of the idempotent writes of plain records, with or without a ticket. The client
- * learns the partitions first, and then sends each batch with its producer and sequence. A retry is
- * therefore the same batch on every node, and the log recognizes it. The endpoint keeps no state.
+ * learns or predicts the partitions first, and then sends each batch with its producer and
+ * sequence. A retry is therefore the same batch on every node, and the log recognizes it. The
+ * endpoint keeps no state.
  *
  * <p>Threading: its loop's event loop.
  */
 public final class TicketWrites {
   /** The lengths, timestamp and offset of a record in a batch. */
   private static final int RECORD_OVERHEAD_BYTES = 32;
+
+  private static final int PARTITION_FIELD =
+      PlainRecord.getClassSchema().getField("partition").pos();
 
   private final EndpointProducers producers;
 
@@ -113,13 +127,7 @@ public final class TicketWrites {
     TopicImage topic = WrittenKeys.admit(access, message.getTopic(), records);
     requireValid(session, records);
     long producerId = access.producers(topic).verify(message.getProducer());
-    records.forEach(record -> record.put("partition", message.getPartition()));
-    PlainBatch batch =
-        PlainBatch.of(
-            new ArrayDeque<>(split(topic, records)),
-            Integer.MAX_VALUE,
-            loop.time().wallClockMs(),
-            true);
+    PlainBatch batch = toBatch(loop, topic, message.getPartition(), records);
     batch.stamp(producerId, message.getSequence());
     Runnable release = reserve(frame, records);
     Request request = Request.begin(session, message, frame.readableBytes());
@@ -134,6 +142,112 @@ public final class TicketWrites {
               release.run();
               answer(request, message, reply.results().get(0));
             });
+  }
+
+  /** Makes one attempt to append each batch. After an error, none is written. */
+  public void produceBatches(
+      StreamSession session, ProduceBatches message, ByteBuf frame, ClientAccess access) {
+    SessionLoop loop = session.loop();
+    List<PlainRecord> records = new ArrayList<>();
+    message.getBatches().forEach(batch -> records.addAll(batch.getRecords()));
+    TopicImage topic = WrittenKeys.admit(access, message.getTopic(), records);
+    requireValid(session, records);
+    ProducerTokens tokens = access.producers(topic);
+    long deadlineNanos = loop.requestDeadline();
+    Runnable release = reserve(frame, records);
+    Request request = Request.begin(session, message, frame.readableBytes());
+    Future<?> located = Future.succeededFuture();
+    if (KeyPartitions.areLookedUp(topic)) {
+      KeyPartitions keys = new KeyPartitions(loop, topic, records, false);
+      located = keys.find(deadlineNanos).map(keys::assign);
+    }
+    request.answer(
+        located.compose(
+            found -> append(loop, toBatches(loop, topic, message, tokens), deadlineNanos)),
+        results -> toReply(topic, message, results),
+        release);
+  }
+
+  private Map<PartitionId, PlainBatch> toBatches(
+      SessionLoop loop, TopicImage topic, ProduceBatches message, ProducerTokens tokens) {
+    Map<PartitionId, PlainBatch> batches = new LinkedHashMap<>();
+    for (SequencedBatch given : message.getBatches()) {
+      PartitionId partition =
+          topic.partitionId(Topics.requirePartition(topic, given.getPartition()).partition());
+      require(!given.getRecords().isEmpty(), given, "has no records");
+      for (PlainRecord record : given.getRecords()) {
+        require(
+            belongsTo(topic, given.getPartition(), record),
+            given,
+            "has a record of another partition; ask placeRecords");
+      }
+      PlainBatch batch = toBatch(loop, topic, given.getPartition(), given.getRecords());
+      require(
+          batch.recordCount() == 1
+              || batch.bytes().remaining() <= PlainBatch.maxBytes(loop, partition),
+          given,
+          "is too large; ask placeRecords for the limit");
+      batch.stamp(tokens.verify(given.getProducer()), given.getSequence());
+      require(batches.put(partition, batch) == null, given, "is given twice");
+    }
+    return batches;
+  }
+
+  private static boolean belongsTo(TopicImage topic, int partition, PlainRecord record) {
+    if (record.getPartition() != null) {
+      return record.getPartition() == partition;
+    }
+    return record.getKey() == null
+        || KeyHash.partitionFor(record.getKey(), topic.partitions().size()) == partition;
+  }
+
+  private static void require(boolean holds, SequencedBatch batch, String fault) {
+    if (!holds) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "nothing was written: the batch for partition " + batch.getPartition() + " " + fault);
+    }
+  }
+
+  private PlainBatch toBatch(
+      SessionLoop loop, TopicImage topic, Integer partition, List<PlainRecord> records) {
+    records.forEach(record -> record.put(PARTITION_FIELD, partition));
+    return PlainBatch.of(
+        new ArrayDeque<>(split(topic, records)),
+        Integer.MAX_VALUE,
+        loop.time().wallClockMs(),
+        true);
+  }
+
+  private static Future<List<BatchResult>> append(
+      SessionLoop loop, Map<PartitionId, PlainBatch> batches, long deadlineNanos) {
+    List<ProduceRequest.Entry> entries = new ArrayList<>(batches.size());
+    batches.forEach((partition, batch) -> entries.add(batch.entry(partition)));
+    Promise<List<BatchResult>> results = Promise.promise();
+    loop.partitions()
+        .produce(
+            new ProduceRequest(entries, Acks.ALL, loop.image().version(), deadlineNanos),
+            reply -> results.complete(reply.results()));
+    return results.future();
+  }
+
+  private static BatchesProduced toReply(
+      TopicImage topic, ProduceBatches message, List<BatchResult> results) {
+    List<Long> baseOffsets = new ArrayList<>(results.size());
+    List<Integer> unknown = new ArrayList<>();
+    for (int at = 0; at < results.size(); at++) {
+      BatchResult result = results.get(at);
+      baseOffsets.add(result.error() == ErrorCode.NONE ? result.baseOffset() : -1);
+      if (result.error() == ErrorCode.UNKNOWN_OUTCOME) {
+        unknown.add(message.getBatches().get(at).getPartition());
+      }
+    }
+    return new BatchesProduced(
+        message.getRequestId(),
+        baseOffsets,
+        unknown,
+        topic.partitions().size(),
+        KeyPartitions.areLookedUp(topic));
   }
 
   private static void answer(Request request, ProduceOnce message, BatchResult result) {

@@ -1,0 +1,100 @@
+/**
+ * The client's prediction of the partitions of a topic's records, which saves asking the broker before each write. The broker refuses a
+ * request with a wrong prediction.
+ */
+
+const MAX_KNOWN_KEYS = 1_000;
+const MAX_KNOWN_KEY_LENGTH = 256;
+const MURMUR_SEED = 0x9747b28c;
+const MURMUR_MULTIPLIER = 0x5bd1e995;
+
+/** @typedef {Record<string, any>} PlainRecord */
+
+/**
+ * The bytes of a record's key, each as one character; null without a key.
+ * @type {(record: PlainRecord) => string | null}
+ */
+export function keyBytes({ key, keyBase64 }) {
+  if (key == null) return keyBase64 == null ? null : atob(keyBase64);
+  return /[\u0080-\uffff]/.test(key) ? Array.from(new TextEncoder().encode(key), (byte) => String.fromCharCode(byte)).join('') : key;
+}
+
+/**
+ * The hash of the broker's KeyHash, without its sign.
+ * @type {(bytes: string) => number}
+ */
+function hashOfKey(bytes) {
+  let hash = MURMUR_SEED ^ bytes.length;
+  for (let at = 0; at < bytes.length; at += 4) {
+    const length = Math.min(4, bytes.length - at);
+    let word = 0;
+    for (let i = 0; i < length; i++) word |= bytes.charCodeAt(at + i) << (8 * i);
+    if (length < 4) {
+      hash = Math.imul(hash ^ word, MURMUR_MULTIPLIER);
+    } else {
+      word = Math.imul(word, MURMUR_MULTIPLIER);
+      hash = Math.imul(hash, MURMUR_MULTIPLIER) ^ Math.imul(word ^ (word >>> 24), MURMUR_MULTIPLIER);
+    }
+  }
+  hash = Math.imul(hash ^ (hash >>> 13), MURMUR_MULTIPLIER);
+  return (hash ^ (hash >>> 15)) & 0x7fffffff;
+}
+
+export class Placement {
+  #partitionCount = 0;
+  #looksUpKeys = true;
+
+  /** The counter that spreads rounds without keys over the partitions. */
+  #turn = Math.floor(Math.random() * 2 ** 30);
+
+  /**
+   * The partitions that the broker has chosen, by key. A topic with a key index can hold a key outside the partition of its hash. A retry is not
+   * checked, so predicting an unknown key there could store it in two partitions.
+   * @type {Map<string, number>}
+   */
+  #knownKeys = new Map();
+
+  /**
+   * The partition of each record; null if the broker has to choose.
+   * @param {PlainRecord[]} records
+   * @returns {number[] | null}
+   */
+  predict(records) {
+    if (!this.#partitionCount) return null;
+    this.#turn++;
+    const partitions = records.map((record) => this.#partitionOf(record));
+    return partitions.every((partition) => partition >= 0 && partition < this.#partitionCount) ? partitions : null;
+  }
+
+  /** @param {PlainRecord} record */
+  #partitionOf(record) {
+    if (record.partition != null) return Number(record.partition);
+    const key = this.#partitionCount > 1 ? keyBytes(record) : null;
+    if (key === null) return this.#turn % this.#partitionCount;
+    if (!this.#looksUpKeys) return hashOfKey(key) % this.#partitionCount;
+    // A deletion must be refused if its key is in several partitions.
+    return record.value === null ? -1 : this.#knownKeys.get(key) ?? -1;
+  }
+
+  /**
+   * @param {PlainRecord[]} records
+   * @param {number[]} partitions the broker's choice for each
+   */
+  onPlaced(records, partitions) {
+    if (!this.#looksUpKeys) return;
+    records.forEach((record, at) => {
+      const key = keyBytes(record);
+      if (key === null || key.length > MAX_KNOWN_KEY_LENGTH) return;
+      this.#knownKeys.delete(key);
+      if (record.partition == null && record.value !== null) this.#knownKeys.set(key, partitions[at]);
+      if (this.#knownKeys.size > MAX_KNOWN_KEYS) this.#knownKeys.delete(/** @type {string} */ (this.#knownKeys.keys().next().value));
+    });
+  }
+
+  /** @param {Record<string, any>} reply batchesProduced */
+  onProduced({ partitionCount, looksUpKeys }) {
+    this.#partitionCount = partitionCount;
+    this.#looksUpKeys = looksUpKeys;
+    if (!looksUpKeys && this.#knownKeys.size) this.#knownKeys.clear();
+  }
+}
