@@ -23,7 +23,7 @@ kafka=$bootstrap
 others+=("${pids[1]}")
 start_millrace
 start_mirror_maker clusters=kafka,millrace "kafka.bootstrap.servers=$kafka" "millrace.bootstrap.servers=$bootstrap" \
-  'millrace->kafka.enabled=true' topics=customers,events refresh.topics.interval.seconds=2 emit.{heartbeats,checkpoints}.enabled=false
+  'millrace->kafka.enabled=true' topics=customers,events refresh.topics.interval.seconds=2 emit.heartbeats.enabled=false
 
 run_java_checks 400 -XX:TieredStopAtLevel=1 -cp "$work/classes:$streams/*" \
   ErasureCopyChecks "$bootstrap" "127.0.0.1:$(node_port 1 http)" "$kafka" "$scratch/state"
