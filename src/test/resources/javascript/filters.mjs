@@ -49,9 +49,9 @@ const offsetOf = async (next) => (await next).value.offset;
   const closed = assert.rejects(client.send('t', [{ keyJson: 7, valueJson: { cents: 14 } }, { keyBase64: 'AA==', valueBase64: 'AQ==', headers }, { key: 'k', value: null }]));
   await turn();
   assert.deepEqual(sent('produceRecords')[0].records, [
-    { key: '7', value: '{"cents":14}', headers: [] },
+    { key: '7', value: '{"cents":14}' },
     { keyBase64: 'AA==', valueBase64: 'AQ==', headers },
-    { key: 'k', value: null, headers: [] },
+    { key: 'k', value: null },
   ]);
   for (const bad of [{}, { value: undefined }, { Value: 'v' }, { valueJson: () => 1 }, { valueBase64: null }, { valueBase64: '%' }, { value: null, valueJson: 1 }]) {
     await assert.rejects(client.send('t', [{ key: 'k', ...bad }]), TypeError);

@@ -187,7 +187,12 @@ public final class StreamSessionTest {
   @CsvSource({"5000, 256", "2100, 1000"})
   void shouldSpreadPingsOverAsManyTicksAsTheTimeoutLeaves(String timeoutMs, int atOnce) {
     try (SessionFixture fixture =
-        SessionFixture.greeted(WireFormat.AVRO, "stream.ping.timeout.ms", timeoutMs)) {
+        SessionFixture.greeted(
+            WireFormat.AVRO,
+            "stream.ping.interval.ms",
+            "2000",
+            "stream.ping.timeout.ms",
+            timeoutMs)) {
       // given
       List<FakeTransport> clients = new ArrayList<>(List.of(fixture.transport));
       while (clients.size() < 1_000) {
