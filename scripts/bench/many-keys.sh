@@ -22,7 +22,7 @@ PATH=$PATH:$(find /usr/lib/postgresql -maxdepth 2 -name bin 2>/dev/null | sort -
 
 rm -rf "$WORK/brokers"
 mkdir -p "$WORK/brokers" "$WORK/classes"
-javac -J-XX:TieredStopAtLevel=1 -proc:none -cp "$MILLRACE_JAR" -d "$WORK/classes" "$root"/src/test/java/io/millrace/manykeys/*.java
+javac -J-XX:TieredStopAtLevel=1 -proc:none -cp "$MILLRACE_JAR" -d "$WORK/classes" "$root"/src/test/java/io/millrace/{manykeys/*,testing/Programs}.java
 
 postgres=
 trap '[[ -z $postgres ]] || { kill -INT "$postgres"; wait "$postgres"; }' EXIT

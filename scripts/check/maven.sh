@@ -2,7 +2,7 @@
 # The calls of Maven in "check.sh --release" and "check.sh --full".
 #
 #   scripts/check/maven.sh build                builds the jar and the tests, if their sources have changed since this or check.sh did
-#   scripts/check/maven.sh long-tests           runs the unit and integration tests with @LongRun, and all seeds of those with Seeds.sample
+#   scripts/check/maven.sh long-tests           runs the unit and integration tests with @LongRun, and all seeds, tries and releases
 #   scripts/check/maven.sh long-simulations     runs the simulations with @LongRun that no script of full.d names
 #   scripts/check/maven.sh newer-dependencies   lists the direct dependencies that have a newer release, which is no failure
 set -euo pipefail
@@ -25,10 +25,10 @@ run_classes() {
 
 # long_tests: what the usual check leaves out. Tests that start processes run one at a time, and three of them have scripts in full.d.
 long_tests() {
-  local code=0 options=(-Dunit.jvm.arguments=-XX:TieredStopAtLevel=1 "-Dmillrace.jar=$PWD/target/millrace.jar")
+  local code=0 options=(-Dunit.jvm.arguments=-XX:TieredStopAtLevel=1)
   long_classes | grep -v SimulationTest | run_classes || code=1
-  classes_with 'Seeds\.sample\(' --include='*Test.java' --include='*IT.java' src/test/java |
-    run_classes "${options[@]}" -Dmillrace.seeds.factor=1 || code=1
+  classes_with 'Seeds\.sample\(|Released\.sample\(|^ *@Property' --include='*Test.java' --include='*IT.java' src/test/java |
+    run_classes "${options[@]}" -Dmillrace.seeds.factor=1 -DexcludedGroups=long || code=1
   classes_with '^ *@LongRun' --include='*IT.java' --exclude-dir=process src/test/java | run_classes "${options[@]}" -Dgroups=long || code=1
   classes_with '^ *@LongRun' --include='*IT.java' src/test/java/io/millrace/process | grep -vxE 'ClusterIT|ErasureClusterIT|KillRestartIT' |
     run_classes "${options[@]}" -Dgroups=long -Dtest.forks=1 || code=1

@@ -1,9 +1,11 @@
 package io.millrace.aging;
 
 import io.millrace.endpoint.TestTls;
+import io.millrace.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -85,10 +87,7 @@ final class Node implements AutoCloseable {
     List<String> command =
         new ArrayList<>(List.of("scripts/millrace", "serve", "--data", data().toString()));
     settings().forEach(setting -> command.addAll(List.of("--set", setting)));
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+    ProcessBuilder builder = Programs.logged(log(), command);
     // By default, three of four full collections leave dead objects, which count as live ones.
     String options = "-XX:MarkSweepAlwaysCompactCount=1 -Duser.timezone=UTC";
     builder.environment().merge("MILLRACE_JAVA_OPTS", options, (given, own) -> given + " " + own);
@@ -149,17 +148,14 @@ final class Node implements AutoCloseable {
 
   /** Has the heap collected, writes the histogram of its classes, and returns its live bytes. */
   long liveHeapBytes(Path histogram) throws IOException, InterruptedException {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    Process asking =
-        new ProcessBuilder(jcmd, Long.toString(process.pid()), "GC.class_histogram")
-            .redirectErrorStream(true)
-            .redirectOutput(histogram.toFile())
-            .start();
-    if (!asking.waitFor(1, TimeUnit.MINUTES) || asking.exitValue() != 0) {
-      asking.destroyForcibly();
-      throw new IOException("jcmd has failed; see " + histogram);
-    }
-    String text = Files.readString(histogram).strip();
+    String text =
+        Programs.output(
+                Duration.ofMinutes(1),
+                Programs.ofJdk("jcmd"),
+                Long.toString(process.pid()),
+                "GC.class_histogram")
+            .strip();
+    Files.writeString(histogram, text + "\n");
     return Long.parseLong(text.substring(text.lastIndexOf(' ') + 1));
   }
 

@@ -3,6 +3,8 @@ package io.millrace.architecture;
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.List;
 
 /** The compiled classes that the rules are held against. */
 final class ImportedClasses {
@@ -33,10 +35,27 @@ final class ImportedClasses {
 
   /** Everything compiled from the test sources, without the deliberate violations. */
   static JavaClasses tests() {
-    return new ClassFileImporter()
-        .withImportOption(location -> location.contains("/test-classes/"))
-        .withImportOption(location -> !location.contains("/architecture/violation/"))
-        .importPackages(PackagePlan.ROOT);
+    return withAnnotationsOnly(
+        PackagePlan.ROOT,
+        location ->
+            location.contains("/test-classes/") && !location.contains("/architecture/violation/"));
+  }
+
+  /** The deliberate violations of the tests' rules, read as the tests are. */
+  static JavaClasses testViolations() {
+    return withAnnotationsOnly("io.millrace.architecture.violation.tests", location -> true);
+  }
+
+  /** Of the classes that these use, only annotations are read. The others are known by name. */
+  private static JavaClasses withAnnotationsOnly(String packageName, ImportOption option) {
+    return ArchConfiguration.withThreadLocalScope(
+        scope -> {
+          for (String use :
+              List.of("MemberTypes", "AccessesToTypes", "Supertypes", "GenericSignatureTypes")) {
+            scope.setProperty("import.dependencyResolutionProcess.maxIterationsFor" + use, "0");
+          }
+          return new ClassFileImporter().withImportOption(option).importPackages(packageName);
+        });
   }
 
   /** The deliberate violations below one package of the test sources. */

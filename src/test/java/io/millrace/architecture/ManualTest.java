@@ -2,17 +2,22 @@ package io.millrace.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Await;
+import io.millrace.testing.Programs;
 import io.millrace.testing.Released;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +31,7 @@ class ManualTest {
   private static final Pattern LINK =
       Pattern.compile("\\]\\((?!https?:)(?<file>[^)\\s#]*)(?:#(?<anchor>[^)\\s]+))?\\)");
   private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```.*?^```$");
+  private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
   private static final Pattern EXCERPT = Pattern.compile("(?ms)^```\\w+ from=(\\S+)\n(.*?)^```$");
   private static final Pattern DEPENDENCY =
@@ -113,14 +119,7 @@ class ManualTest {
   void shouldGiveEachPackageItsOwnCommandsAndWorkingLinks(String kind, String firstCommand)
       throws Exception {
     // when
-    Process staging =
-        new ProcessBuilder("packaging/stage-manual.sh", folder.toString())
-            .redirectErrorStream(true)
-            .start();
-    String printed = new String(staging.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-    // then
-    assertThat(staging.waitFor()).as(printed).isZero();
+    Programs.output(Await.LIMIT, "packaging/stage-manual.sh", folder.toString());
     Path manual = folder.resolve(kind);
     String readme = Files.readString(manual.resolve("README.md"));
     assertThat(readme).startsWith("# Millrace").contains("## A tour").doesNotContain("scripts/");
@@ -177,11 +176,15 @@ class ManualTest {
 
   private static List<String> brokenLinks(Path root) throws IOException {
     List<String> broken = new ArrayList<>();
+    Map<Path, Set<String>> anchors = new HashMap<>();
     for (Path page : pages(root)) {
       for (MatchResult link : links(page)) {
         Path file = target(page, link);
         boolean exists = file.startsWith(root) && Files.exists(file);
-        if (!exists || (link.group(2) != null && !hasAnchor(file, link.group(2)))) {
+        if (exists && link.group(2) != null && !anchors.containsKey(file)) {
+          anchors.put(file, anchorsOf(file));
+        }
+        if (!exists || (link.group(2) != null && !anchors.get(file).contains(link.group(2)))) {
           broken.add(root.relativize(page) + ": " + link.group());
         }
       }
@@ -219,13 +222,12 @@ class ManualTest {
     return CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
   }
 
-  private static boolean hasAnchor(Path page, String anchor) throws IOException {
+  private static Set<String> anchorsOf(Path page) throws IOException {
     String text = prose(page);
-    return text.contains("<a id=\"" + anchor + "\">")
-        || HEADING
-            .matcher(text)
-            .results()
-            .anyMatch(found -> anchorOf(found.group(1)).equals(anchor));
+    return Stream.concat(
+            ANCHOR.matcher(text).results().map(found -> found.group(1)),
+            HEADING.matcher(text).results().map(found -> anchorOf(found.group(1))))
+        .collect(Collectors.toSet());
   }
 
   /** The anchor that GitHub gives a heading. */

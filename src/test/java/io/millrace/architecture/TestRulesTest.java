@@ -24,8 +24,7 @@ class TestRulesTest {
           "^\\| `(?<test>[A-Za-z0-9_.]+)` \\| (?<reason>.{20,}) \\|$", Pattern.MULTILINE);
 
   private static final JavaClasses TESTS = ImportedClasses.tests();
-  private static final JavaClasses VIOLATIONS =
-      ImportedClasses.violations("io.millrace.architecture.violation.tests");
+  private static final JavaClasses VIOLATIONS = ImportedClasses.testViolations();
 
   @Test
   void shouldHoldTheTestsToTheirRules() {

@@ -206,6 +206,7 @@ final class ErasureIT {
   }
 
   @Test
+  @LongRun
   void shouldHideRecordsFarIntoALargeRead() throws IOException {
     // given
     create("large", 1);
@@ -690,6 +691,7 @@ final class ErasureIT {
   }
 
   @Test
+  @LongRun
   void shouldWithholdABatchThatItCannotFilter(@TempDir Path own) throws Exception {
     // given
     try (CommandBroker before = new CommandBroker(own)) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.NioDisk;
 import io.millrace.testing.Await;
 import io.millrace.testing.FileSearch;
+import io.millrace.testing.LongRun;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog;
 import io.millrace.tier.backup.Catalogs;
@@ -84,6 +85,7 @@ final class ErasureRestoreIT {
   }
 
   @Test
+  @LongRun
   void shouldWaitForUploadsAndNameOlderBackups() throws IOException {
     try (CommandBroker broker = broker("first")) {
       // given
@@ -116,6 +118,7 @@ final class ErasureRestoreIT {
   }
 
   @Test
+  @LongRun
   void shouldStopNamingBackupsOnceTheStoreHasNoErasedValue() throws IOException {
     try (CommandBroker broker = broker("data", "remote.backup.retention.ms", "0")) {
       // given
@@ -176,6 +179,7 @@ final class ErasureRestoreIT {
   }
 
   @Test
+  @LongRun
   void shouldEraseInAPromotedMirror() throws IOException {
     try (CommandBroker source = broker("source");
         CommandBroker target =
@@ -209,6 +213,7 @@ final class ErasureRestoreIT {
   }
 
   @Test
+  @LongRun
   void shouldRepeatTheErasuresThatLogsAndTrashHave() {
     try (CommandBroker broker = backedUpOnce()) {
       // given
@@ -236,6 +241,7 @@ final class ErasureRestoreIT {
   }
 
   @Test
+  @LongRun
   void shouldWriteABackupAndRepeatUploadedErasuresInAnOlderOne() throws IOException {
     // given
     ObjectStore store;

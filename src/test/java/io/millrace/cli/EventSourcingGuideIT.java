@@ -9,6 +9,7 @@ import io.millrace.client.BlockingProducer;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.ProducerRecord;
 import io.millrace.testing.Await;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
@@ -195,6 +196,7 @@ final class EventSourcingGuideIT {
   }
 
   @Test
+  @LongRun
   void shouldEndTheRetryLoopAndRebuildTheReadModelAfterATombstoneAndAnErasure() throws Exception {
     try (CommandBroker broker = broker("data");
         Program program = new Program(broker);
@@ -236,6 +238,7 @@ final class EventSourcingGuideIT {
   }
 
   @Test
+  @LongRun
   void shouldRefuseAnIndexForATopicWhoseRecordsHaveLeftTheNode() {
     try (CommandBroker broker = broker("data")) {
       // given

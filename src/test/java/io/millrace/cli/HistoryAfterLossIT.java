@@ -125,6 +125,7 @@ class HistoryAfterLossIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"cleanup.policy=delete", "cleanup.policy=compact"})
+  @LongRun
   void shouldKeepWhatWasUploadedAfterTheMetadataOfARecovery(String setting) throws Exception {
     // given
     recoverOlderCopy(
@@ -235,6 +236,7 @@ class HistoryAfterLossIT {
   }
 
   @Test
+  @LongRun
   void shouldRestoreDeletedRecordsFromAnEarlierBackupWithObjectsOfTheirOwn() throws Exception {
     try (CommandBroker broker = start("data")) {
       // given
@@ -268,6 +270,7 @@ class HistoryAfterLossIT {
   }
 
   @Test
+  @LongRun
   void shouldReadFromTheStoreWhatAnAcceptedLossHasTakenFromTheLog() throws Exception {
     // given
     try (CommandBroker broker = start("data")) {
@@ -295,6 +298,7 @@ class HistoryAfterLossIT {
   }
 
   @Test
+  @LongRun
   void shouldNameThePartitionsOfARestoreWhoseObjectsAreCutOrMissing() throws Exception {
     // given
     try (CommandBroker broker = start("lost")) {

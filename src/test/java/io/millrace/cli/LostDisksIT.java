@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.endpoint.Listener;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.TestNodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,6 +134,7 @@ class LostDisksIT {
   }
 
   @Test
+  @LongRun
   void shouldNameWhatBlocksABackup() throws Exception {
     try (CommandBroker broker =
             new CommandBroker(

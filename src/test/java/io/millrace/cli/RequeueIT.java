@@ -14,6 +14,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.share.QueueHeaders;
 import io.millrace.record.RecordHeader;
 import io.millrace.testing.Await;
+import io.millrace.testing.LongRun;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -189,6 +190,7 @@ class RequeueIT {
   }
 
   @Test
+  @LongRun
   void shouldStopAtALetterOfAnotherTopicOfTheSameName() throws Exception {
     // given
     reject("anew", "job");

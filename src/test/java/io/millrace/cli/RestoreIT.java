@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.NioDisk;
 import io.millrace.model.image.TierPointer;
 import io.millrace.testing.Await;
+import io.millrace.testing.LongRun;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalogs;
 import io.millrace.tier.directory.DirectoryStore;
@@ -191,6 +192,7 @@ class RestoreIT {
   }
 
   @Test
+  @LongRun
   void shouldContinueARestoreThatHasFailedAndTakeTheStoreOver() throws Exception {
     // given
     Path bucket = copyOfBucket();

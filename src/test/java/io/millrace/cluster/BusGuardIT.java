@@ -12,6 +12,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.record.ReadResult;
+import io.millrace.testing.LongRun;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -135,6 +136,7 @@ class BusGuardIT {
   }
 
   @Test
+  @LongRun
   void shouldSpeakWithMembersAloneOnTheDiscoveryPort() throws Exception {
     // given
     HostPort discovery = start(1, Map.of()).discovery();
@@ -208,6 +210,7 @@ class BusGuardIT {
   }
 
   @Test
+  @LongRun
   void shouldTalkToANodeWithTheOtherEngineAndNameItsCluster() throws Exception {
     // given
     BusNode one = start(1, withEngine("1", "boringssl"));

@@ -2,6 +2,7 @@ package io.millrace.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.LongRun;
 import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,7 @@ class ClusteredBusIT {
   }
 
   @Test
+  @LongRun
   void shouldMeasureWhatIsNotTaken() {
     // given
     pair(Map.of(), Map.of());
@@ -107,6 +109,7 @@ class ClusteredBusIT {
   }
 
   @Test
+  @LongRun
   void shouldStopDiscoveryThoughLeavingNeverEnds() throws Exception {
     // given
     pair(Map.of(), Map.of());

@@ -23,6 +23,7 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.record.BufferSlice;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
+import io.millrace.testing.LongRun;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -75,6 +76,7 @@ class SlowBusIT {
   }
 
   @Test
+  @LongRun
   void shouldKeepASlowReplyAndPassControlRepliesMeanwhile() {
     // given
     start(BusNode.tls("1"), BusNode.tls("2"));
@@ -109,6 +111,7 @@ class SlowBusIT {
   }
 
   @Test
+  @LongRun
   void shouldDropADeadConnectionWithItsQueue() {
     // given
     start(Map.of(), Map.of());

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the group becomes stable and everything that somebody is subscribed to is owned by a subscriber.
  */
 class GroupSimulationTest {
-  private static final int RUNS = Seeds.count(25);
+  private static final int RUNS = Seeds.count(Seeds.sample(5, 25));
   private static final int STEPS = 250;
   private static final int SESSION_MS = 10_000;
   private static final List<String> TOPICS = List.of("t0", "t1", "t2");

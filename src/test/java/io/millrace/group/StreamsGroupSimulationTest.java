@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * group becomes stable, processes every task and has as many standby replicas as it can.
  */
 class StreamsGroupSimulationTest {
-  private static final int RUNS = Seeds.count(40);
+  private static final int RUNS = Seeds.count(Seeds.sample(6, 40));
   private static final int STEPS = 200;
   private static final int SESSION_MS = 10_000;
   private static final int PARTITIONS = 5;

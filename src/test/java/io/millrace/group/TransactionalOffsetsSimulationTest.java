@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * coordinator knows what the one before knew. {@code NothingHangs}: left alone, nothing stays open.
  */
 class TransactionalOffsetsSimulationTest {
-  private static final int SEEDS = Seeds.count(100);
+  private static final int SEEDS = Seeds.count(Seeds.sample(30, 100));
   private static final int STEPS = 600;
 
   private CoordinatorDriver driver;

@@ -32,7 +32,7 @@ class MirrorSimulationTest {
   @Test
   void shouldCopyEverythingOrStopForAReason() {
     // given
-    int seeds = Seeds.count(300);
+    int seeds = Seeds.count(Seeds.sample(60, 300));
     int stopped = 0;
 
     // when
@@ -50,7 +50,7 @@ class MirrorSimulationTest {
 
   @Test
   void shouldKeepWhatOnlyTheOldSiteHasWhenItLinksBack() {
-    for (long seed = 0; seed < Seeds.count(100); seed++) {
+    for (long seed = 0; seed < Seeds.count(Seeds.sample(20, 100)); seed++) {
       // given
       GoingBackWorld world = new GoingBackWorld(seed);
 

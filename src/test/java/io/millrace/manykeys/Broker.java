@@ -1,5 +1,6 @@
 package io.millrace.manykeys;
 
+import io.millrace.testing.Programs;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -9,6 +10,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -27,15 +29,15 @@ final class Broker implements AutoCloseable {
   Broker(String launcher, String jar, Path data, int port) throws IOException {
     this.port = port;
     this.command =
-        new ProcessBuilder(
+        Programs.logged(
+            Path.of(data + ".log"),
+            List.of(
                 launcher,
                 "serve",
                 "--data=" + data,
                 "--set=tcp.port=" + port,
                 "--set=http.port=" + (port + 1),
-                "--set=kafka.port=" + (port + 2))
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(Path.of(data + ".log").toFile()));
+                "--set=kafka.port=" + (port + 2)));
     command.environment().put("MILLRACE_JAR", jar);
     start();
   }

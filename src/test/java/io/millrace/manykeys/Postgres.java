@@ -1,9 +1,10 @@
 package io.millrace.manykeys;
 
+import io.millrace.testing.Programs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The event table in the PostgreSQL that the environment names, and its loads by pgbench. */
@@ -74,11 +75,6 @@ record Postgres(Path folder, int keys) {
   }
 
   private static String run(String... command) throws IOException, InterruptedException {
-    Process client = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (client.waitFor() != 0) {
-      throw new IOException(command[0] + " has failed: " + output);
-    }
-    return output;
+    return Programs.output(Duration.ofDays(1), command);
   }
 }

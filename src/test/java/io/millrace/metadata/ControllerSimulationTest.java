@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  */
 class ControllerSimulationTest {
   private static final int SEEDS =
-      Integer.getInteger("millrace.simulation.seeds", Seeds.count(Seeds.sample(15, 60)));
+      Integer.getInteger("millrace.simulation.seeds", Seeds.count(Seeds.sample(5, 60)));
   private static final long FIRST = Long.getLong("millrace.simulation.first", 1);
 
   @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class DiskBalanceSimulationTest {
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Seeds.count(4));
+    return LongStream.rangeClosed(1, Seeds.count(Seeds.sample(1, 4)));
   }
 
   @ParameterizedTest(name = "seed {0}")

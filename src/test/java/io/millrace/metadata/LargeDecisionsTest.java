@@ -102,6 +102,7 @@ class LargeDecisionsTest {
   }
 
   @Test
+  @LongRun
   void shouldFailOverAndBack() {
     // given
     cluster(A, B);

@@ -3,6 +3,7 @@ package io.millrace.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.mutation.Mutant;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.Test;
  * course again.
  */
 class DistanceSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.distance.seeds", 100);
+  private static final int SEEDS =
+      Integer.getInteger("millrace.distance.seeds", Seeds.sample(20, 100));
   private static final long FIRST = Long.getLong("millrace.distance.first", 0);
 
   @Test

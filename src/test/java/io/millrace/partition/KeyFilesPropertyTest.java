@@ -14,7 +14,7 @@ class KeyFilesPropertyTest {
   @Test
   void shouldAgreeWithAPlainListOfRecordsWhateverHappens() throws IOException {
     // given
-    int seeds = Seeds.count(Integer.getInteger("millrace.keys.seeds", 12));
+    int seeds = Seeds.count(Integer.getInteger("millrace.keys.seeds", Seeds.sample(4, 12)));
     long recalls = 0;
 
     // when

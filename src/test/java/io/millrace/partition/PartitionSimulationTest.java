@@ -40,7 +40,7 @@ class PartitionSimulationTest {
 
   @Test
   void shouldKeepItsPromisesWhateverHappens() throws IOException {
-    for (long seed = 0; seed < 2_000; seed++) {
+    for (long seed = 0; seed < Seeds.sample(400, 2_000); seed++) {
       try {
         new Life(seed).run();
       } catch (AssertionError | RuntimeException e) {
@@ -56,7 +56,7 @@ class PartitionSimulationTest {
     long skipped = 0;
 
     // when
-    for (long seed = 0; seed < 1_000; seed++) {
+    for (long seed = 0; seed < Seeds.sample(200, 1_000); seed++) {
       try {
         TransactionLife life = new TransactionLife(seed);
         life.run();
@@ -68,8 +68,12 @@ class PartitionSimulationTest {
     }
 
     // then
-    assertThat(committedReads).as("reads of committed transactions").isGreaterThan(2_000);
-    assertThat(skipped).as("skipped batches of aborted ones").isGreaterThan(2_000);
+    assertThat(committedReads)
+        .as("reads of committed transactions")
+        .isGreaterThan(Seeds.sample(400, 2_000));
+    assertThat(skipped)
+        .as("skipped batches of aborted ones")
+        .isGreaterThan(Seeds.sample(400, 2_000));
   }
 
   private static final class Life {

@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -10,7 +11,8 @@ import org.junit.jupiter.api.Test;
  * which takes the same course again.
  */
 class ReplicationSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.replication.seeds", 20);
+  private static final int SEEDS =
+      Integer.getInteger("millrace.replication.seeds", Seeds.sample(6, 20));
   private static final long FIRST = Long.getLong("millrace.replication.first", 0);
 
   @Test

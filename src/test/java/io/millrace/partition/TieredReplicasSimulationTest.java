@@ -27,7 +27,7 @@ class TieredReplicasSimulationTest {
 
   @Test
   void shouldServeAllThatWasEverUploaded() {
-    for (long seed = 0; seed < Seeds.count(30); seed++) {
+    for (long seed = 0; seed < Seeds.count(Seeds.sample(6, 30)); seed++) {
       try {
         new Course(seed).run();
       } catch (AssertionError | RuntimeException e) {

@@ -1,5 +1,6 @@
 package io.millrace.process;
 
+import io.millrace.testing.Programs;
 import io.millrace.testing.SettingPairs;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -80,7 +81,7 @@ final class BrokerProcess implements AutoCloseable {
       throw new IllegalStateException(
           JAR + " is missing: run these tests through 'mvn verify', which packages it first");
     }
-    List<String> command = new ArrayList<>(SharedClasses.jvm());
+    List<String> command = new ArrayList<>(Programs.java());
     command.addAll(SharedClasses.ofNode(arguments));
     command.addAll(List.of("-Xmx512m", "-jar", JAR.toString()));
     command.addAll(arguments);

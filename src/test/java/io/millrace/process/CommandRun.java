@@ -1,6 +1,7 @@
 package io.millrace.process;
 
 import io.millrace.cli.CommandResult;
+import io.millrace.testing.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -66,7 +67,7 @@ final class CommandRun implements AutoCloseable {
   }
 
   private static List<String> java() {
-    List<String> command = new ArrayList<>(SharedClasses.jvm());
+    List<String> command = new ArrayList<>(Programs.java());
     command.addAll(SharedClasses.ofCommands());
     command.addAll(List.of("-Xmx1g", "-jar", BrokerProcess.JAR.toString()));
     return command;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.millrace.cli.CommandResult;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -107,6 +108,7 @@ final class FullDiskIT {
   }
 
   @Test
+  @LongRun
   void shouldFreeSpaceWithoutWaitingForTheNextRetentionCheck() throws Exception {
     try (BrokerProcess broker = BrokerProcess.start(disk.resolve("data"))) {
       post(broker, "/v1/topics/big", "{\"partitions\":1}");
@@ -145,6 +147,7 @@ final class FullDiskIT {
   }
 
   @Test
+  @LongRun
   void shouldStopAndStartOnAFullDisk() throws Exception {
     // given
     Path data = disk.resolve("data");
@@ -168,6 +171,7 @@ final class FullDiskIT {
   }
 
   @Test
+  @LongRun
   void shouldRefuseNeitherMetadataNorRecordsWhileTheTrashHasSpace() throws Exception {
     // given
     try (BrokerProcess broker =

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.test.Millrace;
 import io.millrace.test.MillraceBroker;
 import io.millrace.testing.Await;
+import io.millrace.testing.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -104,7 +105,7 @@ class MillraceBrokerIT {
   @Test
   void shouldDeleteNoDirectoryButThatOfATest(@TempDir Path data) throws Exception {
     // given
-    List<String> command = new ArrayList<>(SharedClasses.jvm());
+    List<String> command = new ArrayList<>(Programs.java());
     command.addAll(List.of("-jar", BrokerProcess.JAR.toString(), "--test-broker", data.toString()));
 
     // when
@@ -121,7 +122,7 @@ class MillraceBrokerIT {
   void shouldNotOutliveAKilledTest(boolean afterItsStart, @TempDir Path temporary)
       throws Exception {
     // given
-    List<String> command = new ArrayList<>(SharedClasses.jvm());
+    List<String> command = new ArrayList<>(Programs.java());
     command.add("-Djava.io.tmpdir=" + temporary);
     command.add("-Dmillrace.test.jar=" + BrokerProcess.JAR);
     command.add("-Dmillrace.test.cache.dir=");

@@ -2,6 +2,7 @@ package io.millrace.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -44,11 +45,8 @@ final class ReaderProcess implements AutoCloseable {
   }
 
   static List<String> java(String classPath, String... arguments) {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    return Stream.concat(
-            Stream.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath),
-            Stream.of(arguments))
-        .toList();
+
+    return Stream.concat(Programs.java("-cp", classPath).stream(), Stream.of(arguments)).toList();
   }
 
   static List<String> python(String script) {

@@ -1,11 +1,9 @@
 package io.millrace.process;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -22,7 +20,7 @@ final class SharedClasses {
 
   /** Arguments of a JVM that runs a command of the jar. */
   static List<String> ofCommands() {
-    return Commands.ARGUMENTS;
+    return Nodes.ALONE;
   }
 
   /**
@@ -34,7 +32,7 @@ final class SharedClasses {
     return clustered ? Nodes.CLUSTERED : Nodes.ALONE;
   }
 
-  /** On first use, as below. */
+  /** On first use, since not every run starts the jar. */
   private static final class Nodes {
     static final List<String> ALONE;
     static final List<String> CLUSTERED;
@@ -78,46 +76,5 @@ final class SharedClasses {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while classes were archived", e);
     }
-  }
-
-  /** On first use, not before: not every run starts commands. */
-  private static final class Commands {
-    static final List<String> ARGUMENTS = made();
-  }
-
-  private static List<String> made() {
-    try {
-      File archive = File.createTempFile("millrace-commands", ".jsa");
-      archive.deleteOnExit();
-      Files.delete(archive.toPath());
-      List<String> command = new ArrayList<>(jvm());
-      command.add("-XX:ArchiveClassesAtExit=" + archive);
-      command.addAll(List.of("-jar", BrokerProcess.JAR.toString()));
-      // It finds nobody there, and has loaded all that a client needs by then.
-      command.addAll(List.of("topic", "list", "--bootstrap-server", "127.0.0.1:1"));
-      Process process =
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      if (!process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS) || !archive.isFile()) {
-        process.destroyForcibly();
-        throw new IllegalStateException(command + " made no archive of its classes");
-      }
-      return List.of("-XX:SharedArchiveFile=" + archive);
-    } catch (IOException e) {
-      throw new IllegalStateException("no archive of the classes of commands", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while classes were archived", e);
-    }
-  }
-
-  /** What all processes of these tests are started with: an archive belongs to its collector. */
-  static List<String> jvm() {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:+UseSerialGC",
-        "-XX:TieredStopAtLevel=1");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.endpoint.TestTls;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +67,7 @@ class TlsLibraryIT {
   }
 
   @Test
+  @LongRun
   void shouldUseTheJdkIfBoringSslCannotLeaveOneOut() throws Exception {
     // when
     try (BrokerProcess broker = startWithout(CHACHA)) {
@@ -76,6 +78,7 @@ class TlsLibraryIT {
   }
 
   @Test
+  @LongRun
   void shouldUseTheJdkIfTheLibraryCannotBeUnpacked() throws Exception {
     // when: not even root can create files there
     try (BrokerProcess broker = start("-Djava.io.tmpdir=/proc")) {

@@ -33,6 +33,7 @@ final class VerifyIT {
 
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  @LongRun
   void shouldFindABrokerCleanThatIsKilledWhileItWrites() throws Exception {
     // given
     int port = FreePorts.next();

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  * client, and {@code scripts/full.d/49-websocket-libraries.sh} adds seven others.
  */
 final class WebSocketLibrariesIT {
-  private static final int BACKLOG = 100_000;
-  private static final int BEFORE_KILL = 10_000;
+  private static final int BACKLOG = ReaderProcess.LIBRARIES == null ? 20_000 : 100_000;
+  private static final int BEFORE_KILL = BACKLOG / 10;
   private static final int LIVE = 5_000;
   private static final int KEYS = 200;
 

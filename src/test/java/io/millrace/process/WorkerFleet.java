@@ -1,6 +1,7 @@
 package io.millrace.process;
 
 import io.millrace.testing.Await;
+import io.millrace.testing.Programs;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,7 +95,7 @@ final class WorkerFleet implements AutoCloseable {
             .put("options", hasDefaults ? new JsonObject() : randomOptions(form));
     List<String> command = new ArrayList<>();
     if (form.isJava()) {
-      command.addAll(SharedClasses.jvm());
+      command.addAll(Programs.java());
       command.addAll(
           List.of(
               "-Xmx64m",

@@ -67,6 +67,7 @@ class MavenWrapperTest {
   }
 
   @Test
+  @LongRun
   void shouldRetryTheDownload() throws Exception {
     refusals.set(1);
     assertThat(run("installed", 0)).endsWith("downloaded a b\n");

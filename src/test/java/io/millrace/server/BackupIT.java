@@ -9,6 +9,7 @@ import io.millrace.log.NioDisk;
 import io.millrace.model.TopicName;
 import io.millrace.model.image.TierPointer;
 import io.millrace.testing.Await;
+import io.millrace.testing.LongRun;
 import io.millrace.tier.Manifests;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog;
@@ -166,6 +167,7 @@ final class BackupIT {
   }
 
   @Test
+  @LongRun
   void shouldNotStartACopyOfItsDirectoryWithoutTheStore(@TempDir Path other) throws Exception {
     // given
     Path bucket = other.resolve("bucket");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.testing.Await;
 import io.millrace.testing.BrowserPage;
+import io.millrace.testing.Seeds;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -167,7 +168,8 @@ class ConsoleIT {
     for (boolean isPhone : new boolean[] {false, true}) {
       page.look(isPhone ? PHONE : WIDE, isPhone);
       unused = page.eval("window.shifts = 0");
-      for (List<String> each : PAGES) {
+      for (List<String> each :
+          PAGES.subList(0, isPhone ? PAGES.size() : Seeds.sample(3, PAGES.size()))) {
         console.visit(each.get(0));
         page.awaitText(each.get(1));
         found.addAll(console.faults(each.get(0) + (isPhone ? " on a dark phone" : "")));

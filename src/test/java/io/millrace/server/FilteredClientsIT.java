@@ -21,6 +21,7 @@ import io.millrace.endpoint.Listener;
 import io.millrace.model.TopicPartition;
 import io.millrace.testing.Await;
 import io.millrace.testing.BrowserPage;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.SettingPairs;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonObject;
@@ -270,6 +271,7 @@ class FilteredClientsIT {
   }
 
   @Test
+  @LongRun
   void shouldLoseNoDeletionWhileATableIsDisconnected() throws Exception {
     // given
     for (String topic : List.of("kept", "cleaned", "replaced")) {

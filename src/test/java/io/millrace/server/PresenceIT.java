@@ -3,6 +3,8 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.KafkaClients;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Tools;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,13 +16,9 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -36,7 +34,7 @@ class PresenceIT {
   static void start(@TempDir Path data) throws Exception {
     shared = new GuardedBroker(data, "presence.grace.ms", "500", "presence.timeout.ms", "6000");
     ScramCredentialInfo scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
-    try (Admin admin = Admin.create(shared.kafkaSettings())) {
+    try (Admin admin = new KafkaClients(shared.kafkaSettings()).admin()) {
       admin
           .alterUserScramCredentials(
               List.of(
@@ -59,21 +57,24 @@ class PresenceIT {
         "guards",
         "crowd",
         "routes",
-        "pacing",
         "offline",
         "busy",
         "firstPage",
-        "silence",
         "permissions",
-        "repair",
-        "restore",
-        "rebuild",
         "answer",
         "nulls",
         "issuers",
         "rendering"
       })
   void shouldServePages(String name) throws Exception {
+    run(shared, name);
+  }
+
+  /** These wait for timeouts. */
+  @LongRun
+  @ParameterizedTest
+  @ValueSource(strings = {"pacing", "silence", "repair", "restore", "rebuild"})
+  void shouldServePagesOverTime(String name) throws Exception {
     run(shared, name);
   }
 
@@ -88,12 +89,8 @@ class PresenceIT {
     // when
     try (GuardedBroker after =
             new GuardedBroker(data, "presence.grace.ms", "500", "presence.memory.bytes", "1024");
-        var consumer =
-            new KafkaConsumer<>(
-                after.kafkaSettings(), new StringDeserializer(), new StringDeserializer());
-        var producer =
-            new KafkaProducer<>(
-                after.kafkaSettings(), new StringSerializer(), new StringSerializer())) {
+        var consumer = new KafkaClients(after.kafkaSettings()).consumer();
+        var producer = new KafkaClients(after.kafkaSettings()).producer()) {
       consumer.assign(List.of(new TopicPartition("ghosts", 0), new TopicPartition("ghosts", 1)));
       consumer.seekToBeginning(List.of());
       List<ConsumerRecord<String, String>> read = new ArrayList<>();

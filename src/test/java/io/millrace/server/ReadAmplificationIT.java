@@ -12,6 +12,7 @@ import io.millrace.endpoint.TestTls;
 import io.millrace.testing.Await;
 import io.millrace.testing.FileReads;
 import io.millrace.testing.FreePorts;
+import io.millrace.testing.KafkaClients;
 import io.millrace.testing.LongRun;
 import io.millrace.testing.SettingPairs;
 import io.millrace.testing.TestNodes;
@@ -81,6 +82,12 @@ final class ReadAmplificationIT {
     }
   }
 
+  @Test
+  void shouldReadOnlyWhatClientsGetOfSmallBatches() throws Throwable {
+    measureClients("8", List.of(SMALL_BATCHES));
+  }
+
+  @LongRun
   @ParameterizedTest
   @ValueSource(strings = {"1", "8"})
   void shouldReadOnlyWhatClientsGet(String loops) throws Throwable {
@@ -164,6 +171,7 @@ final class ReadAmplificationIT {
   }
 
   @Test
+  @LongRun
   void shouldReadOnlyWhatOtherNodesGet() throws Throwable {
     // given
     try (TestNodes nodes = TestNodes.start(folder, 3, SettingPairs.over(OLD, "event.loops", "2"))) {
@@ -215,8 +223,7 @@ final class ReadAmplificationIT {
   }
 
   private static void awaitInSync(TestNodes nodes, Backlog backlog) {
-    try (Admin admin =
-        Admin.create(Map.of("bootstrap.servers", nodes.address(1, Listener.KAFKA)))) {
+    try (Admin admin = KafkaClients.at(nodes.address(1, Listener.KAFKA)).admin()) {
       Await.until(
           () -> {
             var topic =

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** A release's queue, tiered topic, key index, link, stored setting and backup open whole. */
 class ReleasedFeaturesIT {
   private static final List<String> RELEASES = List.of("fc5fe88", "6782901", "c0a246d", "0352e0b");
+  private static final List<String> RESTORED = Released.sample(RELEASES);
   private static final String NEVER = Integer.toString(Integer.MAX_VALUE);
 
   @TempDir private Path data;
@@ -53,7 +54,7 @@ class ReleasedFeaturesIT {
   }
 
   @ParameterizedTest
-  @FieldSource("RELEASES")
+  @FieldSource("RESTORED")
   void shouldRestoreTheHistoryFromTheStoreAlone(String release) throws Exception {
     // given
     start(release);

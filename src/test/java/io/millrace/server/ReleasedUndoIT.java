@@ -17,13 +17,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * The write-ahead log, the trash, key indexes, erasures and message ids of a released node that was
  * killed open whole.
  */
 class ReleasedUndoIT {
+  private static final List<String> WITH_TRASH =
+      Released.sample(List.of("6782901", "c0a246d", "0352e0b"));
+  private static final List<String> WITH_HISTORY = Released.sample(List.of("c0a246d", "0352e0b"));
   private static final List<Integer> NUMBERS = IntStream.rangeClosed(1, 3_000).boxed().toList();
 
   @TempDir private Path data;
@@ -51,7 +54,7 @@ class ReleasedUndoIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"6782901", "c0a246d", "0352e0b"})
+  @FieldSource("WITH_TRASH")
   void shouldHaveEveryAcknowledgedRecordAndRestoreADeletedTopic(String release) {
     // given
     start(release);
@@ -65,7 +68,7 @@ class ReleasedUndoIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"c0a246d", "0352e0b"})
+  @FieldSource("WITH_HISTORY")
   void shouldHaveTheHistoryOfAKey(String release) {
     // given
     start(release);

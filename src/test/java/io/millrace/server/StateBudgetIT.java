@@ -10,6 +10,7 @@ import io.millrace.log.KeyIndexFolder;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.SettingPairs;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ class StateBudgetIT {
   }
 
   @Test
+  @LongRun
   void shouldSayWhichKeyIndexCannotWriteItsFiles(@TempDir Path data) throws Exception {
     Map<String, String> settings = SettingPairs.ofBroker(data, "key.index.memory.bytes", "20000");
     try (Server opened = Server.open(BrokerSettings.of(settings))) {

@@ -8,6 +8,7 @@ import io.millrace.client.RowPage;
 import io.millrace.client.RowQuery;
 import io.millrace.endpoint.Listener;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.TestNodes;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonArray;
@@ -185,6 +186,7 @@ final class TableRowsIT {
   }
 
   @Test
+  @LongRun
   void shouldContinueInJavaWhenANodeStops(@TempDir Path cluster) throws Exception {
     try (TestNodes nodes = TestNodes.start(cluster, 3, Map.of());
         BlockingConsumer client =

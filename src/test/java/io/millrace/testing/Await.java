@@ -29,6 +29,15 @@ public final class Await {
     }
   }
 
+  /** Waits until the condition holds; its exceptions mean "not yet". */
+  public static void until(String expected, Callable<Boolean> condition) {
+    until(
+        () -> {
+          require(condition.call(), "expected that " + expected);
+          return true;
+        });
+  }
+
   /** Says "not yet" to {@link #until} unless the condition holds. */
   public static void require(boolean condition, String otherwise) {
     if (!condition) {

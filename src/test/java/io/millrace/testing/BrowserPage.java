@@ -75,6 +75,8 @@ public final class BrowserPage implements AutoCloseable {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
+                // These hidden pages take half of the CPU time of a start.
+                "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup",
                 "--remote-debugging-port=0",
                 "--user-data-dir=" + profile));
     if (System.getProperty("user.name").equals("root")) {

@@ -26,6 +26,11 @@ public final class Released {
 
   private Released() {}
 
+  /** The last of these releases in CI, and all of them in the release check. */
+  public static List<String> sample(List<String> commits) {
+    return commits.subList(commits.size() - Seeds.sample(1, commits.size()), commits.size());
+  }
+
   /** The lines of a list in all releases that have it, each line once. */
   public static List<String> lines(String file) {
     return COMMITS.stream()

@@ -2,6 +2,7 @@ package io.millrace.endpoint.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -127,6 +128,7 @@ class EmptyBatchesIT {
   }
 
   @Test
+  @LongRun
   void shouldPromoteAMirrorWhoseSourceEndsWithEmptyBatches() throws IOException {
     // given
     compact("tail", "a b b b - - -", 2);

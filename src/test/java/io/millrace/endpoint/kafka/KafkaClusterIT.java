@@ -7,6 +7,7 @@ import io.millrace.cli.CommandResult;
 import io.millrace.cli.TerminalRun;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Released;
 import io.millrace.testing.ScrapedMetrics;
 import io.vertx.core.json.JsonObject;
@@ -229,6 +230,7 @@ class KafkaClusterIT {
   /** Last, since it lets the cluster move the partitions of other tests. */
   @Test
   @Order(Integer.MAX_VALUE)
+  @LongRun
   void shouldFollowChangedSettingsOnEveryNodeAlsoAfterARestart() throws Exception {
     // given
     cluster.createOn("replicated", 3, 1, 2);
@@ -578,6 +580,7 @@ class KafkaClusterIT {
   }
 
   @Test
+  @LongRun
   void shouldRepairTheReplicaThatStaysBeforeTheOthersAreRemoved() throws Exception {
     // given
     TopicPartition partition = create("lowered", 3, Map.of("segment.bytes", "4096"));

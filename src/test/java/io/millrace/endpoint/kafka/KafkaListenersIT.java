@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.endpoint.TestTls;
 import io.millrace.model.access.Acl;
 import io.millrace.testing.FreePorts;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -135,6 +136,7 @@ final class KafkaListenersIT {
   }
 
   @Test
+  @LongRun
   void shouldExplainAnAddressThatClientsAreToldAndNeverUse() throws Exception {
     // given
     try (KafkaBroker broker =

@@ -3,6 +3,7 @@ package io.millrace.endpoint.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
@@ -108,6 +109,7 @@ final class KafkaRequestMemoryIT {
   }
 
   @Test
+  @LongRun
   void shouldNotKeepTheRequestsOfAClientForEverThatReadsNoAnswers() throws Exception {
     try (KafkaFixture fixture =
             new KafkaFixture(

@@ -4,6 +4,7 @@ import static io.millrace.endpoint.kafka.KafkaBroker.await;
 import static io.millrace.endpoint.kafka.KafkaCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.LongRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -134,6 +135,7 @@ class LinkGroupsIT {
   }
 
   @Test
+  @LongRun
   void shouldKeepAPurgeOfAQueuesCopyAndNameItAtAFailover() {
     try (KafkaBroker target = broker("west");
         LinkSite west = site(target)) {
@@ -161,6 +163,7 @@ class LinkGroupsIT {
   }
 
   @Test
+  @LongRun
   void shouldSayHowManyFinishedJobsRunAgain() {
     String warning = "about 2 finished jobs will run again here";
     try (KafkaBroker target = broker("west");

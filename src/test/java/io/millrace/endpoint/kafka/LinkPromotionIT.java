@@ -5,6 +5,7 @@ import static io.millrace.endpoint.kafka.KafkaCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.CommandResult;
+import io.millrace.testing.LongRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -231,6 +232,7 @@ class LinkPromotionIT {
   }
 
   @Test
+  @LongRun
   void shouldKeepAnotherLinkOffTheQueuesAndGroupsOfPromotedTopics() {
     // given
     east.create("moved", 1, Map.of());
@@ -256,6 +258,7 @@ class LinkPromotionIT {
   }
 
   @Test
+  @LongRun
   void shouldStopGoingBackIfADeletionHasExpiredSinceThePromotion() {
     // given
     east.create(
@@ -322,6 +325,7 @@ class LinkPromotionIT {
   }
 
   @Test
+  @LongRun
   void shouldNameNewPartitionsAndTopicsThatAreWrittenAfterwards() {
     // given
     east.create("late", 1, Map.of());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.CommandResult;
 import io.millrace.cli.TerminalRun;
 import io.millrace.endpoint.TestTls;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +91,7 @@ class LinksPageIT {
   }
 
   @Test
+  @LongRun
   void shouldLogInByThePropertiesWithTheRightsThatThePageNames() throws Exception {
     // given
     KafkaBroker old =

@@ -46,10 +46,9 @@ class ReleasedDataIT {
   @TempDir private Path folder;
 
   static Stream<Arguments> singleNodes() {
-    return Released.COMMITS.stream()
-        .flatMap(
-            commit ->
-                Stream.of(arguments(commit, "one-node"), arguments(commit, "one-node-killed")));
+    return Stream.concat(
+        Released.COMMITS.stream().map(commit -> arguments(commit, "one-node-killed")),
+        Released.sample(Released.COMMITS).stream().map(commit -> arguments(commit, "one-node")));
   }
 
   @ParameterizedTest

@@ -7,6 +7,8 @@ import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
+import io.millrace.testing.LongRun;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class UnreadAnswersIT {
   private static final int COUNT = 200_000;
+  private static final int REQUESTS = Seeds.sample(50_000, COUNT);
   private static final int OUTSTANDING_BYTES = 131_072;
   private static final int BUFFER_BYTES = 32_768;
 
@@ -59,7 +62,7 @@ final class UnreadAnswersIT {
       long readsPerAnswer = before - first;
 
       // when
-      Flood flood = new Flood(greedy.socket.getOutputStream(), greedy.frame(request), COUNT);
+      Flood flood = new Flood(greedy.socket.getOutputStream(), greedy.frame(request), REQUESTS);
       TcpFixture.until(
           () ->
               (fixture.metadata.imageReads() - before) / readsPerAnswer * replyBytes
@@ -70,13 +73,15 @@ final class UnreadAnswersIT {
       // then
       assertThat(answered * replyBytes)
           .isLessThan(2 * OUTSTANDING_BYTES + KERNEL_BYTES + replyBytes);
-      readAll(greedy, reply);
+      assertThat(answered).isLessThan(REQUESTS);
+      readAll(greedy, reply, REQUESTS);
       flood.join();
       ping(greedy);
     }
   }
 
   @Test
+  @LongRun
   void shouldTakeNoMorePingsThanTheClientReadsPongs() throws IOException {
     try (TcpFixture fixture = fixture();
         RawClient greedy = connect(fixture);
@@ -90,7 +95,7 @@ final class UnreadAnswersIT {
 
       // then
       assertThat((long) written * ping.length).isLessThan(2 * OUTSTANDING_BYTES + 4 * KERNEL_BYTES);
-      readAll(greedy, new Pong(7L));
+      readAll(greedy, new Pong(7L), COUNT);
       flood.join();
       ping(greedy);
     }
@@ -114,8 +119,9 @@ final class UnreadAnswersIT {
     }
   }
 
-  private static void readAll(RawClient client, SpecificRecord answer) throws IOException {
-    for (int i = 0; i < COUNT; i++) {
+  private static void readAll(RawClient client, SpecificRecord answer, int count)
+      throws IOException {
+    for (int i = 0; i < count; i++) {
       SpecificRecord came = client.read();
       if (!came.equals(answer)) {
         throw new AssertionError("as answer " + i + " came " + came);

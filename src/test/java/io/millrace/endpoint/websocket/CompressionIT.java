@@ -145,13 +145,9 @@ final class CompressionIT {
           StrictWebSocket slow = greeted(stream)) {
         slow.announce(MEMORY_BYTES);
         Await.until(
-            () -> {
-              Await.require(
-                  http.text("GET", "/metrics")
-                      .contains("request_memory_used_bytes " + MEMORY_BYTES),
-                  "memory is free");
-              return true;
-            });
+            "all memory is in use",
+            () ->
+                http.text("GET", "/metrics").contains("request_memory_used_bytes " + MEMORY_BYTES));
 
         // when
         String message = produce(0, 6_000);
@@ -169,9 +165,13 @@ final class CompressionIT {
         // then
         try (SocketClient reader =
             SocketClient.open(stream.resolve("/v1/topics/t?from=earliest"))) {
-          for (int i = 0; i < 5; i++) {
-            assertThat(reader.next("records").encode()).contains("x".repeat(6_000));
+          List<JsonObject> records = new ArrayList<>();
+          while (records.size() < 5) {
+            records.addAll(Http.objects(reader.next("records"), "records"));
           }
+          assertThat(records)
+              .hasSize(5)
+              .allMatch(record -> record.getString("value").equals("x".repeat(6_000)));
         }
       }
     }

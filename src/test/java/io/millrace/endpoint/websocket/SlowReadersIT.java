@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.StrictWebSocket;
 import io.millrace.endpoint.http.HttpFixture;
+import io.millrace.testing.LongRun;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,7 @@ final class SlowReadersIT {
   }
 
   @Test
+  @LongRun
   void shouldFreeTheMemoryOfADeadReader() {
     try (StrictWebSocket dead =
         StrictWebSocket.open(server.uri("/v1/stream"), "millrace.json.v1", SOCKET_BYTES)) {

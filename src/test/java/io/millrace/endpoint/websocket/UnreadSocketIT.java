@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.endpoint.Flood;
 import io.millrace.endpoint.StrictWebSocket;
 import io.millrace.endpoint.http.HttpFixture;
+import io.millrace.testing.LongRun;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import org.junit.jupiter.api.AutoClose;
@@ -96,6 +97,7 @@ final class UnreadSocketIT {
   }
 
   @Test
+  @LongRun
   void shouldTakeNoMorePingsThanTheClientReadsPongs() throws Exception {
     String payload = "x".repeat(100);
     try (StrictWebSocket greedy = greeted();

@@ -22,6 +22,7 @@ import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.TransactionMarker;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -257,7 +258,9 @@ class TransactionLogTest {
       write(i, 0, 0, "aborted-" + i);
       abort(i, 1);
       Batches.run(log.close());
-      olderTables.add(Files.readAllBytes(table));
+      if (i % Seeds.sample(13, 1) == 0) {
+        olderTables.add(Files.readAllBytes(table));
+      }
       log = logs.open();
     }
 

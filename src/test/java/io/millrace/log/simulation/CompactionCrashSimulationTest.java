@@ -3,6 +3,7 @@ package io.millrace.log.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.LongRun;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.Test;
  * losses are tried at each operation.
  */
 final class CompactionCrashSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.simulation.seeds", 4);
+  private static final int SEEDS =
+      Integer.getInteger("millrace.simulation.seeds", Seeds.sample(1, 4));
 
   @Test
   void shouldKeepTheLastRecordOfEachKeyWhereverTheMachineStops() throws IOException {
@@ -35,7 +37,8 @@ final class CompactionCrashSimulationTest {
         complete.syncSites.stream().filter(CompactionCrashSimulationTest::isOwn).toList();
     // when
     List<String> notMissed =
-        LogCrashes.notMissed(sites, ignored -> new CompactionCrashes(3 * SEEDS, ignored));
+        LogCrashes.notMissed(
+            sites, ignored -> new CompactionCrashes(3 * Math.max(4, SEEDS), ignored));
     // then
     assertThat(sites).hasSizeGreaterThanOrEqualTo(7);
     assertThat(notMissed).isEmpty();

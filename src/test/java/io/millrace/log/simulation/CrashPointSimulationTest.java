@@ -9,6 +9,7 @@ import io.millrace.log.DiskFile;
 import io.millrace.log.simulation.CrashPoints.BrokenPromiseError;
 import io.millrace.log.simulation.CrashPoints.SyncSite;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.Test;
  * not tested.
  */
 final class CrashPointSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.simulation.seeds", 2);
+  private static final int SEEDS =
+      Integer.getInteger("millrace.simulation.seeds", Seeds.sample(1, 2));
   private static final int FEW_SEEDS = 4;
 
   /** Operations after the last one that is left out: looked at first, to be quick. */

@@ -3,6 +3,7 @@ package io.millrace.log.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.LongRun;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.Test;
  * how many random losses are tried at each operation.
  */
 final class TransactionCrashSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.simulation.seeds", 4);
+  private static final int SEEDS =
+      Integer.getInteger("millrace.simulation.seeds", Seeds.sample(1, 4));
 
   @Test
   void shouldKnowItsTransactionsWhereverTheMachineStops() throws IOException {
@@ -35,7 +37,7 @@ final class TransactionCrashSimulationTest {
         complete.syncSites.stream().filter(site -> site.contains("Aborted")).toList();
     // when
     List<String> notMissed =
-        LogCrashes.notMissed(sites, ignored -> new TransactionCrashes(SEEDS, ignored));
+        LogCrashes.notMissed(sites, ignored -> new TransactionCrashes(Math.max(4, SEEDS), ignored));
     // then
     assertThat(sites).hasSizeGreaterThanOrEqualTo(2);
     assertThat(notMissed).isEmpty();

@@ -15,6 +15,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,6 +127,7 @@ class CrashTest {
   }
 
   @Test
+  @LongRun
   void shouldMissEverySyncThatIsLeftOut() throws IOException {
     for (String site : syncSites()) {
       boolean isMissed =

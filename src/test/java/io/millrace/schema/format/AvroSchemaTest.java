@@ -3,6 +3,7 @@ package io.millrace.schema.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.LongRun;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
@@ -134,6 +135,7 @@ class AvroSchemaTest {
   }
 
   @Test
+  @LongRun
   void shouldReadWriteAndCompareAUnionOfThousandsOfChainedRecords() throws Exception {
     // given
     ParsedSchema first = parse(union(8_000, ""));

@@ -2,6 +2,7 @@ package io.millrace.schema.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.LongRun;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,6 +122,7 @@ class JsonSchemaCompatibilityTest {
   }
 
   @Test
+  @LongRun
   void shouldGiveUpOnTooManyAlternatives() {
     // given
     String choice = "{'anyOf':[{'minLength':1},{'minLength':2},{'minLength':3}]}";

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import io.millrace.testing.LongRun;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -270,6 +271,7 @@ class ProtobufFilesTest {
   }
 
   @Test
+  @LongRun
   void shouldCompareALongChainOfMessages() throws Exception {
     // given
     String chain =

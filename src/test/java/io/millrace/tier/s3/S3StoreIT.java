@@ -9,6 +9,7 @@ import io.millrace.server.Server;
 import io.millrace.testing.Await;
 import io.millrace.testing.FreePorts;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.SettingPairs;
 import io.millrace.tier.MissingObjectException;
 import io.millrace.tier.ObjectStore;
@@ -128,6 +129,7 @@ final class S3StoreIT extends ObjectStoreContract {
   }
 
   @Test
+  @LongRun
   void shouldLetABrokerStartWithAWrongKeyTellWhyAndUploadOnceItIsRight() throws Exception {
     // given
     Path file = Path.of(settings.get("remote.storage.s3.credentials.file"));

@@ -2,6 +2,7 @@ package io.millrace.verticle.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -10,7 +11,8 @@ import org.junit.jupiter.api.Test;
  * from which seed on: a failure names its seed, which takes the same course again.
  */
 class ClusterSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.cluster.seeds", 20);
+  private static final int SEEDS =
+      Integer.getInteger("millrace.cluster.seeds", Seeds.sample(6, 20));
   private static final long FIRST = Long.getLong("millrace.cluster.first", 0);
 
   @Test

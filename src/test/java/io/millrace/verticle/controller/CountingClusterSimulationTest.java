@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.mutation.Mutant;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -19,7 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * how many of the mistakes are made.
  */
 class CountingClusterSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.cluster.counting.seeds", 4);
+  private static final int SEEDS =
+      Integer.getInteger("millrace.cluster.counting.seeds", Seeds.sample(2, 4));
   private static final long FIRST = Long.getLong("millrace.cluster.first", 0);
   private static final int MADE = Integer.getInteger("millrace.cluster.counting.mistakes", 1);
   private static final String INDEX = "partition/KeyIndex";

@@ -3,6 +3,7 @@ package io.millrace.verticle.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.mutation.Mutant;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -18,7 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * which seed on, {@code -Dmillrace.cluster.tiered.mistakes} how many planted mistakes.
  */
 class TieredClusterSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.cluster.tiered.seeds", 3);
+  private static final int SEEDS =
+      Integer.getInteger("millrace.cluster.tiered.seeds", Seeds.sample(1, 3));
   private static final long FIRST = Long.getLong("millrace.cluster.first", 0);
 
   @Test

@@ -11,14 +11,16 @@ import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.Resume;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A topic with followers for three turns. */
 final class TailTurnsTest {
@@ -138,8 +140,12 @@ final class TailTurnsTest {
     assertThat(values(last())).containsExactly("a");
   }
 
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Seeds.sample(1, 3));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("seeds")
   void shouldDeliverEverythingOnceAndInOrderWhileFollowersLeaveAndReturn(long seed) {
     // given
     Random random = new Random(seed);
