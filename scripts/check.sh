@@ -4,7 +4,7 @@
 # not), and the seeds of each fuzzer. Ends with what could not run, the number of tests, and the exit code that goes with it.
 # It needs a JDK. As root on Debian, it installs the other tools.
 #
-# Format, linters, size and architecture come first, and a failure there ends the check.
+# Format, linters, size and architecture come first, and a failure there ends the check. Each step has a log in target/.
 #
 #   scripts/check.sh             about 20 minutes on two cores
 #   scripts/check.sh --release   then upgrades, more clients, kills, packages, the manual and the production rehearsal: about an hour in all
@@ -14,15 +14,17 @@
 # or name the steps to run.
 #
 # Settings, as environment variables:
-#   CHECK_SEED     the seed of the tests that otherwise choose a random one; --release sets it
-#   FUZZ_SECONDS   how long each fuzzer also searches (default 0)
-#   MAVEN_FLAGS    more arguments for Maven, for instance "--offline"
-#   REQUIRE_TOOLS  with "yes", a missing tool is a failure, as in CI
-#   RELEASED_JAR   the absolute path of the last release's jar, which is otherwise built from its commit
+#   CHECK_ALL_FILES  with "yes", the formatter and the linters also read the files that the last release had; --release sets it
+#   CHECK_SEED       the seed of the tests that otherwise choose a random one; --release sets it
+#   FUZZ_SECONDS     how long each fuzzer also searches (default 0)
+#   MAVEN_FLAGS      more arguments for Maven, for instance "--offline"
+#   REQUIRE_TOOLS    with "yes", a missing tool is a failure, as in CI
+#   RELEASED_JAR     the absolute path of the last release's jar, which is otherwise built from its commit
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 source scripts/lib/prerequisites.sh
+source scripts/lib/test-jvms.sh
 
 scope=usual
 case "${1:-}" in
@@ -38,15 +40,15 @@ case "${1:-}" in
     ;;
 esac
 
-maven() {
-  # Unquoted on purpose: MAVEN_FLAGS is a list of words.
-  # shellcheck disable=SC2086
-  mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} "$@"
-}
+readonly STEPS=8
+steps_begun=0
+
+heading() { printf '\n== %s (after %d:%02d)\n' "$1" $((SECONDS / 60)) $((SECONDS % 60)); }
 
 # step TITLE: says what comes now, and after how long.
 step() {
-  printf '\n== %s (after %d:%02d)\n' "$1" $((SECONDS / 60)) $((SECONDS % 60))
+  steps_begun=$((steps_begun + 1))
+  heading "Step $steps_begun of $STEPS: $1"
 }
 
 # The pids of the commands that run beside the steps, each at its own value as index.
@@ -66,23 +68,27 @@ start() {
   set +m
 }
 
-# await NAME: waits for such a command, and has its exit code.
+# await NAME: waits for such a command, and prints its verdicts, or its errors. target/steps.log keeps what the summary repeats.
 await() {
-  local code=0 pid=pid_of_$1
+  local code=0 pid=pid_of_$1 log=target/$1.log
   wait "${!pid}" || code=$?
   unset "running[${!pid}]"
-  return "$code"
+  # Maven writes colour codes even in batch mode.
+  sed $'s/\033\\[0m//g' "$log" >target/step.txt
+  sed -n '/^not run: /p' target/step.txt >>target/steps.log
+  if [[ $code -eq 0 ]]; then
+    sed -nE '/^(ok  |not run: |[0-9]+ scenarios: )/p; s/^\[[A-Z]+\] (Tests run: .*Skipped: [0-9]+)$/ok      \1/p' target/step.txt
+  else
+    result=1
+    sed -E '/^(\[INFO\]|#[0-9])/d' target/step.txt | tail -n 200
+    echo "FAILED  $1: see $log" | tee -a target/steps.log
+  fi
 }
 
-# show NAME: the same, and prints its output.
-show() {
-  await "$1" || result=1
-  tee -a target/steps.log <"target/$1.log"
-}
-
-# noted COMMAND...: runs a command, and keeps its output for the list of what was not run. A pipe would wait for processes that it leaves.
-noted() {
-  "$@" > >(tee -a target/steps.log) 2>&1
+# run NAME COMMAND...: starts a command, and waits for it.
+run() {
+  start "$1" 0 "${@:2}"
+  await "$1"
 }
 
 # faults: their script needs a newer bash than macOS has, so it is not asked there.
@@ -96,36 +102,35 @@ faults() {
 
 check_sources() {
   local code=0
-  maven --quiet spotless:check || code=1
+  scripts/check/java-sources.sh format || code=1
   scripts/lint.sh || code=1
   return "$code"
 }
 
-# analyse: compiles with Error Prone and NullAway, which takes five times as long, into a directory of its own.
-analyse() {
-  maven --quiet -Panalysis compile -Dtarget.directory="$PWD/target/analysis" && echo 'ok      Error Prone and NullAway'
+# build_jar: with the class archives, by which its processes start with half of the CPU time.
+build_jar() {
+  maven jar:jar shade:shade@default dependency:copy@s3proxy && scripts/class-archive.sh && echo 'ok      target/millrace.jar'
 }
 
 readonly ARCHITECTURE='**/architecture/*Test.java'
 
-# compute: runs the simulations and property tests, with limits that let them wait for the CPU time that tests on real ports leave.
-compute() {
-  maven surefire:test@simulations -DtempDir=computing -Dunit.jvm.arguments="$brief" -Dtest.timeout.seconds=3600 \
-    -Djunit.jupiter.execution.timeout.{test,lifecycle}.method.default=30m
+# check_architecture: compiles all tests, and runs these in one JVM, which reads the classes once.
+check_architecture() {
+  maven resources:testResources compiler:testCompile@default-testCompile surefire:test@default-test -Dtest="$ARCHITECTURE" \
+    -DexcludedGroups=long -Dtest.forks=1 -Dunit.jvm.arguments="$testing -Xms2g -Xmx2g"
+}
+
+# in_spare_time MAVEN-ARGUMENT...: runs tests in one JVM, with limits that let them wait for the CPU time that other tests leave.
+in_spare_time() {
+  maven "$@" -Dtest.forks=1 -Dtest.timeout.seconds=3600 -Djunit.jupiter.execution.timeout.{test,lifecycle}.method.default=30m
 }
 
 # fuzz: runs the fuzzers, without sharing a file with the tests that run meanwhile.
 fuzz() {
   local search=()
   [[ ${FUZZ_SECONDS:-0} -eq 0 ]] || search=(-Pfuzz "-Dfuzz.seconds=$FUZZ_SECONDS")
-  maven failsafe:integration-test@fuzz failsafe:verify@fuzz ${search[@]+"${search[@]}"} \
+  in_spare_time failsafe:integration-test@fuzz failsafe:verify@fuzz ${search[@]+"${search[@]}"} \
     -DtempDir=fuzz -Dfuzz.summary=target/fuzz-reports/failsafe-summary.xml
-}
-
-# show_fuzzers: waits for them, and prints their output if one found something.
-show_fuzzers() {
-  await fuzz || { grep -v '^#[0-9]' target/fuzz.log | tail -n 200; return 1; }
-  echo 'ok      the fuzzers found nothing; see target/fuzz.log'
 }
 
 # slowest_classes: the twenty test classes that took longest. For simulations that includes their wait for CPU time.
@@ -135,16 +140,14 @@ slowest_classes() {
     sort -rn | awk 'NR <= 20 { printf "%5d s  %s\n", $1, $2 }'
 }
 
-# finish: prints the summary, and exits.
+# finish: prints the summary, and exits after a failure.
 finish() {
-  step 'The slowest test classes'
-  slowest_classes
-  step 'Result'
-  sed -n '/^not run: /p' target/steps.log
-  [[ $result -eq 0 ]] || echo 'check.sh: failed, see above' >&2
+  slowest_classes >target/slowest.log
+  heading 'Result'
+  cat target/steps.log
   # The reports decide as well as the exit codes: a run in which no test passed is a failure.
   scripts/lib/count-tests.sh target/surefire-reports target/failsafe-reports target/fuzz-reports || result=1
-  exit "$result"
+  [[ $result -eq 0 ]] || exit 1
 }
 
 require_java
@@ -154,83 +157,66 @@ for tool in shellcheck flake8 mypy npm kcat curl openssl python3 ps:procps; do h
 export MAVEN_FLAGS="-Daether.connector.resumeDownloads=false ${MAVEN_FLAGS:-}"
 [[ -z ${CHECK_SEED:-} ]] || MAVEN_FLAGS+=" -Dmillrace.seed=$CHECK_SEED"
 
-# No test may ask the machine for AWS credentials.
-export AWS_EC2_METADATA_DISABLED=true
-
-result=0
-# Maven and the tests of the check end before the second compiler has paid for itself: without it they take half of the CPU time.
-brief=-XX:TieredStopAtLevel=1
-# Large pages spare a JVM most of its page faults, which are costly in a virtual machine.
-if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then brief+=' -XX:+UseTransparentHugePages'; fi
-# The default collector costs the compilers more CPU time. Java refuses two collectors, so the user's choice stands.
-collector=-XX:+UseSerialGC
-[[ ${MAVEN_OPTS:-}${JAVA_TOOL_OPTIONS:-} != *+Use*GC* ]] || collector=
-export MAVEN_OPTS="$brief $collector -XX:ReservedCodeCacheSize=240m ${MAVEN_OPTS:-}"
-
 if [[ $scope != usual ]]; then
   steps=$(scripts/check/steps.sh "$scope")
   exec scripts/check/run-steps.sh ".check/$scope" "${@:2}" <<<"$steps"
 fi
 
-maven --quiet clean
+result=0
+rm -rf target
 mkdir target
 offer_browser >target/steps.log
-start sources 0 check_sources
 
-step 'Format, linters, size and architecture'
-maven -Pquick -Dmaven.test.skip=false -Dunit.jvm.arguments="$brief" -Dtest="$ARCHITECTURE" test || result=1
-show sources
+step 'Compiling, format and linters'
+start sources 0 check_sources
+run compile maven compile
 [[ $result -eq 0 ]] || finish
 
-start analysis 19 analyse
+step 'The jar, size and architecture'
+start jar 0 build_jar
+start analysis 19 scripts/check/java-sources.sh analysis
+start architecture 0 check_architecture
+await sources
+await jar
+await architecture
+[[ $result -eq 0 ]] || finish
+touch target/built
+start simulations 19 in_spare_time surefire:test@simulations -DtempDir=computing -Dunit.jvm.arguments="$testing"
 
-step 'Unit tests, and the jar'
-maven -Dunit.jvm.arguments="$brief" -Dunit.excludes="**/*FuzzTest.java,$ARCHITECTURE" surefire:test@default-test || result=1
-maven jar:jar shade:shade@default dependency:copy@s3proxy && touch target/built || result=1
+# One JVM each: the tests of processes use little more than one core.
+step 'Unit tests, and the jar as a process'
+start process 0 maven -Dintegration.jvm.arguments="$testing" failsafe:integration-test@process failsafe:verify@process
+run unit maven surefire:test@default-test -Dtest.forks=1 -DtempDir=unit -Dunit.jvm.arguments="$testing" \
+  -Dunit.excludes="**/*FuzzTest.java,$ARCHITECTURE"
+await process
 
-if [[ -f target/millrace.jar ]]; then
-  start computing 19 compute
+step 'Tests on real ports'
+# Failsafe would add the failures of the last step to those of this one.
+rm -f target/failsafe-reports/failsafe-summary.xml
+run integration maven -Dintegration.jvm.arguments="$testing" failsafe:integration-test@integration failsafe:verify@integration
 
-  step 'Tests on real ports'
-  maven -Dintegration.jvm.arguments="$brief" failsafe:integration-test@integration failsafe:verify@integration || result=1
+# From here on the steps mostly wait.
+start fuzz 19 fuzz
+start programs 19 scripts/check/compile-programs.sh
+start artifacts 19 scripts/check/client-artifacts.sh
+export MILLRACE_JAVA_OPTS="$brief ${MILLRACE_JAVA_OPTS:-}"
 
-  # From here on the steps mostly wait.
-  start fuzz 19 fuzz
-  start programs 19 scripts/check/compile-programs.sh
-  start artifacts 19 scripts/check/client-artifacts.sh
+step 'One group of four kinds of members'
+run group scripts/compat/run.sh group
 
-  step 'The jar as a process'
-  maven failsafe:integration-test@process failsafe:verify@process || result=1
+# Before the faults, whose times are held against goals.
+step 'Simulations and properties'
+await simulations
 
-  # Nodes start with less CPU by it, and about ten are started from here on.
-  scripts/class-archive.sh --if-needed || result=1
-  brief_nodes="$brief ${MILLRACE_JAVA_OPTS:-}"
+step 'Faults on a cluster of three nodes, and clients that others wrote'
+start clients 0 scripts/compat/run.sh light
+run faults faults
+await clients
 
-  step 'One group of four kinds of members'
-  MILLRACE_JAVA_OPTS=$brief_nodes noted scripts/compat/run.sh group || result=1
-
-  # Before the faults, whose times are held against goals.
-  step 'Simulations and properties'
-  show computing
-
-  MILLRACE_JAVA_OPTS=$brief_nodes start clients 0 scripts/compat/run.sh light
-  step 'Faults on a cluster of three nodes'
-  MILLRACE_JAVA_OPTS=$brief_nodes noted faults || result=1
-
-  step 'Clients that others wrote'
-  show clients
-
-  step 'Java programs in scripts/'
-  show programs
-
-  step 'Artifacts for applications'
-  show artifacts
-
-  step 'Fuzzers'
-  show_fuzzers || result=1
-fi
-
-step 'Static analysis'
-show analysis
+step 'Fuzzers, static analysis, Java programs in scripts/, and artifacts for applications'
+await fuzz
+await analysis
+await programs
+await artifacts
 
 finish

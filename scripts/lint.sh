@@ -2,13 +2,14 @@
 # Runs ShellCheck on shell files, Flake8 on Python, ESLint on JavaScript, and tsc --checkJs on the JavaScript that ships (src/main and docs).
 # mypy checks the Python examples. Files in
 # scripts/check/older-files.txt are passed over. Installs what it lacks: ShellCheck, Flake8 and mypy with apt, the others into target/lint. Where it
-# cannot, it says "not run".
+# cannot, it says "not run". ShellCheck reads only what the changes since the last release can affect, unless CHECK_ALL_FILES is "yes".
 #
 #   scripts/lint.sh
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 # shellcheck source=scripts/lib/prerequisites.sh
 source scripts/lib/prerequisites.sh
+source scripts/lib/changes.sh
 
 readonly OLDER=scripts/check/older-files.txt
 readonly TOOLS=target/lint
@@ -22,6 +23,11 @@ new_files() {
 # is_shell FILE: by its name, or without an extension by its first line.
 is_shell() {
   [[ $1 == *.sh || $1 == *.bash ]] || { [[ ${1##*/} != *.* ]] && head -n 1 "$1" | grep -aqE '^#!.*[/ ](ba|da)?sh( |$)'; }
+}
+
+# is_affected FILE: whether a shell file has changed since the last release, or sources one that has.
+is_affected() {
+  grep -qxF "$1" <<<"$unreleased" || grep -E '^ *(source|[.]) ' "$1" | grep -F "$unreleased_names" >/dev/null
 }
 
 install_tools() {
@@ -65,6 +71,9 @@ check_python() { flake8 --max-line-length 140 "$@"; }
 check_python_types() { mypy --strict --no-site-packages --ignore-missing-imports --no-error-summary --cache-dir=target/mypy "$@"; }
 
 files=$(new_files)
+unreleased=$files
+checks_all_files || unreleased=$(unreleased_files)
+unreleased_names=$(sed -n '/\.sh$/s|.*/|/|p' <<<"$unreleased")
 shell=()
 javascript=()
 shipped=()
@@ -76,7 +85,7 @@ while IFS= read -r file; do
     *.js | *.[cm]js) javascript+=("$file") ;;
     docs/*.py) python+=("$file") examples+=("$file") ;;
     *.py) python+=("$file") ;;
-    *) if is_shell "$file"; then shell+=("$file"); fi ;;
+    *) if is_shell "$file" && is_affected "$file"; then shell+=("$file"); fi ;;
   esac
 done <<<"$files"
 

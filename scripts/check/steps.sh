@@ -4,7 +4,7 @@
 #   scripts/check/steps.sh release|full
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-readonly LAST_RELEASE=0352e0b
+source scripts/lib/changes.sh
 
 # step NAME LIMIT-IN-MINUTES COMMAND...
 step() { echo "$1 $(($2 * 60)) scripts/check/maven.sh build && ${*:3}"; }
@@ -17,8 +17,8 @@ client() { step "$1" 10 scripts/compat/run.sh only "$@"; }
 
 # usual VARIABLE=VALUE...: check.sh comes first, since it builds from scratch.
 usual() {
-  echo check $((45 * 60)) "$@" scripts/check.sh
-  step long-tests 20 scripts/check/maven.sh long-tests
+  echo check $((45 * 60)) CHECK_ALL_FILES=yes "$@" scripts/check.sh
+  step long-tests 60 scripts/check/maven.sh long-tests
 }
 
 release() {

@@ -55,8 +55,8 @@ class CountTestsIT {
         """
         <testsuite name="Named" tests="5" errors="1" skipped="2" failures="1">
           <testcase name="shouldPass" classname="a.Named" time="0.1"/>
-          <testcase name="shouldFail" classname="a.Named" time="0.1">
-            <failure message="expected 1&#10;but was 2" type="a.WrongError">a stack</failure>
+          <testcase name="shouldFail(Path)[2]" classname="a.Named" time="0.1">
+            <failure message="expected 1&#10;but was &lt;&quot;2&apos;&amp;lt;&gt;" type="a.WrongError">a stack</failure>
           </testcase>
           <testcase name="shouldBreak" classname="a.Named" time="0.1">
             <error type="a.BrokenError"><![CDATA[a stack]]></error>
@@ -78,9 +78,11 @@ class CountTestsIT {
     assertThat(run.output())
         .isEqualTo(
             """
-            failure: a.Named.shouldFail: expected 1
-                but was 2
+            failure: a.Named.shouldFail(Path)[2]: expected 1
+                but was <"2'&lt;>
+                run it alone: ./mvnw test -Dtest='a.Named#shouldFail'
             error: a.Named.shouldBreak: a.BrokenError
+                run it alone: ./mvnw test -Dtest='a.Named#shouldBreak'
             skipped: a.Named.shouldWait: no browser
             skipped: a.Named.shouldAssume: needs curl
             1 passed, 2 failed, 2 skipped
