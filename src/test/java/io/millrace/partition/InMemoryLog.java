@@ -51,6 +51,8 @@ public final class InMemoryLog implements PartitionLog {
   private boolean keepsNothing;
 
   /** The batches below it are served to nobody, and only stand for the state of the producers. */
+  private boolean isRetentionHeld;
+
   private long goneBefore;
 
   /** Every read needs a task from now on. */
@@ -484,12 +486,17 @@ public final class InMemoryLog implements PartitionLog {
 
   @Override
   public LogTask<?> enforceRetention(long nowMs, long highWatermark, long neededOffset) {
-    if (keepsNothing) {
+    if (keepsNothing && !isRetentionHeld) {
       dropBefore(Math.min(highWatermark, durableEndOffset));
     }
     return expiredBefore > startOffset
         ? deleteRecordsBefore(expiredBefore, Trim.RETENTION)
         : () -> startOffset;
+  }
+
+  /** While it is held, retention deletes nothing. */
+  void holdRetention(boolean isHeld) {
+    isRetentionHeld = isHeld;
   }
 
   private void dropBefore(long offset) {

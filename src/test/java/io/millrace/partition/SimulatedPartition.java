@@ -203,6 +203,7 @@ public final class SimulatedPartition {
 
   /** Lets a tiered replica do what is due with the store, and with its local records if it may. */
   public void tier(boolean deletes) {
+    log.holdRetention(!deletes); // The partition also starts retention itself, after an upload.
     partition.tier().proceed();
     if (deletes && !partition.replication().isTruncating()) {
       run(partition.enforceRetention());
