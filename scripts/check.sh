@@ -6,7 +6,7 @@
 #
 # Format, linters, size and architecture come first, and a failure there ends the check. Each step has a log in target/.
 #
-#   scripts/check.sh             about 20 minutes on two cores
+#   scripts/check.sh             about 23 minutes on two 2.0 GHz Xeon cores
 #   scripts/check.sh --release   then upgrades, more clients, kills, packages, the manual and the production rehearsal: about an hour in all
 #   scripts/check.sh --full      then every long run in scripts/full.d, with searches for new seeds and soak tests: half a day
 #
