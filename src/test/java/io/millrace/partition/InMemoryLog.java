@@ -50,9 +50,9 @@ public final class InMemoryLog implements PartitionLog {
   private long expiredBefore;
   private boolean keepsNothing;
 
-  /** The batches below it are served to nobody, and only stand for the state of the producers. */
   private boolean isRetentionHeld;
 
+  /** The batches below it are served to nobody, and only stand for the state of the producers. */
   private long goneBefore;
 
   /** Every read needs a task from now on. */
