@@ -20,6 +20,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -97,6 +98,19 @@ final class TcpEndpointIT {
       assertError(client.read(), ErrorCode.INVALID_REQUEST, length + " bytes is announced");
       assertThat(client.isAtEnd()).isTrue();
       assertAlive(bystander);
+    }
+  }
+
+  @Test
+  void shouldNameTheFormatToAClientThatSendsText() throws IOException {
+    try (TcpFixture fixture = new TcpFixture();
+        RawClient client = new RawClient(fixture.port())) {
+      // when
+      client.sendBytes("hello\n".getBytes(StandardCharsets.US_ASCII));
+
+      // then
+      assertError(client.read(), ErrorCode.INVALID_REQUEST, "before each binary Avro message");
+      assertThat(client.isAtEnd()).isTrue();
     }
   }
 
