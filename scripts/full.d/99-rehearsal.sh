@@ -3,6 +3,8 @@
 #
 #   tabs (Chromium) <-> nginx <-> the example chat's backend, and its topics
 #   shop (Python) -> orders -> shipping (Java, a group) -> mails -> mailer (JavaScript, a queue)
+#                    orders -> billing (verticles, a group) -> invoices
+#                    orders -> board (a plain WebSocket)
 #   bank (Java, event sourcing) <-> accounts
 #
 # The cluster begins with 300 partitions of old records. It goes through a rolling restart, two minutes without a killed node, a replaced
@@ -164,7 +166,7 @@ has_exited() { ! kill -0 "$1" 2>/dev/null; }
 # The tabs stop first, or they would report the loss of their servers.
 stop_applications() {
   local name pid
-  for name in tabs backend nginx shop shipping mailer bank; do
+  for name in tabs backend nginx shop shipping mailer bank billing board; do
     pid=${pids[$name]}
     while_healthy kill "$pid"
     unset "pids[$name]"
@@ -184,6 +186,7 @@ nginx_configuration() {
 start_applications() {
   local urls joined
   : >backend.journal
+  : >board.journal # It reads all orders again.
   touch tabs.journal
   joined=$(count tabs joined)
   urls=$(url 1),$(url 2),$(url 3)
@@ -195,6 +198,8 @@ start_applications() {
   start_application shop "$python/bin/python" "$programs/shop.py" "$(addresses kafka 1 2 3)"
   start_service shipping ShippingService
   start_service bank BankService
+  start_service billing BillingService
+  start_application board node --experimental-websocket "$programs/board.mjs" "$urls"
   start_application mailer node --experimental-websocket "$chat/mailer.mjs" "$urls"
   expect 60 'the chat is served' grep -q 'The chat is at' backend.journal
   start_application tabs node "$chat/tabs.mjs" "$(command -v chromium)"
@@ -231,7 +236,7 @@ follow() {
 }
 
 follow_all() {
-  follow shop shop:acknowledged shipping:handled
+  follow shop shop:acknowledged shipping:handled billing:handled board:saw
   follow shipping shipping:acknowledged mailer:handled
   follow tabs tabs:ann-saw tabs:bob-saw
 }
@@ -261,7 +266,7 @@ has_its_share() {
 
 # read_all FILE: a line of "TOPIC PARTITION OFFSET TIME KEY VALUE" for each record, in the order of the logs.
 read_all() {
-  millrace consume archive accounts members messages orders mails --template '%t %p %o %T %k %s\n' | LC_ALL=C sort -s -k1,1 -k2,2n >"$1"
+  millrace consume archive accounts members messages orders mails invoices --template '%t %p %o %T %k %s\n' | LC_ALL=C sort -s -k1,1 -k2,2n >"$1"
 }
 
 # expect_same WHAT EXPECTED ACTUAL DIFF-FILE
@@ -290,6 +295,8 @@ expect_all_stored() {
   read_all "$1.records" || give_up 'the topics cannot be read'
   expect_stored_once "$1" orders shop
   expect_stored_once "$1" mails shipping
+  expect_stored_once "$1" invoices billing
+  expect_same 'the WebSocket reader has got each order once' <(noted shop sent) <(noted board saw) "$1-board.diff"
   expect_stored_once "$1" messages tabs
   expect_stored_once "$1" accounts bank
   expect_same "each of $(wc -l <archive.sent) records of archive is stored once" <(sort archive.sent) \
@@ -361,6 +368,7 @@ expect_service "after node $node has got an empty disk"
 
 start_nodes 3 4
 expect 240 'node 4 has its share of the replicas' has_its_share
+expect 120 'node 4 has taken clients' cluster_says 4 'any(.brokers[]; .nodeId == 4 and .clients > 0)'
 expect_service 'on four nodes'
 
 rm busy

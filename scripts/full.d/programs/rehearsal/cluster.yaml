@@ -2,6 +2,7 @@
 topics:
   orders: {partitions: 6}
   mails: {partitions: 6}
+  invoices: {partitions: 6}
   # A new replica and a restore copy all its records, since the object store is only its backup.
   archive: {partitions: 300, settings: {retention.ms: -1, remote.backup.only: true}}
   accounts:
@@ -9,12 +10,18 @@ topics:
     settings: {flush.mode: ack, retention.ms: -1, key.history.enable: true, key.index.enable: true, erasure.enable: true, message.id.window.ms: 300000}
 users:
   bank: {password-variable: PASSWORD}
+  billing: {password-variable: PASSWORD}
+  board: {password-variable: PASSWORD}
   chat: {password-variable: PASSWORD}
   shop: {password-variable: PASSWORD}
   shipping: {password-variable: PASSWORD}
   mailer: {password-variable: PASSWORD}
 acls:
   - {principal: "User:bank", topic: accounts, operations: [read, write]}
+  - {principal: "User:billing", topic: orders, operations: [read]}
+  - {principal: "User:billing", group: billing, operations: [read]}
+  - {principal: "User:billing", topic: invoices, operations: [write]}
+  - {principal: "User:board", topic: orders, operations: [read]}
   - {principal: "User:chat", topic: messages, operations: [create, alter-configs, read, write]}
   - {principal: "User:chat", topic: members, operations: [create, read, write]}
   - {principal: "User:chat", topic: presence, operations: [create, read, write]}
