@@ -1,5 +1,6 @@
 package io.millrace.endpoint.websocket;
 
+import io.millrace.net.CloseDeadline;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
@@ -25,6 +26,9 @@ final class ClosingHandshake extends ChannelDuplexHandler {
 
   /** The wait for the client's frame, from when the server's has left. */
   private static final long ANSWER_MS = 2_000;
+
+  /** The wait of a stopping server for a client that does not read; half of the time for a stop. */
+  private static final long STOP_MS = 10_000;
 
   private @Nullable ChannelHandlerContext context;
   private @Nullable ChannelFuture sent;
@@ -76,6 +80,7 @@ final class ClosingHandshake extends ChannelDuplexHandler {
   @Override
   public void close(ChannelHandlerContext own, ChannelPromise promise) {
     begin(NORMAL_CLOSURE, "");
+    CloseDeadline.set(own.channel(), STOP_MS);
     own.channel().closeFuture().addListener(closed -> promise.trySuccess());
   }
 }

@@ -3,6 +3,8 @@ package io.millrace.endpoint.websocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +47,27 @@ final class ClosingHandshakeTest {
     assertThat(onlySentFrame()).isEqualTo("4000 wrong");
     assertThat(stopped.isSuccess()).isTrue();
     assertThat(channel.isOpen()).isFalse();
+  }
+
+  @Test
+  void shouldNotHoldUpAStopForAClientThatDoesNotRead() {
+    // given
+    channel.freezeTime();
+    channel
+        .pipeline()
+        .addFirst(
+            new ChannelOutboundHandlerAdapter() {
+              @Override
+              public void flush(ChannelHandlerContext full) {}
+            });
+    ChannelFuture stopped = channel.pipeline().close();
+
+    // when
+    channel.advanceTimeBy(10, TimeUnit.SECONDS);
+    channel.runPendingTasks();
+
+    // then
+    assertThat(stopped.isSuccess()).isTrue();
   }
 
   private String onlySentFrame() {
