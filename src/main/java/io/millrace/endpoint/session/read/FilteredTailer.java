@@ -42,6 +42,11 @@ final class FilteredTailer {
 
   private static final int RETRY_MS = 100;
 
+  /** From so many followers on, the reads at the end of the log keep a distance. */
+  static final int CROWD = 1_000;
+
+  private static final long CROWD_READ_NANOS = 2_000_000;
+
   private final SessionLoop loop;
   private final FilteredTailers tailers;
   private final FilteredTailers.Key key;
@@ -60,6 +65,7 @@ final class FilteredTailer {
   private int leaderEpoch = -1;
   private @Nullable Block block;
   private long scanNanos;
+  private long readNanos;
   private boolean isWaiting;
   private boolean isAtEnd;
   private boolean closed;
@@ -89,6 +95,7 @@ final class FilteredTailer {
     this.fetch = new TailFetch(loop, key.partition(), key.isolation());
     this.position = Math.min(first.position, first.endOffset);
     this.scanned = position;
+    this.readNanos = loop.nowNanos() - CROWD_READ_NANOS;
     this.isAtEnd = position == first.endOffset;
     this.lowestStart = position - tolerance(first);
   }
@@ -159,8 +166,7 @@ final class FilteredTailer {
   private void step(long untilNanos) {
     Block current = block;
     if (current == null) {
-      isWaiting = true;
-      fetch.begin(position, Scan.BLOCK_BYTES, this::onResult);
+      readNext();
     } else if (current.records.isDamaged()) {
       dismiss(follower -> true, true);
     } else if (current.records.hasMore() || current.records.nextOffset() > position) {
@@ -170,6 +176,28 @@ final class FilteredTailer {
       isAtEnd = position >= current.read.lastStableOffset();
       tellArrived();
       tailers.merge(key);
+    }
+  }
+
+  /**
+   * Reads the next block. The records for a crowd often come one by one, and a read costs more than
+   * a delivery. So those of a busy partition gather for a moment, while a quiet one's go at once.
+   */
+  private void readNext() {
+    isWaiting = true;
+    boolean gathers = isAtEnd && audiences.size() >= CROWD;
+    long pauseNanos = gathers ? readNanos + CROWD_READ_NANOS - loop.nowNanos() : 0;
+    if (pauseNanos > 0) {
+      loop.tasks().afterReading(pauseNanos, this::read);
+    } else {
+      read();
+    }
+  }
+
+  private void read() {
+    if (!closed) {
+      readNanos = loop.nowNanos();
+      fetch.begin(position, Scan.BLOCK_BYTES, this::onResult);
     }
   }
 

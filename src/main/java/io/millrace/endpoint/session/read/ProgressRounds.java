@@ -16,6 +16,13 @@ final class ProgressRounds {
   static final int ROUND_MS = 5_000;
   private static final int TICKS = ROUND_MS / SessionLoop.TICK_MS;
 
+  /**
+   * The most time for the reports of one tick. On a node that is short of CPU time, they could take
+   * longer than the tick. The loop would then miss its heartbeats, so the round takes longer
+   * instead.
+   */
+  private static final long MAX_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
   /** When each one is due, in that order. */
   private final Map<RecordStream, Long> dueNanos = new LinkedHashMap<>();
 
@@ -28,6 +35,7 @@ final class ProgressRounds {
   }
 
   void tick(long nowNanos) {
+
     for (int left = dueNanos.size() / TICKS + 1; left > 0 && !dueNanos.isEmpty(); left--) {
       Map.Entry<RecordStream, Long> first = dueNanos.entrySet().iterator().next();
       if (first.getValue() - nowNanos > 0) {
@@ -37,6 +45,9 @@ final class ProgressRounds {
       remove(stream);
       add(stream, nowNanos);
       stream.onRound();
+      if (stream.session().loop().nowNanos() - nowNanos > MAX_TICK_NANOS) {
+        return;
+      }
     }
   }
 }
