@@ -7,6 +7,7 @@ const requests = [];
 
 /** An action that runs in place of the next batchesProduced, before the connection ends. */
 let onLostReply = null;
+let onPlacementChanged = () => {};
 
 class WatchedSocket extends WebSocket {
   send(text) {
@@ -17,6 +18,7 @@ class WatchedSocket extends WebSocket {
 
   set onmessage(receive) {
     super.onmessage = receive && (async (event) => {
+      if (event.data.includes('placementChanged')) onPlacementChanged();
       if (!onLostReply || !event.data.includes('batchesProduced')) return receive(event);
       await onLostReply();
       onLostReply = null;
@@ -66,9 +68,15 @@ console.log('should retry in the same partitions after more were added, and then
 onLostReply = () => http('PATCH', 'hashed', { partitions: 7 });
 const retried = await send('hashed', keyed, [...PREDICTED, ...Array(3).fill('produceOnce')]);
 assert.equal(await count('hashed'), stored + keyed.length);
-const spread = await send('hashed', keyed, REFUSED);
+const spread = await send('hashed', keyed, ASKED);
 assert.deepEqual([retried, spread].map((written) => Math.max(...written.map(({ partition }) => partition))), [2, 6]);
 await send('hashed', keyed, PREDICTED);
+
+console.log('should not predict from partitions that have changed before the send');
+const told = new Promise((resolve) => (onPlacementChanged = resolve));
+await http('PATCH', 'hashed', { partitions: 8 });
+await told;
+await send('hashed', keyed, ASKED);
 
 console.log('should split a batch after its limit was lowered');
 await http('PATCH', 'hashed', { settings: { 'max.message.bytes': '4096' } });
@@ -84,7 +92,8 @@ onLostReply = async () => {
   await http('POST', 'indexed/records', { key: 'k', value: 'moved', partition: 1 - partition });
 };
 assert.deepEqual(await send('indexed', [{ key: 'k' }], [...PREDICTED, 'produceOnce']), [{ partition, offset: 2n }]);
-assert.deepEqual(await send('indexed', [{ key: 'k' }], REFUSED), [{ partition: 1 - partition, offset: 1n }]);
+await send('indexed', [{ key: 'other' }], ASKED);
+assert.deepEqual(await send('indexed', [{ key: 'k' }], REFUSED).then(([moved]) => moved.partition), 1 - partition);
 await send('indexed', [{ key: 'k' }], PREDICTED);
 await send('indexed', [{ key: 'unknown' }], ASKED);
 client.close();

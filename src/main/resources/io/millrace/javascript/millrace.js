@@ -454,6 +454,8 @@ export class Millrace extends EventTarget {
       this.#onWelcome(message);
     } else if (type === 'moveHint') {
       this.#move(message.nodeIds);
+    } else if (type === 'placementChanged') {
+      this.#requests.topicsVersion++;
     } else if (type === 'presenceLost') {
       this.#presence.onLost(message);
     } else if (type === 'goaway') {

@@ -5,6 +5,7 @@
 
 const MAX_KNOWN_KEYS = 1_000;
 const MAX_KNOWN_KEY_LENGTH = 256;
+const KNOWN_KEY_MS = 300_000;
 const MURMUR_SEED = 0x9747b28c;
 const MURMUR_MULTIPLIER = 0x5bd1e995;
 
@@ -41,6 +42,7 @@ function hashOfKey(bytes) {
 }
 
 export class Placement {
+  #topicsVersion = -1;
   #partitionCount = 0;
   #looksUpKeys = true;
 
@@ -50,17 +52,18 @@ export class Placement {
   /**
    * The partitions that the broker has chosen, by key. A topic with a key index can hold a key outside the partition of its hash. A retry is not
    * checked, so predicting an unknown key there could store it in two partitions.
-   * @type {Map<string, number>}
+   * @type {Map<string, {partition: number, placedMs: number}>}
    */
   #knownKeys = new Map();
 
   /**
    * The partition of each record; null if the broker has to choose.
    * @param {PlainRecord[]} records
+   * @param {number} topicsVersion
    * @returns {number[] | null}
    */
-  predict(records) {
-    if (!this.#partitionCount) return null;
+  predict(records, topicsVersion) {
+    if (topicsVersion !== this.#topicsVersion) return null;
     this.#turn++;
     const partitions = records.map((record) => this.#partitionOf(record));
     return partitions.every((partition) => partition >= 0 && partition < this.#partitionCount) ? partitions : null;
@@ -73,7 +76,8 @@ export class Placement {
     if (key === null) return this.#turn % this.#partitionCount;
     if (!this.#looksUpKeys) return hashOfKey(key) % this.#partitionCount;
     // A deletion must be refused if its key is in several partitions.
-    return record.value === null ? -1 : this.#knownKeys.get(key) ?? -1;
+    const known = record.value === null ? null : this.#knownKeys.get(key);
+    return known && Date.now() - known.placedMs < KNOWN_KEY_MS ? known.partition : -1;
   }
 
   /**
@@ -86,13 +90,17 @@ export class Placement {
       const key = keyBytes(record);
       if (key === null || key.length > MAX_KNOWN_KEY_LENGTH) return;
       this.#knownKeys.delete(key);
-      if (record.partition == null && record.value !== null) this.#knownKeys.set(key, partitions[at]);
+      if (record.partition == null && record.value !== null) this.#knownKeys.set(key, { partition: partitions[at], placedMs: Date.now() });
       if (this.#knownKeys.size > MAX_KNOWN_KEYS) this.#knownKeys.delete(/** @type {string} */ (this.#knownKeys.keys().next().value));
     });
   }
 
-  /** @param {Record<string, any>} reply batchesProduced */
-  onProduced({ partitionCount, looksUpKeys }) {
+  /**
+   * @param {Record<string, any>} reply batchesProduced
+   * @param {number} topicsVersion from before its request
+   */
+  onProduced({ partitionCount, looksUpKeys }, topicsVersion) {
+    this.#topicsVersion = topicsVersion;
     this.#partitionCount = partitionCount;
     this.#looksUpKeys = looksUpKeys;
     if (!looksUpKeys && this.#knownKeys.size) this.#knownKeys.clear();

@@ -108,6 +108,9 @@ export class Requests {
   /** @type {Error | null} */
   #closed = null;
 
+  /** A number that grows whenever topics may have changed since earlier replies: at placementChanged, and with each connection. */
+  topicsVersion = 0;
+
   /** The time since which there is no connection, and the reason. */
   #lostMs = 0;
   /** @type {Error} */
@@ -167,6 +170,7 @@ export class Requests {
   /** @param {Welcome} welcome */
   onWelcome(welcome) {
     this.#welcome = welcome;
+    this.topicsVersion++;
     for (const request of this.#pending.values()) if (!request.isUnanswered) this.#post(request);
   }
 

@@ -154,7 +154,7 @@ export class Sender {
   async #sendPredicted(round) {
     const entries = [];
     for (const send of round) for (const entry of send.entries) entries.push(entry);
-    const partitions = this.#placement.predict(entries.map(recordOf));
+    const partitions = this.#placement.predict(entries.map(recordOf), this.#requests.topicsVersion);
     if (!partitions || !(await this.#writeTogether(round, toBatches(entries, partitions, this.#limits), true))) await this.#sendOnce(round);
   }
 
@@ -197,10 +197,11 @@ export class Sender {
       const { producer, sequence } = this.#producers.of(partition);
       batches.push({ partition, producer, sequence, records: own[0].entries.map(isPredicted ? recordOf : ({ record }) => ({ ...record, partition })) });
     }
+    const { topicsVersion } = this.#requests;
     let reply;
     try {
       reply = await this.#request({ type: 'produceBatches', batches }, sends[0]);
-      this.#placement.onProduced(reply);
+      this.#placement.onProduced(reply, topicsVersion);
     } catch (/** @type {any} */ error) {
       if (error.name !== 'UNKNOWN_OUTCOME') return false;
     }

@@ -4,10 +4,13 @@ import io.millrace.bus.report.ClientReport;
 import io.millrace.endpoint.ConnectionLimits;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.StreamSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Identified;
 import io.millrace.protocol.stream.message.Identify;
@@ -16,6 +19,7 @@ import io.millrace.protocol.stream.message.ListedNode;
 import io.millrace.protocol.stream.message.MoveHint;
 import io.millrace.protocol.stream.message.NodeList;
 import io.millrace.protocol.stream.message.NodesReached;
+import io.millrace.protocol.stream.message.PlacementChanged;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +46,10 @@ public final class SessionRouting {
 
   private final StreamSession session;
   private final Map<PartitionId, NodeId> hinted = new HashMap<>();
+
+  /** The topics whose partitions the client predicts, as it knows them. */
+  private final Map<TopicId, Placement> predicted = new HashMap<>(2);
+
   private long hintsExpireNanos;
   private boolean isRoute;
   private boolean moves;
@@ -53,6 +61,12 @@ public final class SessionRouting {
   private boolean learnsNodes;
   private NodeList listed = new NodeList(List.of(), "");
   private List<Integer> reached = List.of();
+
+  private record Placement(TopicName topic, int partitionCount, boolean looksUpKeys) {
+    Placement(TopicImage topic) {
+      this(topic.name(), topic.partitions().size(), KeyPartitions.areLookedUp(topic));
+    }
+  }
 
   SessionRouting(StreamSession session) {
     this.session = session;
@@ -123,6 +137,7 @@ public final class SessionRouting {
 
   /** Sends the addresses of the nodes, if they have changed. */
   void onImage() {
+    predicted.entrySet().removeIf(known -> tellIfChanged(known.getKey(), known.getValue()));
     if (!learnsNodes) {
       return;
     }
@@ -185,5 +200,25 @@ public final class SessionRouting {
     return listed.getNodes().stream()
         .filter(node -> node.getNodeId() != self() && !node.getFenced() && !node.getDraining())
         .anyMatch(node -> reached.contains(node.getNodeId()));
+  }
+
+  /**
+   * Notes that the client predicts partitions from this topic. A retry is not checked, so the
+   * client has to hear of a change before its next send.
+   */
+  public void onPredicting(TopicImage topic) {
+    Placement known = new Placement(topic);
+    if (!tellIfChanged(topic.id(), known)) {
+      predicted.put(topic.id(), known);
+    }
+  }
+
+  private boolean tellIfChanged(TopicId topic, Placement known) {
+    boolean isChanged =
+        !known.equals(session.loop().image().topic(topic).map(Placement::new).orElse(null));
+    if (isChanged) {
+      session.send(new PlacementChanged(known.topic().value()));
+    }
+    return isChanged;
   }
 }

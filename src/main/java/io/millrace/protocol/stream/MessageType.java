@@ -122,6 +122,7 @@ import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.PlaceRecords;
+import io.millrace.protocol.stream.message.PlacementChanged;
 import io.millrace.protocol.stream.message.PlanMoves;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PositionReply;
@@ -241,6 +242,7 @@ public enum MessageType {
   PRODUCE_ONCE(ProduceOnce.class, 0x816b9d6a86f24c39L),
   PRODUCE_BATCHES(ProduceBatches.class, 0x037006e52838ae3dL),
   BATCHES_PRODUCED(BatchesProduced.class, 0xe78fc228a8795ee8L),
+  PLACEMENT_CHANGED(PlacementChanged.class, 0x97e0c60d6cb78b39L),
   PRODUCE_WITH_ID(ProduceWithId.class, 0x43e990aeb01c27e5L),
   PRODUCED_WITH_ID(ProducedWithId.class, 0x04a703973ea3137dL),
   PRODUCE_TRANSACTION(ProduceTransaction.class, 0x42e572fd759cbcf6L),

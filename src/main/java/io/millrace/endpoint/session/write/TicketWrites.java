@@ -164,7 +164,10 @@ public final class TicketWrites {
     request.answer(
         located.compose(
             found -> append(loop, toBatches(loop, topic, message, tokens), deadlineNanos)),
-        results -> toReply(topic, message, results),
+        results -> {
+          session.routing.onPredicting(topic);
+          return toReply(topic, message, results);
+        },
         release);
   }
 
