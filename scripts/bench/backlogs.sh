@@ -9,7 +9,7 @@
 #   min-bytes         the one partition with fetch.min.bytes=1048576, from the page cache
 #   by-time           a search by timestamp in each of the 200 partitions
 #   restart-kill      the start after a kill with 10 GB stored, until every partition answers
-#   catch-up          one of three nodes returns, and copies the 1 GB that it has missed in 300 partitions
+#   catch-up          one of three nodes returns, and copies the 5 GB that it has missed in 300 partitions
 #   compact           10 million keys, each twice; then the log's size during four intervals of steady updates; one round
 #   rolling           Millrace only: three nodes with 300 partitions take half of their highest write rate; in round N, node N
 #                     is down for two minutes
@@ -55,7 +55,6 @@ tls=$work
 openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 \
   -keyout "$tls/key.pem" -out "$tls/certificate.pem" 2>"$work/err" || fail "openssl: $(<"$work/err")"
 
-KAFKA_JVM+=(-XX:+UseTransparentHugePages)
 node_program() {
   printf '%s\n' java -Xms1G -Xmx1G -XX:+UseG1GC -XX:+UseTransparentHugePages -XX:+ExplicitGCInvokesConcurrent \
     -XX:+ExitOnOutOfMemoryError -Dvertx.disableDnsResolver=true -jar "$MILLRACE_JAR"
@@ -117,7 +116,7 @@ name_processes() {
 
 start_system() {
   local i
-  if [[ $system = kafka ]]; then kafka_settings=min.insync.replicas=$(((nodes + 1) / 2)) format_kafka; else rm -rf "$NODES_DIR"; fi
+  if [[ $system = kafka ]]; then kafka_settings=min.insync.replicas=$(((nodes + 1) / 2))$'\n'log.segment.delete.delay.ms=0 format_kafka; else rm -rf "$NODES_DIR"; fi
   for ((i = 1; i <= nodes; i++)); do launch "$i"; done
   if [[ $system = kafka ]]; then
     step connect "$(addresses "$kafka_ports")" "$(addresses $((kafka_ports + 2)))"
@@ -203,12 +202,11 @@ measure_one_node() {
 # The leaders warm up while they are filled. Kafka goes first in each round, while Millrace's records age.
 measure_catch_up() {
   local nodes=3
-  for system in $fill_order; do
-    start_system
-    step create missed
-  done
+  for system in $fill_order; do start_system; done
   for ((round = 1; round <= rounds; round++)); do
     for system in $fill_order; do
+      [[ $round -eq 1 ]] || step delete missed
+      step create missed
       halt 3 TERM
       fill missed
     done

@@ -84,6 +84,8 @@ kafka_controllers() {
 
 KAFKA_JVM=(-server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent
   -XX:MaxInlineLevel=15 -Djava.awt.headless=true)
+# Millrace's launcher asks for huge pages, so Kafka gets them too.
+KAFKA_JVM+=(-XX:+UseTransparentHugePages)
 
 # run_kafka I: what kafka-run-class.sh of the release runs, in the background.
 run_kafka() {
@@ -114,6 +116,30 @@ start_kafka() {
   begun=$(date +%s%3N)
   for ((i = 1; i <= nodes; i++)); do run_kafka "$i"; done
   end_ready "$begun"
+}
+
+# Below 32768, where Linux begins to hand out ports to the thousands of consumers.
+NATS_PORT=30001
+NATS_WEBSOCKET_PORT=30002
+
+require_nats() {
+  PATH=$PATH:/usr/sbin # Where Debian has it.
+  command -v nats-server >/dev/null || install_or_fail nats-server nats-server
+}
+
+# start_nats: one server with JetStream, and with the settings in nats_tls for its WebSockets.
+start_nats() {
+  rm -rf "$work/nats"
+  mkdir -p "$work/nats"
+  cat >"$work/nats.conf" <<END
+listen: 127.0.0.1:$NATS_PORT
+jetstream { store_dir: "$work/nats" }
+websocket { listen: "127.0.0.1:$NATS_WEBSOCKET_PORT", ${nats_tls:-no_tls: true} }
+END
+  nats-server -c "$work/nats.conf" >"$work/nats.log" 2>&1 </dev/null &
+  pids[1]=$!
+  disown "$!"
+  await_line 'Server is ready' "$work/nats.log" 20
 }
 
 NODES_DIR=$work/millrace
@@ -165,5 +191,5 @@ stop_brokers() {
   for pid in "${pids[@]}"; do kill "$pid" 2>/dev/null || :; done
   for pid in "${pids[@]}"; do tail --pid="$pid" -f /dev/null; done
   pids=()
-  rm -rf "$work"/kafka-[0-9] "$NODES_DIR"
+  rm -rf "$work"/kafka-[0-9] "$NODES_DIR" "$work/nats"
 }

@@ -41,16 +41,12 @@ fi
 size=${SIZE:-256}
 # shellcheck source=scripts/lib/prerequisites.sh
 source "$root/scripts/lib/prerequisites.sh"
-PATH=$PATH:/usr/sbin # Where Debian has it.
-[[ $systems != *nats* && $systems != *jetstream* ]] || command -v nats-server >/dev/null || install_or_fail nats-server nats-server
 command -v jq >/dev/null || install_or_fail jq jq
 # shellcheck source=scripts/bench/measure.sh
 source "$root/scripts/bench/measure.sh"
-# Below 32768, where Linux begins to hand out ports to the thousands of consumers.
-NATS_PORT=30001
-NATS_WEBSOCKET_PORT=30002
+[[ $systems != *nats* && $systems != *jetstream* ]] || require_nats
 
-trust='' nats_tls='no_tls: true'
+trust=''
 if [ "${TLS:-no}" = yes ]; then
   trust=$work/certificate.pem nats_tls="tls { cert_file: \"$work/certificate.pem\", key_file: \"$work/key.pem\" }"
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 \
@@ -59,20 +55,6 @@ if [ "${TLS:-no}" = yes ]; then
 fi
 [[ ${RESTART:-no} != yes || (-n $trust && -z $keyed) ]] || compat_fail 'RESTART=yes needs TLS=yes, and no keys'
 restarts=${results%.tsv}-restarts.tsv
-
-start_nats() {
-  rm -rf "$work/nats"
-  mkdir -p "$work/nats"
-  cat >"$work/nats.conf" <<END
-listen: 127.0.0.1:$NATS_PORT
-jetstream { store_dir: "$work/nats" }
-websocket { listen: "127.0.0.1:$NATS_WEBSOCKET_PORT", $nats_tls }
-END
-  nats-server -c "$work/nats.conf" >"$work/nats.log" 2>&1 </dev/null &
-  pids[1]=$!
-  disown "$!"
-  await_line 'Server is ready' "$work/nats.log" 20
-}
 
 # fan_out CONSUMERS: one run and its row.
 fan_out() {
@@ -99,7 +81,6 @@ run_system() {
   sleep 2
   fan_out "$1"
   stop_brokers
-  rm -rf "$work/nats"
 }
 
 # restart_clients CONSUMERS: one run of restart.mjs, which says when to restart the broker, and its row.

@@ -7,16 +7,15 @@
 // No more become due while clients connect, because reading them would take half of this process's time.
 // The exit code is 1 if a client gives up, misses an event, gets one twice, or has not caught up after a minute.
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Millrace } from '../../../src/main/resources/io/millrace/javascript/millrace.js';
+import { cpuMicros } from './processes.mjs';
 import { BrowserSocket } from './socket.mjs';
 
 const PATIENCE_SECONDS = 60;
 
 /** The clients that make their first connection at one time. With all at once, this process is too slow for the broker's handshake timeout. */
 const CONNECTING_CLIENTS = 250;
-const TICKS_PER_SECOND = 100;
 const [port, brokerPid, ...numbers] = process.argv.slice(2);
 const [clients, rate, size, steadySeconds] = numbers.map(Number);
 const received = new Array(clients).fill(0);
@@ -36,10 +35,7 @@ function setRate(perSecond) {
   pace = setInterval(() => due++, 1000 / perSecond);
 }
 
-function brokerCpuSeconds() {
-  const fields = readFileSync(`/proc/${brokerPid}/stat`, 'latin1').split(' ');
-  return (Number(fields[13]) + Number(fields[14])) / TICKS_PER_SECOND;
-}
+const brokerCpuSeconds = () => cpuMicros(brokerPid) / 1e6;
 
 /** @param {number} number of the client */
 function connect(number) {

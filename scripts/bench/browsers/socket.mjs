@@ -1,4 +1,4 @@
-// A WebSocket over TLS with a browser's cipher suites and offer of compression. It has only what millrace.js needs, because one process
+// A WebSocket with a browser's cipher suites and offer of compression. It has only what millrace.js needs, because one process
 // stands for thousands of browsers, and its own CPU time adds to every figure. For that reason it does not verify the certificate.
 import net from 'node:net';
 import tls from 'node:tls';
@@ -24,9 +24,11 @@ export class BrowserSocket {
     const socket = net.connect({ host: url.hostname, port: Number(url.port), localAddress, noDelay: true }).on('error', lost);
     this.#socket = socket;
     socket.once('connect', () => {
-      this.#socket = tls.connect({ socket, secureContext, rejectUnauthorized: false }).on('error', lost).on('close', lost).on('data', (bytes) => this.#read(bytes));
+      const isSecure = url.protocol === 'wss:';
+      if (isSecure) this.#socket = tls.connect({ socket, secureContext, rejectUnauthorized: false }).on('error', lost);
+      this.#socket.on('close', lost).on('data', (bytes) => this.#read(bytes));
       this.#socket.write([
-        `GET ${url.pathname} HTTP/1.1`, `Host: ${url.host}`, `Origin: https://${url.host}`, 'Upgrade: websocket', 'Connection: Upgrade',
+        `GET ${url.pathname}${url.search} HTTP/1.1`, `Host: ${url.host}`, `Origin: ${isSecure ? 'https' : 'http'}://${url.host}`, 'Upgrade: websocket', 'Connection: Upgrade',
         'Sec-WebSocket-Version: 13', 'Sec-WebSocket-Key: bWlsbHJhY2UgZmFub3V0IQ==', `Sec-WebSocket-Protocol: ${protocols}`,
         'Sec-WebSocket-Extensions: permessage-deflate; client_max_window_bits', '', '',
       ].join('\r\n'));

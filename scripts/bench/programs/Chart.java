@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The chart of docs/benchmarks.md, drawn from the first table of that page.
+ * The chart of docs/benchmarks.md, drawn from the table of measures on that page.
  *
  * <pre>java scripts/bench/programs/Chart.java</pre>
  */
@@ -69,8 +69,8 @@ final class Chart {
   public static void main(String[] arguments) throws IOException {
     List<Ratio> ratios =
         Files.readAllLines(PAGE).stream()
-            .dropWhile(line -> !line.startsWith("|---"))
-            .skip(1)
+            .dropWhile(line -> !line.startsWith("| measure |"))
+            .skip(2)
             .takeWhile(line -> line.startsWith("|"))
             .map(Ratio::parse)
             .toList();

@@ -18,7 +18,7 @@ record Backlog(
   static final int VALUE_BYTES = 1_000;
 
   /** The records that a node misses while it is down, in the Java producer's batches of 16 kB. */
-  static final Backlog MISSED = new Backlog("missed", 300, 1, 16, Map.of());
+  static final Backlog MISSED = new Backlog("missed", 300, 5, 16, Map.of());
 
   private static final Values VALUES = new Values(VALUE_BYTES);
   private static final List<Backlog> ALL =

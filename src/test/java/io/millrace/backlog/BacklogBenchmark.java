@@ -54,6 +54,7 @@ public final class BacklogBenchmark {
       case "processes" -> brokers.setProcesses(arguments);
       case "disconnect" -> systems.remove(system).close();
       case "create" -> Backlog.named(first).create(brokers);
+      case "delete" -> brokers.delete(first);
       case "fill" -> Backlog.named(first).fill(brokers, scale);
       case "read" -> report.add(first, Reads.drain(brokers, first, arguments.get(1)));
       case "find-times" -> brokers.noteNewestTimestamps(first);
