@@ -2,10 +2,12 @@ package io.millrace.endpoint.session;
 
 import io.millrace.bus.report.ClientReport;
 import io.millrace.endpoint.ConnectionLimits;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
-import io.millrace.model.TopicName;
+import io.millrace.model.access.Operation;
 import io.millrace.model.config.StreamSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
@@ -48,7 +50,7 @@ public final class SessionRouting {
   private final Map<PartitionId, NodeId> hinted = new HashMap<>();
 
   /** The topics whose partitions the client predicts, as it knows them. */
-  private final Map<TopicId, Placement> predicted = new HashMap<>(2);
+  private final Map<TopicId, Prediction> predicted = new HashMap<>(2);
 
   private long hintsExpireNanos;
   private boolean isRoute;
@@ -62,9 +64,16 @@ public final class SessionRouting {
   private NodeList listed = new NodeList(List.of(), "");
   private List<Integer> reached = List.of();
 
-  private record Placement(TopicName topic, int partitionCount, boolean looksUpKeys) {
-    Placement(TopicImage topic) {
-      this(topic.name(), topic.partitions().size(), KeyPartitions.areLookedUp(topic));
+  private record Prediction(TopicImage topic, ClientAccess writer) {
+    boolean isOutdated() {
+      try {
+        TopicImage now = writer.topic(Operation.WRITE, topic.id());
+        return now == null
+            || now.partitions().size() != topic.partitions().size()
+            || KeyPartitions.areLookedUp(now) != KeyPartitions.areLookedUp(topic);
+      } catch (StreamException e) {
+        return true; // The ticket was replaced, and the next send asks under the new one.
+      }
     }
   }
 
@@ -135,9 +144,9 @@ public final class SessionRouting {
     onImage();
   }
 
-  /** Sends the addresses of the nodes, if they have changed. */
+  /** Tells the client of changed topics, and of changed addresses of the nodes. */
   void onImage() {
-    predicted.entrySet().removeIf(known -> tellIfChanged(known.getKey(), known.getValue()));
+    predicted.values().removeIf(this::tellIfOutdated);
     if (!learnsNodes) {
       return;
     }
@@ -206,19 +215,18 @@ public final class SessionRouting {
    * Notes that the client predicts partitions from this topic. A retry is not checked, so the
    * client has to hear of a change before its next send.
    */
-  public void onPredicting(TopicImage topic) {
-    Placement known = new Placement(topic);
-    if (!tellIfChanged(topic.id(), known)) {
+  public void onPredicting(TopicImage topic, ClientAccess writer) {
+    Prediction known = new Prediction(topic, writer.filteringKeys());
+    if (!tellIfOutdated(known)) {
       predicted.put(topic.id(), known);
     }
   }
 
-  private boolean tellIfChanged(TopicId topic, Placement known) {
-    boolean isChanged =
-        !known.equals(session.loop().image().topic(topic).map(Placement::new).orElse(null));
-    if (isChanged) {
-      session.send(new PlacementChanged(known.topic().value()));
+  private boolean tellIfOutdated(Prediction known) {
+    boolean isOutdated = known.isOutdated();
+    if (isOutdated) {
+      session.send(new PlacementChanged(known.topic().name().value()));
     }
-    return isChanged;
+    return isOutdated;
   }
 }

@@ -276,7 +276,6 @@ public final class StreamRoutes implements HttpRoutes {
       boolean compresses,
       ClientAccess access,
       BiConsumer<StreamSession, WebSocketTransport> beginning) {
-
     if (channel.pipeline().get(IdleStateHandler.class) != null) {
       // From here on the session detects idle peers.
       channel.pipeline().remove(IdleStateHandler.class);

@@ -165,7 +165,7 @@ public final class TicketWrites {
         located.compose(
             found -> append(loop, toBatches(loop, topic, message, tokens), deadlineNanos)),
         results -> {
-          session.routing.onPredicting(topic);
+          session.routing.onPredicting(topic, access);
           return toReply(topic, message, results);
         },
         release);
