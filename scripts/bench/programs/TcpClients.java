@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.Callback;
@@ -66,11 +67,20 @@ final class TcpClients {
         boolean isDrain = orders.next().equals("drain");
         var load = new TcpClients(words.length > 2, words[words.length - 1], orders.nextInt());
         admin.createTopics(List.of(new NewTopic(load.topic, PARTITIONS, (short) 1))).all().get();
+        load.awaitLeaders(admin);
         String figures = load.measure(isDrain, broker, orders.nextInt(), orders.nextInt());
         admin.deleteTopics(List.of(load.topic)).all().get();
         Thread.sleep(1_000); // The broker deletes the files before the other system's turn.
         System.out.println(figures);
       }
+    }
+  }
+
+  /** Kafka's producer can stall if a new partition refuses its first batch and takes the second. */
+  private void awaitLeaders(Admin admin) throws Exception {
+    Thread.sleep(500); // Until then the broker may not know the topic, which is not retried.
+    for (int at = 0; at < PARTITIONS; at++) {
+      admin.listOffsets(Map.of(new TopicPartition(topic, at), OffsetSpec.latest())).all().get();
     }
   }
 
