@@ -173,22 +173,12 @@ class ClientIT {
   void shouldEncryptAndTrustTheGivenAuthorityOnly(Via via) throws Exception {
     // given
     String address = via == Via.TCP ? encrypted.tcpAddress() : encrypted.httpAddress();
+    Map<String, String> tls = settings(via, "bootstrap.servers", address, "tls.enabled", "true");
     Map<String, String> distrusting =
-        settings(
-            via,
-            "bootstrap.servers",
-            address,
-            "tls.enabled",
-            "true",
-            "request.timeout.ms",
-            "500",
-            "delivery.timeout.ms",
-            "1000",
-            "max.block.ms",
-            "500");
-    Map<String, String> trusting =
         SettingPairs.over(
-            distrusting, "tls.trust.pem", TestTls.pem("ca", "cert"), "max.block.ms", "20000");
+            tls, "request.timeout.ms", "500", "delivery.timeout.ms", "1000", "max.block.ms", "500");
+    Map<String, String> trusting =
+        SettingPairs.over(tls, "tls.trust.pem", TestTls.pem("ca", "cert"));
 
     try (BlockingProducer one = BlockingProducer.open(trusting);
         BlockingProducer other = BlockingProducer.open(distrusting)) {

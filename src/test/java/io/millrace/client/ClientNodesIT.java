@@ -50,22 +50,19 @@ class ClientNodesIT {
     read(settings, read);
     read(SettingPairs.over(settings, "group.id", "g", "enable.auto.commit", "false"), readByMember);
     sendUntil(producer, admin, new ClientCount(leaving, 4, 3));
+    awaitReaders(producer);
 
     // when
     admin.cluster().drain(leaving, false).await();
     admin.settings().alter(SettingsAdmin.CLUSTER, Map.of(SPREADING, "true"), false).await();
 
     sendUntil(producer, admin, new ClientCount(leaving, 1, 0));
+    awaitReaders(producer);
     nodes.stop(List.of(leaving));
 
     // then
     sendUntil(producer, admin, new ClientCount(3 - leaving, 3, 0));
-    Await.until(
-        () -> {
-          Await.require(
-              read.containsAll(sent) && readByMember.containsAll(sent), "records are missing");
-          return true;
-        });
+    awaitReaders(producer);
     assertThat(read).hasSameSizeAs(sent);
     assertThat(readByMember).hasSameSizeAs(sent);
   }
@@ -77,12 +74,24 @@ class ClientNodesIT {
         .await();
   }
 
+  private void send(Producer producer) {
+    String value = "r" + sent.size();
+    sent.add(value);
+    producer.send(ProducerRecord.ofText("t", value, value)).await();
+  }
+
+  /** A node counts a connection before its stream is open. Only a new record shows that it is. */
+  private void awaitReaders(Producer producer) {
+    send(producer);
+    Await.until(
+        "both readers have all records",
+        () -> read.containsAll(sent) && readByMember.containsAll(sent));
+  }
+
   private void sendUntil(Producer producer, Admin admin, ClientCount expected) {
     Await.until(
         () -> {
-          String value = "r" + sent.size();
-          sent.add(value);
-          producer.send(ProducerRecord.ofText("t", value, value)).await();
+          send(producer);
           List<ClientCount> counts = admin.cluster().clients().await();
           Await.require(counts.contains(expected), "expected " + expected + " in " + counts);
           return counts;

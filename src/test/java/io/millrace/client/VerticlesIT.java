@@ -115,6 +115,13 @@ class VerticlesIT {
     return vertx.deployVerticle(verticle, new DeploymentOptions().setThreadingModel(model)).await();
   }
 
+  /** Runs a task in a deployed worker, since a handler that blocks could hold up the deployment. */
+  private void runInWorker(Handler<Void> task) {
+    Promise<Context> worker = Promise.promise();
+    deploy(ThreadingModel.WORKER, context -> Future.succeededFuture(worker.tryComplete(context)));
+    worker.future().result().runOnContext(task);
+  }
+
   private void load(int partition, int count, int sizeBytes) throws InterruptedException {
     for (int i = 0; i < count; i++) {
       var unused =
@@ -235,9 +242,8 @@ class VerticlesIT {
     load(0, 10, 1);
     CompletableFuture<Void> gate = new CompletableFuture<>();
     Promise<Consumer> blocked = Promise.promise();
-    deploy(
-        ThreadingModel.WORKER,
-        context -> {
+    runInWorker(
+        nothing -> {
           Consumer consumer = millrace.consumer();
           Handler<Long> work =
               offset -> {
@@ -248,7 +254,7 @@ class VerticlesIT {
               };
           consumer.handler(record -> work.handle(record.offset()));
           consumer.chunkHandler(takesChunks ? chunk -> work.handle(chunk.firstOffset()) : null);
-          return consumer.subscribe(Subscription.topics(topic));
+          consumer.subscribe(Subscription.topics(topic)).onFailure(unhandled::add);
         });
 
     // when
@@ -300,9 +306,8 @@ class VerticlesIT {
     // given
     load(0, 1, 1);
     CompletableFuture<Void> call = new CompletableFuture<>();
-    deploy(
-        ThreadingModel.WORKER,
-        context -> {
+    runInWorker(
+        nothing -> {
           Consumer consumer = millrace.consumer().exceptionHandler(failure -> {});
           Function<ConsumerRecord, Future<?>> work =
               record -> {
@@ -317,7 +322,7 @@ class VerticlesIT {
           } else {
             consumer.handler(work::apply);
           }
-          return consumer.subscribe(Subscription.topics(topic));
+          consumer.subscribe(Subscription.topics(topic)).onFailure(unhandled::add);
         });
     await(() -> !offsets.isEmpty());
 
@@ -493,18 +498,16 @@ class VerticlesIT {
     load(0, 5, 1);
     CompletableFuture<Void> gate = new CompletableFuture<>();
     Promise<QueueWorker> blocked = Promise.promise();
-    deploy(
-        ThreadingModel.WORKER,
-        context -> {
+    runInWorker(
+        nothing -> {
           QueueWorker worker = millrace.queueWorker(Map.of());
-          return Future.succeededFuture(
-              worker.process(
-                  List.of(topic),
-                  job -> {
-                    offsets.add(job.record().offset());
-                    blocked.tryComplete(worker);
-                    return Future.succeededFuture(gate.join());
-                  }));
+          worker.process(
+              List.of(topic),
+              job -> {
+                offsets.add(job.record().offset());
+                blocked.tryComplete(worker);
+                return Future.succeededFuture(gate.join());
+              });
         });
     QueueWorker worker = blocked.future().await();
 
@@ -570,20 +573,18 @@ class VerticlesIT {
     CompletableFuture<Void> gate = new CompletableFuture<>();
 
     // when
-    deploy(
-        ThreadingModel.WORKER,
-        context ->
-            Future.succeededFuture(
-                millrace
-                    .consumer(Map.of("max.poll.interval.ms", "2000"))
-                    .handler(
-                        record -> {
-                          offsets.add(record.offset());
-                          if (record.offset() == 1) {
-                            gate.join();
-                          }
-                        })
-                    .subscribe(Subscription.topics(topic))));
+    runInWorker(
+        nothing ->
+            millrace
+                .consumer(Map.of("max.poll.interval.ms", "2000"))
+                .handler(
+                    record -> {
+                      offsets.add(record.offset());
+                      if (record.offset() == 1) {
+                        gate.join();
+                      }
+                    })
+                .subscribe(Subscription.topics(topic)));
 
     // then
     try {

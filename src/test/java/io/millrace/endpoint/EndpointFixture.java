@@ -66,7 +66,7 @@ public abstract class EndpointFixture implements AutoCloseable {
   public final OutgoingMemory outgoing;
   public final ListenerServices listener;
 
-  /** The clock of the listener. */
+  /** The clock of the listener and its sessions. */
   public final SkippingTime time = new SkippingTime();
 
   private String deployment = "";
@@ -135,7 +135,7 @@ public abstract class EndpointFixture implements AutoCloseable {
         listener.logins().journal(),
         listener.logins().tokenNames(),
         Lease.ALWAYS,
-        TimeSource.SYSTEM,
+        time,
         () -> 0,
         List::of,
         "test",

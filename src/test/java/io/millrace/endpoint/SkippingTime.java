@@ -3,10 +3,18 @@ package io.millrace.endpoint;
 import io.millrace.model.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /** The machine's clocks, of which a test can put the monotonic one forward. */
 public final class SkippingTime implements TimeSource {
   private final AtomicLong skippedNanos = new AtomicLong();
+  private volatile LongSupplier baseNanos = SYSTEM::monotonicNanos;
+
+  /** Stops the monotonic clock, so that only {@link #skip} moves it. */
+  public void freeze() {
+    long nowNanos = baseNanos.getAsLong();
+    baseNanos = () -> nowNanos;
+  }
 
   public void skip(Duration time) {
     skippedNanos.addAndGet(time.toNanos());
@@ -19,6 +27,6 @@ public final class SkippingTime implements TimeSource {
 
   @Override
   public long monotonicNanos() {
-    return SYSTEM.monotonicNanos() + skippedNanos.get();
+    return baseNanos.getAsLong() + skippedNanos.get();
   }
 }

@@ -4,6 +4,8 @@ import static io.millrace.endpoint.http.HttpFixture.errorName;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -193,13 +195,25 @@ class HttpEdgeIT {
   @Test
   void shouldCloseAConnectionThatSaysNothing() {
     // given
-    restart("handshake.timeout.ms", "100");
+    restart("handshake.timeout.ms", "60000");
+    try (RawHttp silent = new RawHttp(server.port()).send("GET / HT")) {
+      HttpFixture.until(
+          () ->
+              server
+                      .metrics
+                      .registry()
+                      .get("connections.open")
+                      .tag("listener", "http")
+                      .gauge()
+                      .value()
+                  == 1);
 
-    // when
-    String answer = raw("GET / HT");
+      // when
+      server.time.skip(Duration.ofSeconds(61));
 
-    // then
-    assertThat(answer).isEmpty();
+      // then
+      assertThat(silent.readToEnd()).isEmpty();
+    }
     assertThat(server.get("/metrics").body())
         .contains("connections_timed_out_total{listener=\"http\"} 1.0");
   }
@@ -226,6 +240,7 @@ class HttpEdgeIT {
     restart("max.connections.per.ip.overrides", "127.0.0.1:2,::1:2");
     RawHttp first = new RawHttp(server.port()).send("GET / HT");
     RawHttp second = new RawHttp(server.port()).send("GET / HT");
+    HttpFixture.until(() -> server.limits.openNow() == 2);
 
     // when
     String refused = raw("GET /v1/topics HTTP/1.1\r\nHost: localhost\r\n\r\n");
@@ -249,19 +264,22 @@ class HttpEdgeIT {
   @Test
   void shouldCloseOnlyThoseIdleConnectionsThatHaveNotLoggedIn() {
     // given
-    restart("security.mode", "enforce", "handshake.timeout.ms", "900");
+    restart("security.mode", "enforce", "handshake.timeout.ms", "60000");
     server.users.set("ann", "secret");
     String health = "GET /health/live HTTP/1.1\r\nHost: localhost\r\n";
     try (RawHttp user = new RawHttp(server.port());
+        RawHttp anonymous = new RawHttp(server.port());
         RawHttp pretender = new RawHttp(server.port())) {
       user.send(health + "Authorization: Basic YW5uOnNlY3JldA==\r\n\r\n");
       pretender.send(health + "Upgrade: websocket\r\n\r\n");
+      anonymous.send(health + "\r\n");
+      List.of(user, pretender, anonymous).forEach(RawHttp::awaitAnswer);
 
       // when
-      String anonymous = raw(health + "\r\n");
+      server.time.skip(Duration.ofSeconds(61));
 
       // then
-      assertThat(anonymous).startsWith("HTTP/1.1 200");
+      assertThat(anonymous.readToEnd()).startsWith("HTTP/1.1 200");
       assertThat(pretender.readToEnd()).startsWith("HTTP/1.1 200");
       assertThat(user.send(health + "Connection: close\r\n\r\n").readToEnd())
           .matches("(?s)HTTP/1.1 200.*HTTP/1.1 200.*");

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -26,6 +27,11 @@ public final class RawHttp implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Waits for the first byte of an answer, and leaves it unread. */
+  public void awaitAnswer() {
+    Await.until("the server answers", () -> socket.getInputStream().available() > 0);
   }
 
   /** Everything that the server says until it closes. */

@@ -53,6 +53,7 @@ class ClusterTransactionsIT {
     // given
     NewTopic topic = new NewTopic("payments", PARTITIONS.size(), (short) 3);
     KafkaBroker.await(cluster.admin().createTopics(List.of(topic)).all());
+    cluster.partition("payments");
 
     // when
     write(4);
@@ -113,6 +114,9 @@ class ClusterTransactionsIT {
               .flatMap(topic -> IntStream.range(0, 3).mapToObj(n -> new TopicPartition(topic, n)))
               .toList();
       // One record and its marker in each topic.
+      KafkaCluster.until(
+          "both markers are written",
+          () -> consumer.endOffsets(all).values().stream().filter(end -> end > 0).count() >= 2);
       assertThat(consumer.endOffsets(all).values().stream().mapToLong(end -> end).sum())
           .isEqualTo(4);
     }

@@ -53,9 +53,11 @@ final class KafkaCluster implements AutoCloseable {
     nodes.start(nodes.ids());
     ports = nodes.ids().stream().map(node -> nodes.server(node).port(Listener.KAFKA)).toList();
     admin = Admin.create(client());
-    until(
-        "all brokers are known",
-        () -> KafkaBroker.await(admin.describeCluster().nodes()).size() == size);
+    for (int port : ports) {
+      until(
+          "every broker knows all others",
+          () -> metadata(port, List.of()).brokers().size() == size);
+    }
   }
 
   /** Stops a broker, once the others can go on without it. */
@@ -154,18 +156,23 @@ final class KafkaCluster implements AutoCloseable {
   }
 
   private static MetadataResponsePartition seenBy(int port, String topic) throws IOException {
+    return metadata(port, List.of(new MetadataRequestTopic().setName(topic)))
+        .topics()
+        .find(topic)
+        .partitions()
+        .stream()
+        .filter(partition -> partition.partitionIndex() == 0)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static MetadataResponseData metadata(int port, List<MetadataRequestTopic> topics)
+      throws IOException {
     MetadataRequestData request =
-        new MetadataRequestData()
-            .setAllowAutoTopicCreation(false)
-            .setTopics(List.of(new MetadataRequestTopic().setName(topic)));
+        new MetadataRequestData().setAllowAutoTopicCreation(false).setTopics(topics);
     try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", port)) {
       client.send(ApiMessageType.METADATA, 9, 1, request);
-      MetadataResponseData answer =
-          (MetadataResponseData) client.receive(ApiMessageType.METADATA, 9, 1);
-      return answer.topics().find(topic).partitions().stream()
-          .filter(partition -> partition.partitionIndex() == 0)
-          .findFirst()
-          .orElseThrow();
+      return (MetadataResponseData) client.receive(ApiMessageType.METADATA, 9, 1);
     }
   }
 

@@ -180,6 +180,7 @@ class KafkaClusterIT {
   void shouldListAPartitionInTheLogDirectoriesOfAllItsReplicas() {
     // given
     TopicPartition partition = create("sized", 2, Map.of());
+    produce("sized"); // A new replica counts as in sync before its log is open.
 
     // when
     List<Integer> holders =
@@ -375,8 +376,7 @@ class KafkaClusterIT {
   @Test
   void shouldPutNewPartitionsOnTheBrokersThatAreChosen() {
     // when
-    KafkaBroker.await(
-        admin.createTopics(List.of(new NewTopic("chosen", Map.of(0, List.of(3, 1))))).all());
+    cluster.createOn("chosen", 3, 1);
     KafkaBroker.await(
         admin
             .createPartitions(Map.of("chosen", NewPartitions.increaseTo(2, List.of(List.of(2, 3)))))
@@ -416,6 +416,7 @@ class KafkaClusterIT {
     List<Integer> replicas = cluster.partition("elected").replicaNodes();
     List<Integer> reversed = List.of(replicas.get(2), replicas.get(1), replicas.get(0));
     reassign(partition, reversed);
+    cluster.partition("elected", now -> now.replicaNodes().equals(reversed));
 
     // when
     Optional<Throwable> elected = elect(partition);
@@ -677,6 +678,7 @@ class KafkaClusterIT {
   }
 
   @Test
+  @LongRun
   void shouldTurnTieringOffOnlyWithoutTheReplicaThatLacksRecords() throws Exception {
     // given
     TopicPartition partition = new TopicPartition("tiered", 0);

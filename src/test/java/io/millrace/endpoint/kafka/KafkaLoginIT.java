@@ -9,6 +9,7 @@ import io.millrace.endpoint.access.AuditTrail.AuditEvent;
 import io.millrace.testing.TestAccess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -100,12 +101,18 @@ class KafkaLoginIT {
   void shouldLetClientsRenewTheirLogInOnTheOpenConnection() throws Exception {
     // given
     try (KafkaFixture fixture = new KafkaFixture("connections.max.reauth.ms", "500")) {
+      // The client may send until 25 ms before the end of its session.
+      fixture.time.freeze();
       fixture.users.set("alice", "secret");
       try (Admin client = client(fixture, SCRAM, "alice", "secret")) {
         // when
-        while (metric(client, "successful-reauthentication-total") < 2) {
-          clusterId(client);
+        for (int renewals = 1; renewals <= 2; renewals++) {
+          while (metric(client, "successful-reauthentication-total") < renewals) {
+            clusterId(client);
+          }
+          fixture.time.skip(Duration.ofMillis(300));
         }
+        clusterId(client);
 
         // then: on the connections to the bootstrap address and to the broker
         assertThat(metric(client, "connection-creation-total")).isLessThanOrEqualTo(2);

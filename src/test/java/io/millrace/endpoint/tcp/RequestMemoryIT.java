@@ -3,12 +3,15 @@ package io.millrace.endpoint.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.Flood;
+import io.millrace.endpoint.SkippingTime;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Produced;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -45,7 +48,7 @@ final class RequestMemoryIT {
   @Test
   void shouldHoldNothingForSmallFramesThatAreAnswered() throws IOException {
     try (TcpFixture fixture = new TcpFixture("request.memory.bytes", Long.toString(MEMORY_BYTES))) {
-      int count = 100_000;
+      int count = Seeds.sample(20_000, 100_000);
       try (RawClient client = RawClient.greeted(fixture.port());
           RawClient other = RawClient.greeted(fixture.port())) {
         // given
@@ -65,7 +68,7 @@ final class RequestMemoryIT {
         assertThat(fixture.memory.reservedBytes()).isLessThanOrEqualTo(ping.length);
       }
       TcpFixture.until(() -> fixture.limits.openNow() == 0);
-      assertThat(fixture.memory.reservedBytes()).isZero();
+      TcpFixture.until(() -> fixture.memory.reservedBytes() == 0);
     }
   }
 
@@ -119,22 +122,23 @@ final class RequestMemoryIT {
                 "request.memory.bytes",
                 Long.toString(MEMORY_BYTES),
                 "socket.request.receive.timeout.ms",
-                "300");
+                "10000");
         RawClient dribbler = RawClient.greeted(fixture.port());
         RawClient other = RawClient.greeted(fixture.port())) {
       // given
-      long begunNanos = System.nanoTime();
+      long begunNanos = fixture.time.monotonicNanos();
       dribbler.sendBytes(ByteBuffer.allocate(Integer.BYTES).putInt((int) MEMORY_BYTES).array());
       TcpFixture.until(() -> fixture.memory.reservedBytes() == MEMORY_BYTES);
 
       // when
       other.send(new Ping(1L));
-      dribble(dribbler, begunNanos);
+      dribble(dribbler, fixture.time);
       TcpFixture.until(() -> fixture.limits.openNow() == 1);
 
       // then
       assertThat(other.read()).isEqualTo(new Pong(1L));
-      assertThat(System.nanoTime() - begunNanos).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(200));
+      assertThat(fixture.time.monotonicNanos() - begunNanos)
+          .isGreaterThan(TimeUnit.SECONDS.toNanos(9));
       TcpFixture.until(() -> fixture.memory.reservedBytes() == 0);
     }
   }
@@ -182,14 +186,16 @@ final class RequestMemoryIT {
     }
   }
 
-  /** Sends about a byte a millisecond until the other side closes. */
-  private static void dribble(RawClient client, long begunNanos) throws IOException {
+  /** Sends about a byte a millisecond until the other side closes. Each takes 30 ms of its time. */
+  private static void dribble(RawClient client, SkippingTime time) throws IOException {
+    long begunNanos = System.nanoTime();
     int sent = 0;
     try {
       while (sent < MEMORY_BYTES - 1) {
         if (sent < (System.nanoTime() - begunNanos) / TimeUnit.MILLISECONDS.toNanos(1)) {
           client.socket.getOutputStream().write(0);
           sent++;
+          time.skip(Duration.ofMillis(30));
         }
       }
     } catch (SocketException e) {

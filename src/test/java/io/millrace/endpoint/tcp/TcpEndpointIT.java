@@ -21,10 +21,10 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.FutureTask;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -279,11 +279,19 @@ final class TcpEndpointIT {
   @Test
   void shouldCutOffASilentClientThatPromisedAHeartbeatButNotASlowOne() throws Exception {
     try (TcpFixture fixture =
-            new TcpFixture("stream.ping.interval.ms", "100", "stream.ping.timeout.ms", "500");
+            new TcpFixture(
+                "stream.ping.interval.ms",
+                "100",
+                "stream.ping.timeout.ms",
+                "40000",
+                "socket.request.receive.timeout.ms",
+                "120000");
+        RawClient other = RawClient.greeted(fixture.port());
         RawClient silent = new RawClient(fixture.port());
         RawClient slow = new RawClient(fixture.port())) {
       // given
       Hello promise = new Hello(1, 1, "raw", List.of("heartbeat"));
+      slow.socket.setTcpNoDelay(true);
       slow.send(promise);
       slow.read();
       silent.send(promise);
@@ -291,18 +299,21 @@ final class TcpEndpointIT {
 
       // when
       byte[] question = slow.frame(new GetMetadata(1L, Collections.nCopies(2_000, "t")));
-      FutureTask<SpecificRecord> end = new FutureTask<>(silent::read);
-      Thread reader = new Thread(end, "reader");
-      reader.start();
       int sent = 0;
-      while (!end.isDone()) {
+      while (sent < 6) {
         slow.sendBytes(new byte[] {question[sent++]});
-        reader.join(20);
+        // After two round trips on the same loop, the server has read that byte.
+        for (long trip = 0; trip < 2; trip++) {
+          other.send(new Ping(trip));
+          other.read(Pong.class);
+        }
+        fixture.time.skip(Duration.ofSeconds(10));
       }
+      SpecificRecord end = silent.read();
       slow.sendBytes(Arrays.copyOfRange(question, sent, question.length));
 
       // then
-      assertError(end.get(), ErrorCode.IDLE_TIMEOUT, "did not answer pings");
+      assertError(end, ErrorCode.IDLE_TIMEOUT, "did not answer pings");
       assertThat(silent.isAtEnd()).isTrue();
       assertThat(slow.read(MetadataReply.class).getRequestId()).isEqualTo(1);
     }
