@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -301,6 +302,7 @@ class ApplyIT {
   }
 
   @Test
+  @LongRun
   void shouldExportNothingInSilenceThatANewClusterRefuses() throws IOException {
     try (CommandBroker own =
             new CommandBroker(folder.resolve("odd"), "allow.everyone.if.no.acl.found", "true");

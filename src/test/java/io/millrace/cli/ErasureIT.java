@@ -252,6 +252,7 @@ final class ErasureIT {
   }
 
   @Test
+  @LongRun
   void shouldNameTheTrashOfAFormerTopicAndDeadLetterTopics() throws IOException {
     // given
     create("again", 1);
@@ -616,9 +617,14 @@ final class ErasureIT {
     assertThat(answer.statusCode()).isEqualTo(400);
   }
 
+  @Test
+  void shouldHideKeylessMarkersOfACompactedTopic() throws IOException {
+    shouldHideKeylessMarkersFromKafkasConsumers("cleanup.policy", "compact", "sink", 0);
+  }
+
+  @LongRun
   @ParameterizedTest
   @CsvSource({
-    "cleanup.policy, compact, sink, 0",
     "cleanup.policy, delete, plain, 1",
     "cleanup.policy, compact, millrace-link-old, 3",
     "erasure.hide.keyless.markers, true, keyed-sink, 0"
@@ -740,6 +746,9 @@ final class ErasureIT {
         "queue set senders share.auto.offset.reset=earliest --dead-letter-topic dead.mails"
             .split(" "));
     rejectAll();
+    Await.until(
+        "the queue counts its dead letters",
+        () -> Http.number(http.get("/v1/queues/senders"), "dead") == 3);
     erase("mails", JsonObject.of("key", "ann"));
     erase("mails", JsonObject.of("partition", 0, "offset", 1));
     write("mails", "cy=later");

@@ -142,6 +142,7 @@ final class ErasureRestoreIT {
   }
 
   @Test
+  @LongRun
   void shouldEraseInARestoreOfABackupThatHasTheMarker() throws IOException {
     // given
     try (CommandBroker broker = broker("first")) {

@@ -146,6 +146,7 @@ final class EventSourcingGuideIT {
   }
 
   @Test
+  @LongRun
   void shouldKeepAllAccountsThroughNewPartitionsAndARestore() throws Exception {
     // given
     List<String[]> backup = commands("Backup and restore");

@@ -52,6 +52,7 @@ class LostDisksIT {
   }
 
   @Test
+  @LongRun
   void shouldKeepIdsRecordsOffsetsAndFinishedJobs() throws Exception {
     String store = folder.resolve("store").toString();
     try (TestNodes nodes = TestNodes.start(folder, 3, Map.of("remote.storage.url", store))) {

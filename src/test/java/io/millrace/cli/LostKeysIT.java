@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Await;
 import io.millrace.testing.FileSearch;
+import io.millrace.testing.LongRun;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ final class LostKeysIT {
   }
 
   @Test
+  @LongRun
   void shouldFollowTheSurvivingRecordsAlsoWithTheFilesOfTheFormerIndex() throws IOException {
     // given
     fill();

@@ -13,6 +13,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.record.RecordHeader;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -271,6 +272,7 @@ class QueueCommandsIT {
   }
 
   @Test
+  @LongRun
   void shouldKeepDeadLettersOutOfACompactedTopic() throws Exception {
     // given
     fill("kept", 1);
@@ -373,6 +375,7 @@ class QueueCommandsIT {
   }
 
   @Test
+  @LongRun
   void shouldNameALetterThatCannotBeRequeuedAndLeaveItToRedeliver() throws Exception {
     // given
     broker.done(
@@ -404,6 +407,7 @@ class QueueCommandsIT {
   }
 
   @Test
+  @LongRun
   void shouldRequeueNoRecordOfALaterTopicAndNoAbortedOne() throws Exception {
     // given
     fill("anew", 1);
@@ -552,6 +556,7 @@ class QueueCommandsIT {
   }
 
   @Test
+  @LongRun
   void shouldReportDueTimesOnlyForTheQueueThatIgnoresThem() {
     // given
     fill("early", 3);

@@ -144,6 +144,7 @@ class RequeueIT {
   }
 
   @Test
+  @LongRun
   void shouldRequeueAJobThatFitsOnlyWhenCompressed() throws Exception {
     // given
     String large = "x".repeat(9_000);
@@ -157,6 +158,7 @@ class RequeueIT {
   }
 
   @Test
+  @LongRun
   void shouldStopAtALetterOfADeletedQueue() throws Exception {
     // given
     reject("gone", "job");
@@ -175,6 +177,7 @@ class RequeueIT {
   }
 
   @Test
+  @LongRun
   void shouldKeepTheCopyOfARedeliveredJobUntilItIsDone() throws Exception {
     // given
     reject("small", "job");
@@ -204,6 +207,7 @@ class RequeueIT {
   }
 
   @Test
+  @LongRun
   void shouldRedeliverOnlyByForceAfterARequeueWithoutClaims() throws Exception {
     // given
     reject("before", "job");
@@ -232,6 +236,7 @@ class RequeueIT {
   }
 
   @Test
+  @LongRun
   void shouldTakeARequeueWithoutClaimsAfterAPurge() throws Exception {
     // given
     reject("purged", "job");

@@ -8,6 +8,7 @@ import static io.millrace.cli.CommandBroker.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Await;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +55,7 @@ class StoreOwnerIT {
   }
 
   @Test
+  @LongRun
   void shouldFillANewStoreWithTheRecordsOfTheNodes() throws IOException {
     // given
     Path bucket = folder.resolve("new");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,9 +128,14 @@ class UndoIT {
     broker.pass(utf8(numbers(0, 10)), "produce", topic);
   }
 
+  @Test
+  void shouldBringBackTheCommittedRecordsOfADeletedTopic() throws Exception {
+    shouldBringBackTheCommittedRecordsAtTheirOffsets("deleted", "deleted", "delete deleted");
+  }
+
+  @LongRun
   @ParameterizedTest
   @CsvSource({
-    "deleted, deleted, delete deleted",
     "cut, cut-saved, delete-records cut --partition 1 --before 13",
     "expired, expired-saved, alter expired --config retention.ms=7"
   })
@@ -237,6 +243,7 @@ class UndoIT {
   }
 
   @Test
+  @LongRun
   void shouldRestoreAllPartitionsByTheTimeThatItHasPrinted() {
     // given
     broker.done("topic", "create", "twice", "--partitions", "12");

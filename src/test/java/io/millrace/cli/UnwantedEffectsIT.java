@@ -5,6 +5,7 @@ import static io.millrace.cli.CommandBroker.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -45,6 +46,7 @@ class UnwantedEffectsIT {
   }
 
   @Test
+  @LongRun
   void shouldNotPushOneDeletedTopicOutOfTheTrashByRestoringAnother(@TempDir Path own) {
     // given
     try (CommandBroker tight =
@@ -70,6 +72,7 @@ class UnwantedEffectsIT {
   }
 
   @Test
+  @LongRun
   void shouldRestoreOnlyWhatWasDeletedAfterAPurge() {
     // given
     fill("purged");

@@ -78,20 +78,21 @@ class BusGuardIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {Integer.MAX_VALUE, -5, 0, 0x47455420})
-  void shouldCloseAConnectionThatAnnouncesNonsenseAndGoOn(int length) throws Exception {
+  @Test
+  void shouldCloseAConnectionThatAnnouncesNonsenseAndGoOn() throws Exception {
     // given
     BusNode one = start(1, Map.of());
-    try (Socket socket = connect(one)) {
-      // when
-      socket.getOutputStream().write(ByteBuffer.allocate(64).putInt(0, length).array());
+    for (int length : List.of(Integer.MAX_VALUE, -5, 0, 0x47455420)) {
+      try (Socket socket = connect(one)) {
+        // when
+        socket.getOutputStream().write(ByteBuffer.allocate(64).putInt(0, length).array());
 
-      // then
-      assertThat(isClosedByPeer(socket)).isTrue();
+        // then
+        assertThat(isClosedByPeer(socket)).as("after a length of %d", length).isTrue();
+      }
+      one.send(1, 1, 5);
+      assertThat(one.receive()).isEqualTo(5);
     }
-    one.send(1, 1, 5);
-    assertThat(one.receive()).isEqualTo(5);
   }
 
   @Test
@@ -231,8 +232,14 @@ class BusGuardIT {
     BusNode.until(() -> !one.node().reaches("2"));
   }
 
+  @Test
+  @LongRun
+  void shouldNotTalkToAnotherNodeWithTheJdksEngine() throws Exception {
+    shouldNotTalkToAnotherNodeThanTheOneThatItMeans("jdk");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"boringssl", "jdk"})
+  @ValueSource(strings = "boringssl")
   void shouldNotTalkToAnotherNodeThanTheOneThatItMeans(String engine) throws Exception {
     // given
     BusNode one = start(1, withEngine("1", engine));

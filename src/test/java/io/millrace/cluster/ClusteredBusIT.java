@@ -59,6 +59,7 @@ class ClusteredBusIT {
 
   /** A message that comes before the bus knows its codec is an error in the log. */
   @Test
+  @LongRun
   void shouldPrepareTheBusBeforeOthersReachIt() {
     // when
     pair(Map.of(), Map.of());
@@ -86,6 +87,7 @@ class ClusteredBusIT {
   }
 
   @Test
+  @LongRun
   void shouldGoOnWithoutDiscovery() throws Exception {
     // given
     pair(Map.of(), Map.of());

@@ -97,6 +97,7 @@ class SlowBusIT {
   }
 
   @Test
+  @LongRun
   void shouldGiveUpFetchAndConnectionWhenNothingArrives() {
     // given
     start(Map.of(), Map.of());

@@ -34,7 +34,7 @@ class DamageSweepIT {
       Pattern.compile(System.getProperty("millrace.sweep.files", ""));
   private static final long SEED = Long.getLong("millrace.sweep.seed", 1);
   private static final int LANES = Integer.getInteger("millrace.sweep.lanes", 1);
-  private static final int SAMPLED_SINGLE = 6;
+  private static final int SAMPLED_SINGLE = Seeds.sample(3, 6);
   private static final int SAMPLED_CLUSTER = 1;
 
   private record Planned(boolean inCluster, FileKind kind, Damage damage, long seed) {

@@ -7,6 +7,7 @@ import io.millrace.endpoint.FailedHandshakes;
 import io.millrace.endpoint.TestTls;
 import io.millrace.model.StreamException;
 import io.millrace.testing.LogLines;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -74,6 +75,7 @@ class HttpTlsIT {
   }
 
   @Test
+  @LongRun
   void shouldAskForCertificatesOfClients() throws Exception {
     // given
     try (HttpFixture server =

@@ -4,6 +4,7 @@ import static io.millrace.endpoint.kafka.UnknownProducerIT.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.ScrapedMetrics;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
@@ -158,6 +159,7 @@ final class ClusterAnswersIT {
 
   @Test
   @Order(2)
+  @LongRun
   void shouldExplainWhatANodeTookAwayWithIt() throws Exception {
     // given
     int controller = KafkaBroker.await(cluster.admin().describeCluster().controller()).id();

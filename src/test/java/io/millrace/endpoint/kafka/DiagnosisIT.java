@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.cli.TerminalRun;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.ScrapedMetrics;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
@@ -213,6 +214,7 @@ class DiagnosisIT {
   }
 
   @Test
+  @LongRun
   void shouldNameTheRecordAtWhichAMemberIsStuckWhileItCommitsOtherPartitions() throws Exception {
     // given
     create("parcels", 3, Map.of());
@@ -562,6 +564,7 @@ class DiagnosisIT {
   }
 
   @Test
+  @LongRun
   void shouldNameTheClientThatMakesAGroupRebalanceAgainAndAgain() throws Exception {
     // given
     create("crowds", 1, Map.of());

@@ -100,6 +100,7 @@ final class KafkaListenersIT {
   }
 
   @Test
+  @LongRun
   void shouldNameOnlyTheBrokersWithTheClientsListener() throws Exception {
     // given
     List<Integer> inside = FreePorts.next(2);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.endpoint.TestTls;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -111,6 +112,7 @@ final class KafkaTlsIT {
   }
 
   @Test
+  @LongRun
   void shouldAskForCertificatesOfClients() throws Exception {
     // given
     try (KafkaBroker broker =

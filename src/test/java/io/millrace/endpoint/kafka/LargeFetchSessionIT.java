@@ -3,6 +3,7 @@ package io.millrace.endpoint.kafka;
 import static io.millrace.endpoint.kafka.KafkaBroker.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -150,6 +151,7 @@ final class LargeFetchSessionIT {
   }
 
   @Test
+  @LongRun
   void shouldAnswerEachWaitingFetchWithRecordsAtTheReadersPositions() throws Exception {
     // given
     start(3);

@@ -3,6 +3,7 @@ package io.millrace.endpoint.kafka;
 import static io.millrace.endpoint.kafka.KafkaCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.LongRun;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -17,6 +18,7 @@ class LinkClusterIT {
   @TempDir Path folder;
 
   @Test
+  @LongRun
   void shouldCopyEveryRecordOnceWhileNodesOnBothSidesRestart() {
     // given
     try (KafkaBroker source =

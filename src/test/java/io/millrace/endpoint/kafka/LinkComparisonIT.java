@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.CommandResult;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -173,6 +174,7 @@ class LinkComparisonIT {
   }
 
   @Test
+  @LongRun
   void shouldHoldAPromotionUntilEachDifferenceIsAcceptedAndKeepItsTimeLimit() throws Exception {
     // given
     east.create("orders", 1, Map.of());

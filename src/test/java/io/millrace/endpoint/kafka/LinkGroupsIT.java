@@ -100,6 +100,7 @@ class LinkGroupsIT {
   }
 
   @Test
+  @LongRun
   void shouldCopyNoAclOfANameInUseHereUntilItIsAddedByHand() {
     try (KafkaBroker source = broker("east");
         KafkaBroker target = broker("west");
@@ -196,6 +197,7 @@ class LinkGroupsIT {
   }
 
   @Test
+  @LongRun
   void shouldSayAtAFailoverThatARestartHasForgottenWhatWasCopied() {
     // given
     try (KafkaBroker source = broker("east");

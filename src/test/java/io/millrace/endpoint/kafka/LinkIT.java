@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.CommandResult;
+import io.millrace.testing.Await;
 import io.millrace.testing.FreePorts;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -235,6 +237,7 @@ class LinkIT {
   }
 
   @Test
+  @LongRun
   void shouldStopAndKeepItsRecordsIfTheTopicIsCreatedAgain() {
     // given
     east.create("again", 1, Map.of());
@@ -276,6 +279,7 @@ class LinkIT {
   }
 
   @Test
+  @LongRun
   void shouldNotMoveBackAGroupThatHasReadFurtherHere() {
     // given
     east.create("early", 1, Map.of());
@@ -384,6 +388,9 @@ class LinkIT {
         "/v1/links/web",
         "{\"settings\":{\"bootstrap.servers\":\"" + east.address() + "\",\"topics\":\"web\"}}");
     west.awaitValues("web", "a");
+    Await.until(
+        "the link knows of its copy",
+        () -> http("GET", "/metrics", "").contains("millrace_link_lag_records{link=\"web\"} 0"));
 
     // when
     http("POST", "/v1/links/web/pause", "{}");

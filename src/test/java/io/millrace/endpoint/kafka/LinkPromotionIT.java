@@ -78,6 +78,7 @@ class LinkPromotionIT {
   }
 
   @Test
+  @LongRun
   void shouldWaitForAGroupThatHasMembersHere() throws Exception {
     // given
     east.create("held", 1, Map.of());
@@ -99,6 +100,7 @@ class LinkPromotionIT {
   }
 
   @Test
+  @LongRun
   void shouldCountOnlyTheGroupsOfThePromotedTopics() {
     // given
     east.create("first", 1, Map.of());
@@ -204,6 +206,7 @@ class LinkPromotionIT {
   }
 
   @Test
+  @LongRun
   void shouldNameTheCopiesOfAGroupAndAQueueThatAreDeletedAtTheSource() {
     // given
     east.create("events", 1, Map.of());
@@ -290,6 +293,7 @@ class LinkPromotionIT {
   }
 
   @Test
+  @LongRun
   void shouldMoveNoReaderPastRecordsThatOnlyTheOldSiteHas() {
     // given
     east.create("forked", 1, Map.of());
@@ -351,6 +355,7 @@ class LinkPromotionIT {
   }
 
   @Test
+  @LongRun
   void shouldAskTheSourceWhatTheFailoverOfAPausedLinkMisses() {
     // given
     east.create("paused", 2, Map.of());
@@ -370,6 +375,7 @@ class LinkPromotionIT {
   }
 
   @Test
+  @LongRun
   void shouldNameTheWayOutForAMirrorWhoseSourceIsDeleted() {
     // given
     east.create("stays", 1, Map.of());
@@ -387,6 +393,7 @@ class LinkPromotionIT {
   }
 
   @Test
+  @LongRun
   void shouldNotMoveBackAQueueWhoseWorkersHaveReadHere() {
     // given
     east.create("tasks", 1, Map.of());

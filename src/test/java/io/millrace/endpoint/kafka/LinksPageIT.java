@@ -38,6 +38,7 @@ class LinksPageIT {
   }
 
   @Test
+  @LongRun
   void shouldKeepRecordsOffsetsAndSchemasThroughEveryStep() throws Exception {
     // given
     Deque<String> blocks = blocks("sh");

@@ -45,9 +45,13 @@ class ReleasedDataIT {
 
   @TempDir private Path folder;
 
+  /** The oldest release and the last one, and in the release check all of them. */
   static Stream<Arguments> singleNodes() {
     return Stream.concat(
-        Released.COMMITS.stream().map(commit -> arguments(commit, "one-node-killed")),
+        Stream.concat(
+                Stream.of(Released.COMMITS.get(0)), Released.sample(Released.COMMITS).stream())
+            .distinct()
+            .map(commit -> arguments(commit, "one-node-killed")),
         Released.sample(Released.COMMITS).stream().map(commit -> arguments(commit, "one-node")));
   }
 

@@ -2,6 +2,7 @@ package io.millrace.endpoint.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.LongRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ class TransactionFailoverIT {
   private KafkaCluster cluster;
 
   @Test
+  @LongRun
   void shouldCountEachInputOnceWhenNodesFailInATransaction() {
     try (KafkaCluster nodes =
         new KafkaCluster(folder, 3, "group.initial.rebalance.delay.ms", "0")) {

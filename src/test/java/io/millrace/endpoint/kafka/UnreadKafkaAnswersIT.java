@@ -3,6 +3,7 @@ package io.millrace.endpoint.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.Flood;
+import io.millrace.testing.LongRun;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -29,6 +30,7 @@ final class UnreadKafkaAnswersIT {
   @TempDir private Path data;
 
   @Test
+  @LongRun
   void shouldTakeNoMoreRequestsThanTheClientReadsAnswers() throws Exception {
     // given
     String buffer = Integer.toString(BUFFER_BYTES);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.endpoint.StrictWebSocket;
 import io.millrace.endpoint.http.HttpFixture;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 final class SlowReadersIT {
   private static final int READERS = 60;
-  private static final int RECORDS = 1_500;
+  private static final int RECORDS = Seeds.sample(400, 1_500);
   private static final int SOCKET_BYTES = 16_384;
   private static final int MEMORY_BYTES = 1 << 20;
   private static final int MESSAGE_BYTES = 65_536;

@@ -6,6 +6,7 @@ import io.millrace.endpoint.Flood;
 import io.millrace.endpoint.StrictWebSocket;
 import io.millrace.endpoint.http.HttpFixture;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import org.junit.jupiter.api.AutoClose;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 /** A WebSocket whose client asks and asks and never reads the answers. */
 @Timeout(180)
 final class UnreadSocketIT {
-  private static final int REQUESTS = 20_000;
+  private static final int REQUESTS = Seeds.sample(5_000, 20_000);
   private static final int PINGS = 200_000;
   private static final int BUFFER_BYTES = 65_536;
   private static final int KERNEL_BYTES = 4 * BUFFER_BYTES;
@@ -86,6 +87,7 @@ final class UnreadSocketIT {
       // then
       assertThat(answered * reply.length())
           .isLessThan(2 * BUFFER_BYTES + KERNEL_BYTES + reply.length());
+      assertThat(answered).isLessThan(REQUESTS);
       for (int i = 0; i < REQUESTS; i++) {
         if (!text(greedy).equals(reply)) {
           throw new AssertionError("answer " + i + " is another");

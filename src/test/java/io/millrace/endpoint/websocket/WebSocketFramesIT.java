@@ -10,6 +10,7 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.RecordReader;
+import io.millrace.testing.Seeds;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class WebSocketFramesIT {
   private static final int SMALL_BUFFER_BYTES = 8_192;
-  private static final int RECORDS = 150;
+  private static final int RECORDS = Seeds.sample(60, 150);
   private static final int LARGE_EVERY = 25;
 
   /** More than the first record, after which the server waits a while for a pong. */

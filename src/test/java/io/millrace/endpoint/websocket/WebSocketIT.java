@@ -14,6 +14,7 @@ import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.record.RecordReader;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.vertx.core.http.impl.http1.Http1ServerConnection;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -406,6 +407,7 @@ class WebSocketIT {
   }
 
   @Test
+  @LongRun
   void shouldHoldBackForASlowReaderAndLoseNothing() {
     // given
     restart("connection.outstanding.bytes", "65536", "socket.send.buffer.bytes", "65536");

@@ -19,6 +19,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.TestLoop;
 import io.millrace.verticle.shard.TestNode;
 import java.io.IOException;
@@ -198,6 +199,7 @@ class MetadataLinksIT {
   }
 
   @Test
+  @LongRun
   void shouldDropMailForTheDiskBefore() throws InterruptedException {
     // given
     pair();

@@ -17,6 +17,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.partition.TestBatches;
 import io.millrace.record.BatchHeader;
 import io.millrace.replication.IsrProposal;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.TestImage;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -127,6 +128,7 @@ class ReplicationIT {
    * trusted again before a restart.
    */
   @Test
+  @LongRun
   void shouldHandOnWhatItIsChosenToLeadAndCannotOpen() throws Exception {
     // given
     Path inTheWay =
