@@ -57,11 +57,14 @@ run() {
   commit=$(revision)
   echo "== ${names[$1]} (after $(clock $SECONDS); log: $log)"
   save "$1" 'not run' 0 "$commit" interrupted
+  rm -f "$log"
   set -m
   bash -c "${commands[$1]}" >"$log" 2>&1 </dev/null &
   pid=$!
   set +m
-  while [[ $interrupted == no ]] && ((SECONDS - began <= limits[$1])) && kill -0 "$pid" 2>/dev/null; do sleep 0.2 || :; done
+  # The child creates the log after it has reset our traps. Until then it would swallow a signal.
+  while [[ ! -e $log ]] && kill -0 "$pid" 2>/dev/null; do sleep 0.01 || :; done
+  while [[ $interrupted == no ]] && ((SECONDS - began <= limits[$1])) && kill -0 "$pid" 2>/dev/null; do sleep 0.1 || :; done
   if [[ $interrupted == yes ]]; then
     status='not run' detail=interrupted
   elif kill -0 "$pid" 2>/dev/null; then

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,8 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RunStepsTest {
   private static final Path SCRIPTS = Path.of("scripts/check").toAbsolutePath();
   private static final String COMMIT =
-      "git -c user.name=a -c user.email=a@example.org -c commit.gpgsign=false commit -qm a"
-          + " --allow-empty && git rev-parse --short=8 HEAD";
+      "git -c user.name=a -c user.email=a@example.org -c commit.gpgsign=false"
+          + " -c maintenance.auto=false commit -qm a --allow-empty && git rev-parse --short=8 HEAD";
   private static final String CLEAN_UP = "trap 'touch cleaned' EXIT; ";
 
   @TempDir private Path clone;
@@ -89,6 +91,23 @@ class RunStepsTest {
     // then
     assertThat(run.exitCode()).isOne();
     assertThat(run.lines()).contains("a failed unknown over its limit of", "b passed unknown");
+  }
+
+  @Test
+  void shouldEndStepsWhoseLimitPassesBeforeTheyHaveStarted() throws Exception {
+    // given
+    String late =
+        IntStream.range(0, 5)
+            .mapToObj(i -> "a" + i + " -60 tail -f /dev/null\n")
+            .collect(Collectors.joining());
+
+    // when
+    Run run = run(late + "b 60 true", "");
+
+    // then
+    assertThat(run.lines())
+        .contains("b passed unknown")
+        .anyMatch(line -> line.startsWith("1 passed, 5 failed"));
   }
 
   @Test
