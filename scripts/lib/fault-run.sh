@@ -148,14 +148,16 @@ start_clients() {
   start_load "$TOPIC" "$(bootstrap "${nodes[@]}")" --transactions "$(addresses kafka "${nodes[@]}")" "${RUN_OPTIONS[@]}"
 }
 
-# await_in_sync: waits until every partition has all its replicas in sync again.
+# await_in_sync: waits until every partition has all its replicas in sync again, for each node that answers. One node's word is not
+# enough: one that was cut off still shows the state from before.
 await_in_sync() {
   local i deadline=$((SECONDS + 60)) missing
   while :; do
+    missing=
     for i in $(seq 1 "$SIZE"); do
-      missing=$(ask "$i" "/v1/topics/$TOPIC" | jq '[.partitions[] | select(.leader < 0 or (.replicas | length) != (.inSyncReplicas | length))] | length' 2>/dev/null || :)
-      [[ $missing != 0 ]] || return 0
+      missing+=$(ask "$i" "/v1/topics/$TOPIC" | jq '[.partitions[] | select(.leader < 0 or (.replicas | length) != (.inSyncReplicas | length))] | length' 2>/dev/null || :)
     done
+    [[ ! $missing =~ ^0+$ ]] || return 0
     [[ $SECONDS -lt $deadline ]] || return 1
     sleep 0.5
   done

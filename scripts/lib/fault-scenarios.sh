@@ -89,6 +89,7 @@ fault_stop_leader() {
   before=$(epochs)
   VICTIM=$(leader_of 0)
   stop_node "$VICTIM"
+  await_elected "$before" "$VICTIM"
   elected "$before" "$VICTIM"
   sleep 2
   start_node "$VICTIM" "$SIZE"

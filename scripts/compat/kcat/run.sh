@@ -131,7 +131,7 @@ shares_a_group() {
     echo "line-$n"
   done | kc -P -t "$topic"
   for _ in $(seq 1 300); do
-    n=$(cat "$scratch/one" "$scratch/two" | grep -c '^line-' || :)
+    n=$(cat "$scratch/one" "$scratch/two" | sort -u | grep -c '^line-' || :)
     [ "$n" -ge 200 ] && break
     sleep 0.1
   done
@@ -157,7 +157,7 @@ reads_a_compacted_topic() {
   for n in $(seq 1 300); do
     echo "last:$n" | kc -P -t "$topic" -p 0 -K:
     kc -C -t "$topic" -p 0 -o beginning -e -f '%o %k:%s\n' >"$scratch/read"
-    [ "$(grep -c ' k7:' "$scratch/read")" -gt 1 ] || break
+    [ "$(grep -c ' k[0-9]*:' "$scratch/read")" -gt 20 ] || break
     sleep 0.1
   done
   [ "$(grep -c ' k[0-9]*:4$' "$scratch/read")" -eq 20 ]
