@@ -51,6 +51,7 @@ class HandshakeTurnsTest {
             .build()
             .newHandler(ByteBufAllocator.DEFAULT, tasks);
     EmbeddedChannel server = new EmbeddedChannel(tasks.serve(handler));
+    server.freezeTime();
     EmbeddedChannel client =
         new EmbeddedChannel(
             SslContextBuilder.forClient()
@@ -59,6 +60,7 @@ class HandshakeTurnsTest {
                     new File(TestTls.pem("client", "cert")), new File(TestTls.pem("client", "key")))
                 .build()
                 .newHandler(ByteBufAllocator.DEFAULT, "localhost", 1));
+    client.freezeTime();
     pass(client, server);
     line.remove().run();
     pass(server, client);

@@ -27,6 +27,7 @@ final class OutboundLimitTest {
 
     Connection() {
       connections.add(this);
+      channel.freezeTime();
       channel
           .pipeline()
           .addLast(

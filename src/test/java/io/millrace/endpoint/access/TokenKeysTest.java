@@ -10,7 +10,6 @@ import io.millrace.access.login.TestUsers;
 import io.millrace.access.login.TokenValidator;
 import io.millrace.endpoint.EndpointFixture;
 import io.millrace.log.ManualTime;
-import io.millrace.model.TimeSource;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.testing.SettingPairs;
@@ -58,7 +57,7 @@ class TokenKeysTest {
             SettingPairs.of(
                 TestIssuer.settings(
                     "http://127.0.0.1:" + server.getAddress().getPort() + "/jwks")));
-    tokens = TestIssuer.issuers(settings, TimeSource.SYSTEM).all().iterator().next();
+    tokens = TestIssuer.issuers(settings, time).all().iterator().next();
     keys = new TokenKeys(vertx, tokens, time);
   }
 
