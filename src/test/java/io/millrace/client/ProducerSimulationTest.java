@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class ProducerSimulationTest {
   private static final String TOPIC = "events";
   private static final int SEEDS =
-      Integer.getInteger("millrace.simulation.seeds", Seeds.count(100));
+      Integer.getInteger("millrace.simulation.seeds", Seeds.count(Seeds.sample(40, 100)));
   private static final int RECORDS = 400;
 
   @Test

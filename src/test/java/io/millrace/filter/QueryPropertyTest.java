@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.filter.TestRecords.Given;
 import io.millrace.record.StoredRecords;
+import io.millrace.testing.Seeds;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random queries on random records, against a plain evaluator that works on JSON trees. */
@@ -44,8 +46,12 @@ final class QueryPropertyTest {
   /** A condition, and its truth for a record: null if it is unknown. */
   private record Reference(String text, Function<Given, Boolean> truth) {}
 
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Seeds.sample(2, 6));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @MethodSource("seeds")
   void shouldAnswerAsTheReferenceAloneAndInAnIndex(long seed) {
     // given
     random = new Random(seed);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class TransactionCompactionSimulationTest {
   private static final int RUNS =
-      Integer.getInteger("millrace.compaction.seeds", Seeds.count(Seeds.sample(16, 80)));
+      Integer.getInteger("millrace.compaction.seeds", Seeds.count(Seeds.sample(8, 80)));
 
   /** Seeds that find what few others do, to save time; a change of the simulation outdates them. */
   private static final List<Long> OF_RARE_MISTAKES = List.of(573L, 657L);

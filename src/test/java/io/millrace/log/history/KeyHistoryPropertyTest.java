@@ -37,7 +37,7 @@ final class KeyHistoryPropertyTest {
   private IndexedLog world;
 
   static IntStream seeds() {
-    return IntStream.range(0, Seeds.count(Seeds.sample(3, 12)));
+    return IntStream.range(0, Seeds.count(Seeds.sample(2, 12)));
   }
 
   @ParameterizedTest

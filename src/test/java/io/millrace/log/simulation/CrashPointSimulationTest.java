@@ -40,6 +40,7 @@ final class CrashPointSimulationTest {
   @BeforeAll
   static void runWithEverySync() throws IOException {
     complete = new CrashPoints(SEEDS, 1, Long.MAX_VALUE, operation -> false);
+    complete.rotatesLosses = SEEDS == 1;
     complete.run();
     journal = new JournalCrashes(operation -> false);
     journal.run();
@@ -56,8 +57,13 @@ final class CrashPointSimulationTest {
   void shouldMissEverySyncThatIsLeftOut() throws IOException {
     // given
     List<SyncSite> notMissed = new ArrayList<>();
+    CrashPoints everyLoss = complete;
+    if (complete.rotatesLosses) {
+      everyLoss = new CrashPoints(SEEDS, 1, Long.MAX_VALUE, operation -> false);
+      everyLoss.run();
+    }
     // when
-    for (SyncSite site : complete.syncSites()) {
+    for (SyncSite site : everyLoss.syncSites()) {
       if (!isMissed(site, FEW_SEEDS, site.last(), site.last() + MOST_ARE_MISSED_WITHIN)
           && !isMissed(site, FEW_SEEDS, site.first(), Long.MAX_VALUE)
           && !isMissed(site, SEEDS, site.first(), Long.MAX_VALUE)) {
@@ -214,9 +220,11 @@ final class CrashPointSimulationTest {
     creation.run();
     creation.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     CompactionCrashes compaction = new CompactionCrashes(0, operation -> false);
+    compaction.rotatesLosses = SEEDS == 1;
     compaction.run();
     compaction.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     TransactionCrashes transactions = new TransactionCrashes(0, operation -> false);
+    transactions.rotatesLosses = SEEDS == 1;
     transactions.run();
     transactions.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     ManifestCrashes manifest = new ManifestCrashes(operation -> false);

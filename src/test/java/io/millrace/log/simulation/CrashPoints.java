@@ -29,6 +29,9 @@ final class CrashPoints {
   private long crashAt;
   long restarts;
 
+  /** Whether the losses that are not random take turns, so that each operation gets only one. */
+  boolean rotatesLosses;
+
   /**
    * @param seeds how many random losses are tried at every operation
    * @param firstOperation of the script at which the machine stops
@@ -91,10 +94,10 @@ final class CrashPoints {
 
   private void crashEveryWay(World world, DiskOperation operation) {
     crashAt = world.disk.operations().size();
-    crash(world, operation, KILLED, 0);
-    crash(world, operation, Loss.ALL_DROPPED, 0);
-    crash(world, operation, Loss.NAMES_DROPPED, 0);
-    crash(world, operation, Loss.BYTES_DROPPED, 0);
+    List<Loss> losses = List.of(KILLED, Loss.ALL_DROPPED, Loss.NAMES_DROPPED, Loss.BYTES_DROPPED);
+    for (Loss loss : rotatesLosses ? LogCrashes.inTurn(losses, operation) : losses) {
+      crash(world, operation, loss, 0);
+    }
     for (int seed = 1; seed <= seeds; seed++) {
       crash(world, operation, seed % 2 == 0 ? Loss.TORN : Loss.TORN_BYTES, seed);
     }

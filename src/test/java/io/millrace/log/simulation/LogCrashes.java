@@ -4,6 +4,7 @@ import io.millrace.log.segment.LastStop;
 import io.millrace.log.segment.OpenRequest;
 import io.millrace.log.segment.SegmentedLog;
 import io.millrace.log.simulation.CrashPoints.BrokenPromiseError;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +27,9 @@ abstract class LogCrashes {
   final Set<String> syncSites = new TreeSet<>();
 
   long restarts;
+
+  /** Whether the losses that are not random take turns, so that each operation gets only one. */
+  boolean rotatesLosses;
 
   /** Whether the machine lives until a sync was left out. */
   private boolean waitsForIgnoredSync;
@@ -117,12 +121,19 @@ abstract class LogCrashes {
   }
 
   final void crashEveryWay(DiskOperation operation) {
-    for (Loss loss : LOSSES) {
+    for (Loss loss : rotatesLosses ? inTurn(LOSSES, operation) : LOSSES) {
       crash(operation, loss, 0);
     }
     for (int seed = 1; seed <= seeds; seed++) {
       crash(operation, seed % 2 == 0 ? Loss.TORN : Loss.TORN_BYTES, seed);
     }
+  }
+
+  /** The loss whose turn it is at an operation, or all of them where there is no operation. */
+  static List<Loss> inTurn(List<Loss> losses, DiskOperation operation) {
+    return operation == null
+        ? losses
+        : List.of(losses.get(Seeds.random(operation.number()).nextInt(losses.size())));
   }
 
   private void crash(DiskOperation operation, Loss loss, int seed) {

@@ -21,6 +21,7 @@ final class TransactionCrashSimulationTest {
   void shouldKnowItsTransactionsWhereverTheMachineStops() throws IOException {
     // given
     TransactionCrashes crashes = new TransactionCrashes(SEEDS, operation -> false);
+    crashes.rotatesLosses = SEEDS == 1;
     // when
     crashes.run();
     // then

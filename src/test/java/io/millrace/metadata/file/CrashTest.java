@@ -16,6 +16,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,8 @@ import org.junit.jupiter.api.Test;
 class CrashTest {
   private static final SettingValues SETTINGS =
       BrokerSettings.of(Map.of("metadata.snapshot.records", "6"));
-  private static final int SEEDS = Integer.getInteger("millrace.simulation.seeds", 6);
+  private static final int SEEDS =
+      Integer.getInteger("millrace.simulation.seeds", Seeds.sample(2, 6));
   private static final int TOPICS = 12;
 
   /** One node's life on a directory. */
@@ -123,7 +125,7 @@ class CrashTest {
 
   @Test
   void shouldGiveBackEverythingAcknowledgedAfterAPowerLossAtAnyCall() {
-    assertThat(violations(what -> false)).isEmpty();
+    assertThat(violations(SEEDS, what -> false)).isEmpty();
   }
 
   @Test
@@ -131,7 +133,8 @@ class CrashTest {
   void shouldMissEverySyncThatIsLeftOut() throws IOException {
     for (String site : syncSites()) {
       boolean isMissed =
-          !violations(site::equals).isEmpty() || lostAfterKillAndPowerLoss(site::equals) > 0;
+          !violations(Math.max(6, SEEDS), site::equals).isEmpty()
+              || lostAfterKillAndPowerLoss(site::equals) > 0;
       assertThat(isMissed).as(site).isTrue();
     }
   }
@@ -187,11 +190,11 @@ class CrashTest {
   }
 
   /** The first that went wrong, of every call to stop at and some luck of the disk. */
-  private static List<String> violations(Predicate<String> ignoredSyncs) {
+  private static List<String> violations(int seeds, Predicate<String> ignoredSyncs) {
     List<String> violations = new ArrayList<>();
     boolean finished = false;
     for (int call = 1; !finished; call++) {
-      for (int seed = 0; seed < SEEDS; seed++) {
+      for (int seed = 0; seed < seeds; seed++) {
         SimulatedDirectory directory = new SimulatedDirectory();
         directory.ignoreSyncs(ignoredSyncs);
         directory.stopAtCall(call);

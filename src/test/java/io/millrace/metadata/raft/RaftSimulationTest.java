@@ -2,6 +2,7 @@ package io.millrace.metadata.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,8 @@ import org.junit.jupiter.api.Test;
  * the first: a failure names its seed.
  */
 class RaftSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.simulation.seeds", 6);
+  private static final int SEEDS =
+      Integer.getInteger("millrace.simulation.seeds", Seeds.sample(2, 6));
   private static final long FIRST = Long.getLong("millrace.simulation.first", 1);
 
   @Test

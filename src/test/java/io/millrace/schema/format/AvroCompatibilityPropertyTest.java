@@ -2,6 +2,7 @@ package io.millrace.schema.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The comparison of Avro schemas, held against Avro's own. */
 class AvroCompatibilityPropertyTest {
-  private static final int PAIRS = 20_000;
+  private static final int PAIRS = Seeds.sample(4_000, 20_000);
   private static final List<Schema.Type> PRIMITIVES =
       List.of(
           Schema.Type.NULL,

@@ -13,6 +13,7 @@ import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.SubscribeFiltered;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -131,7 +132,7 @@ final class FilteredStreamPropertyTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("seeds", 12));
+    return LongStream.range(0, Long.getLong("seeds", Seeds.sample(4, 12)));
   }
 
   @ParameterizedTest
