@@ -154,11 +154,11 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Creates a topic at a node. */
-  void createTopic(int node, String topic, int partitions) throws InterruptedException {
-    JsonObject created =
-        post(node, "/v1/topics/" + topic, new JsonObject().put("partitions", partitions));
-    if (created.isEmpty()) {
-      throw new AssertionError("node " + node + " does not create topic " + topic);
+  void createTopic(int node, String topic, int partitions) {
+    try {
+      layout.http(node).post("/v1/topics/" + topic, JsonObject.of("partitions", partitions));
+    } catch (IOException e) {
+      throw new AssertionError("node " + node + " does not create topic " + topic, e);
     }
   }
 

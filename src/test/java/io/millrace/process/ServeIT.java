@@ -112,8 +112,8 @@ final class ServeIT {
     // given
     List<String> texts = texts(0, 5_000);
     List<CompletableFuture<RecordMetadata>> sent = new ArrayList<>();
-    BrokerProcess broker = BrokerProcess.start(data);
-    String[] ports = {"tcp.port=" + broker.tcpPort(), "http.port=" + broker.httpPort()};
+    String[] ports = {"tcp.port=" + FreePorts.next(), "http.port=" + FreePorts.next()};
+    BrokerProcess broker = BrokerProcess.start(data, ports);
     try (BlockingProducer producer = BlockingProducer.open(settings(broker))) {
       createTopic(broker);
       for (String text : texts) {

@@ -8,7 +8,6 @@ import io.millrace.testing.BrowserPage;
 import io.millrace.testing.Http;
 import io.millrace.testing.TestNodes;
 import io.millrace.testing.Tools;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -91,11 +90,7 @@ final class WebSocketGuideIT {
     Tools.require(BrowserPage.CHROMIUM);
     try (BrowserPage page = BrowserPage.open(folder.resolve("browser"))) {
       // given
-      page.reloadBy(
-          () ->
-              page.send(
-                  "Page.navigate",
-                  new JsonObject().put("url", url.replace("ws:", "http:") + "/health/ready")));
+      page.navigate(url.replace("ws:", "http:") + "/health/ready");
       page.eval(
           Files.readString(Path.of("docs/examples/websocket/page.js")).replace("export ", ""));
       page.eval(

@@ -59,6 +59,9 @@ class CallCasesIT {
   private static BlockingProducer producer;
   private static BlockingConsumer consumer;
 
+  /** The producer for calls that wait for a missing topic or partition until max.block.ms. */
+  private static BlockingProducer impatient;
+
   /** A way to make a call; it returns the first value that it has read, and throws a refusal. */
   private interface Caller {
     String call(JsonObject one) throws Exception;
@@ -84,9 +87,10 @@ class CallCasesIT {
           JsonObject.of("key", key, "valueJson", JsonObject.of("n", ++number, "m", 0)).encode());
     }
     String address = "127.0.0.1:" + server.port(Listener.TCP);
-    producer = BlockingProducer.open(Map.of("bootstrap.servers", address, "max.block.ms", "1000"));
+    producer = BlockingProducer.open(Map.of("bootstrap.servers", address));
+    impatient = BlockingProducer.open(Map.of("bootstrap.servers", address, "max.block.ms", "1000"));
     // A lookup waits for the connection, which may take longer than max.block.ms.
-    assertThat(producer.latest("given", "a")).isPresent();
+    assertThat(impatient.latest("given", "a")).isPresent();
     consumer = BlockingConsumer.open(Map.of("bootstrap.servers", address));
   }
 
@@ -94,6 +98,7 @@ class CallCasesIT {
   static void stop() {
     consumer.close();
     producer.close();
+    impatient.close();
     server.close();
   }
 
@@ -224,9 +229,13 @@ class CallCasesIT {
     List<ProducerRecord> records =
         objects(one.getJsonArray("records")).map(json -> record(topic(one), json)).toList();
     Optional<ConsumerRecord> read = Optional.empty();
+    boolean awaitsPartition =
+        one.getString("call").equals("transaction") && "partition".equals(one.getString("refused"));
+    BlockingProducer writer =
+        awaitsPartition || topic(one).equals("missing") ? impatient : producer;
     switch (one.getString("call")) {
-      case "send" -> send(records, options);
-      case "transaction" -> producer.sendTransaction(Transaction.of(records));
+      case "send" -> send(writer, records, options);
+      case "transaction" -> writer.sendTransaction(Transaction.of(records));
       case "read" -> {
         consumer.subscribe(
             Subscription.topics(topic(one))
@@ -237,7 +246,7 @@ class CallCasesIT {
       }
       case "latest" ->
           read =
-              producer.latest(
+              writer.latest(
                   LatestQuery.of(topic(one), one.getString("key"))
                       .select(options.getString("select"))
                       .withPartition(
@@ -248,16 +257,17 @@ class CallCasesIT {
         .orElse(null);
   }
 
-  private static void send(List<ProducerRecord> records, JsonObject options) throws Exception {
+  private static void send(
+      BlockingProducer writer, List<ProducerRecord> records, JsonObject options) throws Exception {
     if (options.isEmpty()) {
-      records.forEach(record -> producer.reactive().send(record).await());
+      records.forEach(record -> writer.reactive().send(record).await());
       return;
     }
     SendCondition condition =
         options.containsKey("ifKeyOffset")
             ? SendCondition.keyOffset(options.getLong("ifKeyOffset"))
             : SendCondition.endOffset(options.getLong("ifEndOffset"));
-    if (producer.sendIf(condition, records) instanceof SendOutcome.Conflict) {
+    if (writer.sendIf(condition, records) instanceof SendOutcome.Conflict) {
       throw new StreamException(ErrorCode.APPEND_CONDITION_FAILED);
     }
   }

@@ -456,7 +456,7 @@ class ConsoleIT {
     // then
     assertThat(said).isEqualTo("from a page");
     // A page that is left leaves its groups at once.
-    page.send("Page.navigate", new JsonObject().put("url", broker.uri("/?again").toString()));
+    page.navigate(broker.uri("/?again").toString());
     Object members =
         page.eval(
             """

@@ -217,7 +217,7 @@ final class ConsoleKeysIT {
     console.click("Resume");
     page.awaitText("marker: a key is erased");
     page.awaitText("A marker tells consumers of an erasure");
-    assertThat(console.text(".facts dd")).startsWith("\u2264 ");
+    unused = page.await("document.querySelector('.facts dd').textContent.startsWith('\u2264 ')");
     assertThat(page.eval("document.body.textContent")).asString().contains("stays");
     console.assertUsable("tail");
   }

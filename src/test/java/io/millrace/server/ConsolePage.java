@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.testing.BrowserPage;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +22,7 @@ record ConsolePage(BrowserPage page) {
   static ConsolePage open(Path profile, GuardedBroker broker) throws Exception {
     ConsolePage console = new ConsolePage(BrowserPage.open(profile));
     console.page.look(WIDE, false);
-    console.page.send("Page.navigate", new JsonObject().put("url", broker.uri("/").toString()));
+    console.page.navigate(broker.uri("/").toString());
     return console;
   }
 
@@ -108,7 +107,7 @@ record ConsolePage(BrowserPage page) {
             (String)
                 page.eval(
                     """
-                    axe.run(document, {runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']}).then((r) => {
+                    axe.run(document, {resultTypes: ['violations'], runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']}).then((r) => {
                       const found = r.violations.map((v) => v.id + ': ' + v.nodes.map((n) => n.html.slice(0, 200)).join('; '));
                       if (document.documentElement.scrollWidth > innerWidth) found.push('wider than the window');
                       const dialog = document.querySelector('dialog');

@@ -448,7 +448,7 @@ class FilteredClientsIT {
       assertThat(said).startsWith("Open http://127.0.0.1:");
 
       // when
-      page.send("Page.navigate", JsonObject.of("url", said.split(" ", -1)[1]));
+      page.navigate(said.split(" ", -1)[1]);
       page.awaitText("Live: ");
       write(
           "example-departures",

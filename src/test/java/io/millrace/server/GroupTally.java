@@ -82,15 +82,19 @@ final class GroupTally {
     return List.copyOf(overlaps);
   }
 
-  /** Waits until something is so. */
-  synchronized void await(String what, BooleanSupplier condition) throws InterruptedException {
+  /**
+   * Waits until something is so. The condition runs without the lock, since it may need an event
+   * loop on which a member reports.
+   */
+  void await(String what, BooleanSupplier condition) throws InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT_NANOS;
     while (!condition.getAsBoolean()) {
-      long leftMs = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-      assertThat(leftMs)
-          .as("%s; owned %s, read %s, errors %s", what, owned, read, errors)
-          .isPositive();
-      wait(Math.min(leftMs, 100));
+      synchronized (this) {
+        assertThat(deadline - System.nanoTime())
+            .as("%s; owned %s, read %s, errors %s", what, owned, read, errors)
+            .isPositive();
+        wait(100);
+      }
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.FreePorts;
 import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonObject;
@@ -26,7 +27,7 @@ final class GuardedBroker implements AutoCloseable {
   private final Path data;
   private final String[] settings;
   private Server server;
-  private int httpPort;
+  private int httpPort = FreePorts.next();
 
   /**
    * @param settings names and values

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.access.login.TestIssuer;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.FreePorts;
 import io.millrace.testing.SettingPairs;
 import io.millrace.testing.Tools;
 import java.io.BufferedReader;
@@ -63,7 +64,7 @@ class JavaScriptClientIT {
   void shouldReadEachRecordOnceWhileTheBrokerIsRestarted() throws Exception {
     Tools.requireNode();
     // given
-    Server server = start(0);
+    Server server = start(FreePorts.next());
     try {
       int port = server.port(Listener.HTTP);
       Matcher password = PASSWORD.matcher(Files.readString(data.resolve("admin.properties")));

@@ -32,7 +32,7 @@ class PresenceIT {
 
   @BeforeAll
   static void start(@TempDir Path data) throws Exception {
-    shared = new GuardedBroker(data, "presence.grace.ms", "500", "presence.timeout.ms", "6000");
+    shared = new GuardedBroker(data, "presence.grace.ms", "500");
     ScramCredentialInfo scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
     try (Admin admin = new KafkaClients(shared.kafkaSettings()).admin()) {
       admin
@@ -74,8 +74,11 @@ class PresenceIT {
   @LongRun
   @ParameterizedTest
   @ValueSource(strings = {"pacing", "silence", "repair", "restore", "rebuild"})
-  void shouldServePagesOverTime(String name) throws Exception {
-    run(shared, name);
+  void shouldServePagesOverTime(String name, @TempDir Path data) throws Exception {
+    try (GuardedBroker impatient =
+        new GuardedBroker(data, "presence.grace.ms", "500", "presence.timeout.ms", "6000")) {
+      run(impatient, name);
+    }
   }
 
   @Test

@@ -161,23 +161,24 @@ class QueueWorkersIT {
             .mapToObj(i -> i + "x".repeat(i % 300 == 0 ? 200_000 : 50))
             .toArray(String[]::new);
     topic(via, 4, "held");
-    try (BlockingQueueWorker stuck = worker(broker, via, "max.locked.records", "1");
-        BlockingQueueWorker busy = worker(broker, via, "via", via, "max.locked.records", "64")) {
-      List<QueueRecord> done = new ArrayList<>();
+    try (BlockingQueueWorker stuck = worker(broker, via, "max.locked.records", "1")) {
       assertThat(shown(poll(stuck, 1))).containsExactly("held1");
+      try (BlockingQueueWorker busy = worker(broker, via, "via", via, "max.locked.records", "64")) {
+        List<QueueRecord> done = new ArrayList<>();
 
-      // when
-      write(broker, via, values);
-      while (done.size() < values.length) {
-        List<QueueRecord> polled = poll(busy, 1);
-        assertThat(polled).hasSizeLessThanOrEqualTo(64).allSatisfy(QueueRecord::accept);
-        done.addAll(polled);
+        // when
+        write(broker, via, values);
+        while (done.size() < values.length) {
+          List<QueueRecord> polled = poll(busy, 1);
+          assertThat(polled).hasSizeLessThanOrEqualTo(64).allSatisfy(QueueRecord::accept);
+          done.addAll(polled);
+        }
+        busy.flush();
+
+        // then
+        assertThat(done).extracting(QueueRecord::valueText).containsExactlyInAnyOrder(values);
+        assertThat(broker.get("/v1/groups/" + via).getJsonArray("members")).hasSize(2);
       }
-      busy.flush();
-
-      // then
-      assertThat(done).extracting(QueueRecord::valueText).containsExactlyInAnyOrder(values);
-      assertThat(broker.get("/v1/groups/" + via).getJsonArray("members")).hasSize(2);
     }
     assertThat(take(via, "'maxRecords':10")).containsExactly("held2");
   }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.TerminalRun;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.Await;
 import io.millrace.testing.Http;
 import io.millrace.testing.Released;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonObject;
+import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -91,9 +93,11 @@ class ReleasedUndoIT {
     http.post("/v1/topics/retries", "{\"settings\":{\"message.id.window.ms\":60000}}");
 
     // when
-    Http.send(
+    HttpRequest.Builder write =
         http.request("POST", "/v1/topics/retries/records", "{\"key\":\"k\",\"value\":\"1250\"}")
-            .header("Idempotency-Key", "payment-17"));
+            .header("Idempotency-Key", "payment-17");
+    Await.until(
+        "the leader has loaded its message ids", () -> Http.send(write).statusCode() == 200);
 
     // then
     assertThat(digestsOf("payments")).hasSize(1).isEqualTo(digestsOf("retries"));
@@ -102,7 +106,8 @@ class ReleasedUndoIT {
         .doesNotContain("p-7", "p-8")
         .filteredOn("p-9"::equals)
         .hasSize(10);
-    assertThat(http.text("GET", "/v1/topics/accounts/keys/a-1234")).contains("\"value\":\"1234\"");
+    assertThat(Await.until(() -> http.text("GET", "/v1/topics/accounts/keys/a-1234")))
+        .contains("\"value\":\"1234\"");
     assertThat(TerminalRun.run("topic", "describe", "online", "-b", address()))
         .containsPattern("presence.enable\\W+true");
   }

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /** A page in Debian's Chromium, driven by the browser's DevTools protocol. */
 public final class BrowserPage implements AutoCloseable {
@@ -41,21 +42,28 @@ public final class BrowserPage implements AutoCloseable {
 
   private BrowserPage(Process browser, URI devTools) throws Exception {
     this.browser = browser;
-    URI list = URI.create("http://" + devTools.getAuthority() + "/json/list");
-    String pages =
-        client.send(HttpRequest.newBuilder(list).build(), BodyHandlers.ofString()).body();
-    String page =
-        new JsonArray(pages)
-            .stream()
-                .map(JsonObject.class::cast)
-                .filter(each -> each.getString("type").equals("page"))
-                .findFirst()
-                .orElseThrow()
-                .getString("webSocketDebuggerUrl");
+    String page = awaitFirstTab(devTools);
     socket = client.newWebSocketBuilder().buildAsync(URI.create(page), new Messages()).join();
     for (String domain : List.of("Page", "Runtime", "Log", "Network")) {
       send(domain + ".enable", new JsonObject());
     }
+  }
+
+  /** The address of the first tab, which the browser may open after it listens. */
+  private String awaitFirstTab(URI devTools) throws IOException, InterruptedException {
+    HttpRequest list =
+        HttpRequest.newBuilder(URI.create("http://" + devTools.getAuthority() + "/json/list"))
+            .build();
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+    do {
+      for (Object each : new JsonArray(client.send(list, BodyHandlers.ofString()).body())) {
+        if (each instanceof JsonObject target && target.getString("type").equals("page")) {
+          return target.getString("webSocketDebuggerUrl");
+        }
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+    } while (System.nanoTime() - deadline < 0);
+    throw new IOException("the browser has opened no tab");
   }
 
   /**
@@ -180,6 +188,11 @@ public final class BrowserPage implements AutoCloseable {
     nextDocument.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
   }
 
+  /** Opens an address, and waits for its document. */
+  public void navigate(String url) {
+    reloadBy(() -> send("Page.navigate", JsonObject.of("url", url)));
+  }
+
   /** The value of an expression in the page; of a promise what it becomes. */
   public Object eval(String expression) {
     JsonObject result =
@@ -278,7 +291,10 @@ public final class BrowserPage implements AutoCloseable {
   @Override
   public void close() {
     socket.abort();
+    List<ProcessHandle> children = browser.descendants().toList();
     browser.destroy();
     browser.onExit().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    // A child that outlives the browser could write to the profile while the test deletes it.
+    children.forEach(ProcessHandle::destroyForcibly);
   }
 }
