@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.CommandResult;
+import io.millrace.cli.TerminalRun;
+import io.millrace.testing.LongRun;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -63,6 +65,7 @@ final class CommandLineIT {
   }
 
   @Test
+  @LongRun
   void shouldFollowUpToTheMaximum() throws Exception {
     // given
     done("topic", "create", "followed", "--partitions", "1");
@@ -116,6 +119,7 @@ final class CommandLineIT {
   }
 
   @Test
+  @LongRun
   void shouldEndAReadWhoseBrokerDiesInTheMiddle() throws Exception {
     // given
     done("topic", "create", "cut", "--partitions", "1");
@@ -178,8 +182,8 @@ final class CommandLineIT {
     talk(input, arguments).succeeded();
   }
 
-  private static void done(String... arguments) throws Exception {
-    talk(arguments).succeeded();
+  private static void done(String... arguments) {
+    TerminalRun.run(withBroker(arguments));
   }
 
   private static String numbers(int from, int to) {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.cli.CommandResult;
+import io.millrace.cli.TerminalRun;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
 import io.millrace.testing.LongRun;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +55,36 @@ final class FullDiskIT {
   }
 
   @Test
+  void shouldRefuseAWriteOverHttpUntilThereIsSpace() throws Exception {
+    // given
+    Path filler = Files.write(disk.resolve("filler"), new byte[FILLER_BYTES]);
+    try (BrokerProcess broker = BrokerProcess.start(disk.resolve("data"))) {
+      String address = "127.0.0.1:" + broker.tcpPort();
+      post(broker, "/v1/topics/full", "{\"partitions\":1}");
+      String value = "x".repeat(500_000);
+      JsonObject record = JsonObject.of("value", value);
+      Http http = Http.at(broker.httpPort());
+
+      // when
+      StringBuilder stored = new StringBuilder();
+      HttpResponse<String> answer = http.send("POST", "/v1/topics/full/records", record);
+      while (answer.statusCode() == 200) {
+        stored.append(value).append('\n');
+        answer = http.send("POST", "/v1/topics/full/records", record);
+      }
+
+      // then
+      assertThat(answer.body()).contains("DISK_FULL", "nothing was written");
+      String[] consume = {"consume", "full", "--format", "raw", "-b", address};
+      assertThat(TerminalRun.run(consume)).isNotEmpty().isEqualTo(stored.toString());
+      Files.delete(filler);
+      Await.until(() -> http.post("/v1/topics/full/records", JsonObject.of("value", "after")));
+      assertThat(TerminalRun.run(consume)).isEqualTo(stored + "after\n");
+    }
+  }
+
+  @Test
+  @LongRun
   void shouldRefuseRecordsWhileTheDiskIsFullAndServeReads() throws Exception {
     // given
     Path filler = Files.write(disk.resolve("filler"), new byte[FILLER_BYTES]);

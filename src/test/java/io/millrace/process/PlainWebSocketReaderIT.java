@@ -3,6 +3,7 @@ package io.millrace.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.process.PlainWebSocketReader.Read;
+import io.millrace.testing.LongRun;
 import io.netty.channel.Channel;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
  * The reader of the kill tests beside a server that ends each connection at the worst moment: while
  * the listener is busy with a message, an end of which the JDK's WebSocket does not tell it.
  */
+@LongRun
 final class PlainWebSocketReaderIT {
   private static final int CONNECTIONS = 5;
 

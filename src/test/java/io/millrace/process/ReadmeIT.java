@@ -3,6 +3,7 @@ package io.millrace.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.TerminalRun;
+import io.millrace.testing.LongRun;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,11 +33,25 @@ class ReadmeIT {
 
   @Test
   void shouldPrintWhatTheTourSays() throws Exception {
+    List<Step> steps = steps(Readme.TOUR);
+    assertThat(steps).isNotEmpty();
+    follow(steps);
+  }
+
+  @Test
+  @LongRun
+  void shouldPrintWhatThePagesAfterTheTourSay() throws Exception {
     // given
     List<Step> steps = steps(Readme.TOUR);
     steps.addAll(steps(Readme.APPLICATIONS));
     steps.addAll(steps(Path.of("docs/command-line.md")));
     assertThat(steps).hasSizeGreaterThanOrEqualTo(STEPS_AT_LEAST);
+
+    // when // then
+    follow(steps);
+  }
+
+  private void follow(List<Step> steps) throws Exception {
     try (BrokerProcess broker =
         BrokerProcess.start(folder.resolve("data"), "log.trash.min.free.percent=0")) {
       for (Step step : steps) {
@@ -51,6 +66,7 @@ class ReadmeIT {
   }
 
   @Test
+  @LongRun
   void shouldCompileTheJavaProgramsAndRunTheFirst() throws Exception {
     // given
     String classPath = BrokerProcess.JAR + File.pathSeparator + folder;

@@ -11,6 +11,7 @@ import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
 import io.millrace.testing.FreePorts;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.tier.s3.S3Account;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -80,6 +81,7 @@ final class ServeIT {
   }
 
   @Test
+  @LongRun
   void shouldLoadNothingOfAwsSdkWithoutTieredTopics() throws Exception {
     // given
     Path loaded = temp.resolve("classes.log");
@@ -108,6 +110,7 @@ final class ServeIT {
   }
 
   @Test
+  @LongRun
   void shouldLoseAndRepeatNothingOfAProducerInFlightOnSigterm() throws Exception {
     // given
     List<String> texts = texts(0, 5_000);
@@ -139,6 +142,7 @@ final class ServeIT {
   }
 
   @Test
+  @LongRun
   void shouldRefuseADataDirectoryThatAnotherProcessHolds() throws Exception {
     // given
     try (BrokerProcess holder = BrokerProcess.start(data)) {

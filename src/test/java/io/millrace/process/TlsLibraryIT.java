@@ -89,6 +89,7 @@ class TlsLibraryIT {
   }
 
   @Test
+  @LongRun
   void shouldNotLoadTheLibraryWithoutTls() throws Exception {
     // when
     try (BrokerProcess broker = BrokerProcess.start(folder.resolve("data"))) {

@@ -8,6 +8,7 @@ import io.millrace.client.Subscription;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.testing.FreePorts;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -82,6 +83,7 @@ class TruncatedPositionsIT {
 
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @LongRun
   void shouldTakeJavaScriptSubscriptionsBack() throws Exception {
     Tools.requireNode();
     // given

@@ -136,6 +136,7 @@ final class VerifyIT {
 
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  @LongRun
   void shouldCheckWhatWasSentUntilItIsEndedBySignal() throws Exception {
     // given
     int port = FreePorts.next();

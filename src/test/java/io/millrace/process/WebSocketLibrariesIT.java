@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.BlockingProducer;
 import io.millrace.client.ProducerRecord;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.TestNodes;
 import java.io.File;
 import java.nio.file.Path;
@@ -19,9 +20,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * WebSocket libraries with their default options, as readers by URL. The usual check has Vert.x's
- * client, and {@code scripts/full.d/49-websocket-libraries.sh} adds seven others.
+ * WebSocket libraries with their default options, as readers by URL. Alone it runs Vert.x's client,
+ * and {@code scripts/full.d/49-websocket-libraries.sh} adds seven others.
  */
+@LongRun
 final class WebSocketLibrariesIT {
   private static final int BACKLOG = ReaderProcess.LIBRARIES == null ? 20_000 : 100_000;
   private static final int BEFORE_KILL = BACKLOG / 10;

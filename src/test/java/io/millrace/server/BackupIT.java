@@ -116,6 +116,7 @@ final class BackupIT {
   }
 
   @Test
+  @LongRun
   void shouldSweepTheFolderOfADeletedTopic() throws Exception {
     // given
     fill("gone");
@@ -134,6 +135,7 @@ final class BackupIT {
   }
 
   @Test
+  @LongRun
   void shouldShowItsFiguresAndTellWhenAnotherClusterTakesTheStore() throws Exception {
     // given
     fill("shown");

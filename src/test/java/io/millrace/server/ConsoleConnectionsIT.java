@@ -3,6 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.BrowserPage;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A page with a personal ticket, and the console's view of it, in a real browser. */
+@LongRun
 final class ConsoleConnectionsIT {
   private static final String OPEN_PAGE =
       """

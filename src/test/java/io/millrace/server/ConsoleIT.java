@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.testing.Await;
 import io.millrace.testing.BrowserPage;
-import io.millrace.testing.Seeds;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -152,6 +152,20 @@ class ConsoleIT {
 
   @Test
   @Order(1)
+  void shouldShowEachPage() throws Exception {
+    for (List<String> each : PAGES) {
+      // when
+      console.visit(each.get(0));
+
+      // then
+      page.awaitText(each.get(1));
+      assertThat(page.errors()).as(each.get(0)).isEmpty();
+    }
+  }
+
+  @Test
+  @Order(1)
+  @LongRun
   void shouldShowEachPageToEverybody() throws Exception {
     // given
     var unused =
@@ -168,8 +182,7 @@ class ConsoleIT {
     for (boolean isPhone : new boolean[] {false, true}) {
       page.look(isPhone ? PHONE : WIDE, isPhone);
       unused = page.eval("window.shifts = 0");
-      for (List<String> each :
-          PAGES.subList(0, isPhone ? PAGES.size() : Seeds.sample(3, PAGES.size()))) {
+      for (List<String> each : PAGES) {
         console.visit(each.get(0));
         page.awaitText(each.get(1));
         found.addAll(console.faults(each.get(0) + (isPhone ? " on a dark phone" : "")));

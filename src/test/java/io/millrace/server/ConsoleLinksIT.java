@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.Listener;
 import io.millrace.testing.BrowserPage;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.TestLoop;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonObject;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A move from one broker to another, made in the console in a real browser. */
+@LongRun
 class ConsoleLinksIT {
   private static final String MARKUP = "<img src=x>";
 

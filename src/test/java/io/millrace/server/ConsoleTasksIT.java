@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.testing.BrowserPage;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Search;
 import io.millrace.testing.TestLoop;
 import io.millrace.testing.Tools;
@@ -167,6 +168,7 @@ class ConsoleTasksIT {
   }
 
   @Test
+  @LongRun
   void shouldWriteAnUnchangedRecordWithTheSameBytes() throws Exception {
     // given
     create("copies", 1);
@@ -288,6 +290,7 @@ class ConsoleTasksIT {
   }
 
   @Test
+  @LongRun
   void shouldTurnPagesWithoutLosingOrRepeatingARecord() throws Exception {
     // given: times that tie and go back
     create("pages", 3);
@@ -510,6 +513,7 @@ class ConsoleTasksIT {
   }
 
   @Test
+  @LongRun
   void shouldSayThatADownloadEndsAtItsLimit() throws Exception {
     // given
     create("many", 2);
@@ -526,6 +530,7 @@ class ConsoleTasksIT {
   }
 
   @Test
+  @LongRun
   void shouldLeadFromWhyToTheStuckRecordAndSkipIt() throws Exception {
     // given
     create("parcels", 2);
@@ -715,6 +720,7 @@ class ConsoleTasksIT {
 
   @Test
   @Order(Order.DEFAULT + 1)
+  @LongRun
   void shouldAcceptALossAndAbortTheTransactionThatItLeftHanging() throws Exception {
     // given
     create("taxes", 1);

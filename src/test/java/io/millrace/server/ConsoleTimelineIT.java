@@ -3,6 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.BrowserPage;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The timeline of a key in the console, in a real browser. */
+@LongRun
 final class ConsoleTimelineIT {
   private static final String KEY = "<b>r\u00e4ume/../?</b>";
 

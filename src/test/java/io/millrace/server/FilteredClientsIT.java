@@ -432,6 +432,7 @@ class FilteredClientsIT {
   }
 
   @Test
+  @LongRun
   void shouldKeepTheDeparturesBoardLive() throws Exception {
     Tools.require(BrowserPage.CHROMIUM);
     // given

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.record.KeyHash;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Search;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -142,6 +143,7 @@ class FiltersIT {
           JSON     | {"type":"object"}
           PROTOBUF | syntax = "proto3"; message R { int64 id = 1; }
           """)
+  @LongRun
   void shouldNotRoundNumbersInAnyFormat(String format, String schema) throws Exception {
     // given
     broker.post("/v1/topics/" + format, "{\"partitions\":1}");

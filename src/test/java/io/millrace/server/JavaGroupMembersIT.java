@@ -18,6 +18,7 @@ import io.millrace.endpoint.Listener;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -213,6 +214,7 @@ final class JavaGroupMembersIT {
   }
 
   @Test
+  @LongRun
   void shouldShareATopicWithPollingAndKafkaConsumers() throws Exception {
     // given
     Consumer reactive = reactive("reactive", tcp());

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonObject;
 import java.io.InputStream;
@@ -20,6 +21,7 @@ class JavaScriptPackageIT {
   @TempDir private Path folder;
 
   @Test
+  @LongRun
   void shouldInstallFromItsPack() throws Exception {
     Tools.requireNode();
     Tools.require("npm");
@@ -74,6 +76,15 @@ class JavaScriptPackageIT {
           copy.toUri().toString(),
           broker.uri("").toString());
     }
+  }
+
+  @Test
+  void shouldLimitAndOrderCalls() throws Exception {
+    Tools.requireNode();
+    run(
+        "node",
+        SCRIPTS.resolve("calls.mjs").toString(),
+        SOURCES.resolve("millrace.js").toUri().toString());
   }
 
   @Test

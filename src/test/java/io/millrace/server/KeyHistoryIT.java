@@ -15,6 +15,7 @@ import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.schema.format.SchemaPrefix;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Seeds;
 import io.millrace.testing.TestNodes;
 import io.millrace.testing.Tools;
@@ -186,7 +187,8 @@ final class KeyHistoryIT {
 
     // then
     for (String key :
-        List.of("r1", model.get(random.nextInt(99)).key(), "r" + random.nextInt(150), "absent")) {
+        List.of("r1", model.get(random.nextInt(99)).key(), "r" + random.nextInt(150), "absent")
+            .subList(0, Seeds.sample(2, 4))) {
       int limit = random.nextInt(3, 40);
       long fromMs = model.get(random.nextInt(model.size() / 2)).timeMs();
       long toMs = model.get(random.nextInt(model.size() / 2, model.size())).timeMs();
@@ -336,6 +338,7 @@ final class KeyHistoryIT {
   }
 
   @Test
+  @LongRun
   void shouldFindAKeyInEachOfItsEncodings() throws Exception {
     // given
     command("topic create encoded --config %s=true".formatted(INDEXED));
@@ -368,6 +371,7 @@ final class KeyHistoryIT {
   }
 
   @Test
+  @LongRun
   void shouldSuggestDescribeAndDeleteTheIndex() throws Exception {
     // given
     command("topic create large");
@@ -397,6 +401,7 @@ final class KeyHistoryIT {
   }
 
   @Test
+  @LongRun
   void shouldResumeATableUntilCompactionMayHaveTakenATombstone() throws Exception {
     // given
     command(

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.LongRun;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A batch that only a raised decompression.max.bytes lets in. */
+@LongRun
 final class LargeBatchIT {
   @Test
   void shouldServeItsRecordsAsJson(@TempDir Path data) throws Exception {

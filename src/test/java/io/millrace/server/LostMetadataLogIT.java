@@ -8,6 +8,7 @@ import io.millrace.log.directory.ManifestFile;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node of a cluster whose copy of the metadata log was lost while it was stopped. */
+@LongRun
 class LostMetadataLogIT {
   @TempDir private Path data;
 

@@ -12,6 +12,7 @@ import io.millrace.client.SentMessage;
 import io.millrace.endpoint.Listener;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.LossyProxy;
 import io.millrace.testing.TestNodes;
 import io.vertx.core.json.JsonArray;
@@ -205,6 +206,7 @@ final class MessageIdsIT {
   }
 
   @Test
+  @LongRun
   void shouldForgetAnIdAndItsRecordAfterTheWindow() throws Exception {
     // given
     create("short", 1, "message.id.window.ms", "1");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.NioDisk;
 import io.millrace.model.StreamException;
 import io.millrace.record.CompressionType;
+import io.millrace.testing.LongRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,6 +60,7 @@ class NativeCodecsIT {
   }
 
   @Test
+  @LongRun
   void shouldNameTheCodecsThatLoadFromNowhere() throws IOException {
     // when
     String printed = startWithoutTemporaryDirectory(folder.resolve("file"));

@@ -51,22 +51,15 @@ class PresenceIT {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "tabs",
-        "guards",
-        "crowd",
-        "routes",
-        "offline",
-        "busy",
-        "firstPage",
-        "permissions",
-        "answer",
-        "nulls",
-        "issuers",
-        "rendering"
-      })
+  @ValueSource(strings = {"tabs", "guards", "permissions", "nulls", "issuers", "rendering"})
   void shouldServePages(String name) throws Exception {
+    run(shared, name);
+  }
+
+  @LongRun
+  @ParameterizedTest
+  @ValueSource(strings = {"crowd", "routes", "offline", "busy", "firstPage", "answer"})
+  void shouldServePagesUnderLoadAndAfterFailures(String name) throws Exception {
     run(shared, name);
   }
 
@@ -82,6 +75,7 @@ class PresenceIT {
   }
 
   @Test
+  @LongRun
   void shouldShowKafkaClientsThatARestartLeavesNoRow(@TempDir Path data) throws Exception {
     // given
     try (GuardedBroker before = new GuardedBroker(data, "presence.grace.ms", "3600000")) {

@@ -14,6 +14,7 @@ import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.TopicRecords;
 import io.millrace.protocol.stream.message.TransactionProduced;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
@@ -263,6 +264,7 @@ final class ProduceTransactionIT {
   }
 
   @Test
+  @LongRun
   void shouldShowNothingOfATransactionDuringWhichTheBrokerWasKilled() throws Exception {
     // given: a transaction that takes a while, since one partition gets several batches
     createTopic("images", "{}");

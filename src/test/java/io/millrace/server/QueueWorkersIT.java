@@ -15,6 +15,7 @@ import io.millrace.model.StreamException;
 import io.millrace.record.BrokenCodec;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -218,6 +219,7 @@ class QueueWorkersIT {
   }
 
   @Test
+  @LongRun
   void shouldReturnCreditWhenALockEndsAndRefuseTheLateAcknowledgement(@TempDir Path data)
       throws Exception {
     // given
@@ -666,6 +668,7 @@ class QueueWorkersIT {
   }
 
   @Test
+  @LongRun
   void shouldReleaseTheJobOfAHandlerThatEndsItsProcess(@TempDir Path folder) throws Exception {
     // given
     topic("exits", 1, "a");

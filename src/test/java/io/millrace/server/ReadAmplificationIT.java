@@ -83,6 +83,7 @@ final class ReadAmplificationIT {
   }
 
   @Test
+  @LongRun
   void shouldReadOnlyWhatClientsGetOfSmallBatches() throws Throwable {
     measureClients("8", List.of(SMALL_BATCHES));
   }
@@ -154,6 +155,7 @@ final class ReadAmplificationIT {
    */
   @ParameterizedTest
   @CsvSource({"1, 500", "8, 70"})
+  @LongRun
   void shouldReadOnlyWhatWorkersGet(String loops, String locks) throws Throwable {
     // given
     try (TestNodes nodes =

@@ -7,6 +7,7 @@ import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.Released;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonObject;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** A release's queue, tiered topic, key index, link, stored setting and backup open whole. */
 class ReleasedFeaturesIT {
   private static final List<String> RELEASES = List.of("fc5fe88", "6782901", "c0a246d", "0352e0b");
-  private static final List<String> RESTORED = Released.sample(RELEASES);
+  private static final List<String> SAMPLE = Released.sample(RELEASES);
   private static final String NEVER = Integer.toString(Integer.MAX_VALUE);
 
   @TempDir private Path data;
@@ -41,7 +42,7 @@ class ReleasedFeaturesIT {
   }
 
   @ParameterizedTest
-  @FieldSource("RELEASES")
+  @FieldSource("SAMPLE")
   void shouldShowWhatTheReleaseShowed(String release) throws Exception {
     // given
     Released.unpack(release, "features/", data);
@@ -54,7 +55,8 @@ class ReleasedFeaturesIT {
   }
 
   @ParameterizedTest
-  @FieldSource("RESTORED")
+  @FieldSource("RELEASES")
+  @LongRun
   void shouldRestoreTheHistoryFromTheStoreAlone(String release) throws Exception {
     // given
     start(release);

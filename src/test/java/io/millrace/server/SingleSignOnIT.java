@@ -12,6 +12,7 @@ import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.TestTls;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.SettingPairs;
 import io.millrace.testing.TestLoop;
 import io.vertx.core.json.JsonArray;
@@ -296,6 +297,7 @@ class SingleSignOnIT {
   }
 
   @Test
+  @LongRun
   void shouldEndAReaderWhoseOnlyTokenHasExpired() {
     String token = staff.token("fay", 2_500, "{\"realm_access\":{\"roles\":\"ops\"}}");
 

@@ -14,6 +14,7 @@ import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.TopicChanged;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.SettingPairs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -234,6 +235,7 @@ final class StreamGroupsIT {
   }
 
   @Test
+  @LongRun
   void shouldPassOverAMemberThatHangs() throws Exception {
     // given
     Set<String> all = produce(10);
