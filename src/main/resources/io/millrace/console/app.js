@@ -114,8 +114,10 @@ function useReach() {
   const [lapsed, setLapsed] = useState(false);
   useEffect(() => {
     let cancel;
+    const ask = () => fetch('health/ready', {signal: AbortSignal.timeout(2 * LOOK_MS)}).then((r) => r.ok && r.json());
     const look = async () => {
-      const health = await fetch('health/ready', {signal: AbortSignal.timeout(2 * LOOK_MS)}).then((r) => r.ok && r.json()).catch(() => false);
+      // The first timeout may be the fault of a busy page.
+      const health = await ask().catch((error) => error.name !== 'TypeError' && ask()).catch(() => false);
       const answers = Boolean(health);
       setLapsed(Boolean(health.leaseLapsedMs));
       setState((s) => {

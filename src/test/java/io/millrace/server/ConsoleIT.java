@@ -395,9 +395,15 @@ class ConsoleIT {
     console.visit("#/topics/flights");
     page.awaitText("Showing all new records");
 
+    page.look(PHONE, true);
+    String headerHeight = "document.querySelector('.top').offsetHeight";
+    Object connected = page.eval(headerHeight);
+
     // when
     broker.close();
     page.awaitText("This node has not responded since");
+    Object unreachable = page.eval(headerHeight);
+    page.look(WIDE, false);
     broker.start();
     broker.post(
         "/v1/topics/flights/records", "[{\"value\":\"first after it\"},{\"value\":\"second\"}]");
@@ -407,6 +413,32 @@ class ConsoleIT {
     page.awaitText("second");
     var unused = page.await("!document.querySelector('.lost-line')");
     page.awaitText("Reconnected after");
+    assertThat(unreachable).as("the header's height on a phone").isEqualTo(connected);
+  }
+
+  @Test
+  @Order(5)
+  @LongRun
+  void shouldNotCallANodeUnreachableAfterOneTimeout() {
+    // when
+    Object isLost =
+        page.eval(
+"""
+new Promise((done) => {
+  const real = window.fetch;
+  let looks = 0;
+  window.fetch = (url, options) => {
+    if (url !== 'health/ready') return real(url, options);
+    if (looks++ === 0) return Promise.reject(new DOMException('late', 'TimeoutError'));
+    window.fetch = real;
+    done(document.querySelector('.lost-line') !== null);
+    return real(url, options);
+  };
+})\
+""");
+
+    // then
+    assertThat(isLost).isEqualTo(false);
   }
 
   /** What a page of another application can do with a ticket. */
