@@ -15,7 +15,7 @@
 #
 # Settings, as environment variables:
 #   CHECK_ALL_FILES  with "yes", the formatter and the linters also read the files that the last release had; --release sets it
-#   CHECK_SEED       the seed of the tests that otherwise choose a random one; --release sets it
+#   CHECK_SEED       the seed of the property tests (default 1; --full takes a random one)
 #   FUZZ_SECONDS     how long each fuzzer also searches (default 0)
 #   MAVEN_FLAGS      more arguments for Maven, for instance "--offline"
 #   REQUIRE_TOOLS    with "yes", a missing tool is a failure, as in CI
@@ -155,7 +155,8 @@ require_java
 for tool in shellcheck flake8 mypy npm kcat curl openssl python3 ps:procps; do has_tool "${tool%:*}" "${tool#*:}" || :; done
 # Several Mavens fill one local repository: each download gets a temporary file of its own.
 export MAVEN_FLAGS="-Daether.connector.resumeDownloads=false ${MAVEN_FLAGS:-}"
-[[ -z ${CHECK_SEED:-} ]] || MAVEN_FLAGS+=" -Dmillrace.seed=$CHECK_SEED"
+[[ $scope != full ]] || export CHECK_SEED=${CHECK_SEED:-$RANDOM}
+[[ $scope != usual ]] || MAVEN_FLAGS+=" -Dmillrace.seed=${CHECK_SEED:-1}"
 
 if [[ $scope != usual ]]; then
   steps=$(scripts/check/steps.sh "$scope")

@@ -15,14 +15,14 @@ long_run() { step "$1" "$2" "${@:3}" "scripts/full.d/$1.sh"; }
 # client FOLDER ARGUMENT...
 client() { step "$1" 10 scripts/compat/run.sh only "$@"; }
 
-# usual VARIABLE=VALUE...: check.sh comes first, since it builds from scratch.
+# usual: check.sh comes first, since it builds from scratch.
 usual() {
-  echo check $((45 * 60)) CHECK_ALL_FILES=yes "$@" scripts/check.sh
+  echo check $((45 * 60)) CHECK_ALL_FILES=yes scripts/check.sh
   step long-tests 60 scripts/check/maven.sh long-tests
 }
 
 release() {
-  usual CHECK_SEED=1
+  usual
   long_run 99-rehearsal 25
   long_run 86-upgrade 15 RELEASE=$LAST_RELEASE
   long_run 84-full-disks 10
