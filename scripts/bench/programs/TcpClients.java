@@ -78,7 +78,10 @@ final class TcpClients {
 
   /** Kafka's producer can stall if a new partition refuses its first batch and takes the second. */
   private void awaitLeaders(Admin admin) throws Exception {
-    Thread.sleep(500); // Until then the broker may not know the topic, which is not retried.
+    // The admin client does not retry for a topic that the broker does not know yet.
+    for (int tries = 0; tries < 500 && !admin.listTopics().names().get().contains(topic); tries++) {
+      Thread.sleep(10);
+    }
     for (int at = 0; at < PARTITIONS; at++) {
       admin.listOffsets(Map.of(new TopicPartition(topic, at), OffsetSpec.latest())).all().get();
     }
