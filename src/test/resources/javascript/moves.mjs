@@ -1,4 +1,4 @@
-// The choice of addresses and the moves between nodes, with sockets that are in the test's hand. Run by JavaScriptPackageIT.
+// The choice of addresses, the moves between nodes and the pings, with sockets that are in the test's hand. Run by JavaScriptPackageIT.
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
@@ -36,9 +36,9 @@ class Socket {
 /** @type {(nodeId: number) => object} */
 const welcome = (nodeId) => ({ type: 'welcome', clusterId: 'c', nodeId, maxFrameBytes: 1e6, features: ['keys', 'queues'] });
 
-function connect() {
+function connect(onDisconnected = assert.fail) {
   sockets.length = 0;
-  const client = new Millrace('http://proxy.test', { WebSocket: Socket, onDisconnected: assert.fail });
+  const client = new Millrace('http://proxy.test', { WebSocket: Socket, onDisconnected });
   sockets[0].onopen();
   sockets[0].say(welcome(1));
   return client;
@@ -100,4 +100,23 @@ sockets[0].say({ type: 'latestReply', requestId: sockets[0].sent.at(-1).requestI
 assert.equal(await lookup, null);
 while (sockets[0].readyState === 1) await turn();
 assert.deepEqual(types(next), ['identify', 'hello']);
+client.close();
+
+// A reader pings less while messages arrive, and a worker does not. Both give up a silent broker after 12 s.
+let passThreeSeconds;
+globalThis.setInterval = (task, ms) => void (ms === 3_000 && (passThreeSeconds = task));
+for (const [use, pings] of [[() => client.subscribe({ topics: ['t'] }), 2], [() => client.work({ topics: ['t'], group: 'g' }), 8]]) {
+  client = connect(() => {});
+  use();
+  for (let i = 0; i < 8; i++) {
+    passThreeSeconds();
+    sockets[0].say({ type: 'pong' });
+  }
+  assert.equal(sockets[0].sent.filter(({ type }) => type === 'ping').length, pings);
+  for (const state of ['connected', 'connected', 'connected', 'reconnecting']) {
+    passThreeSeconds();
+    assert.equal(client.connectionState, state);
+  }
+  client.close();
+}
 process.exit();

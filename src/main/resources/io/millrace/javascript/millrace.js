@@ -24,6 +24,7 @@ const RETRY_MS = 100;
 const RETRY_MAX_MS = 10_000;
 const PING_MS = 3_000;
 const MAX_SILENT_PINGS = 3;
+const MAX_SPARED_PINGS = 3;
 const COMMIT_MS = 5_000;
 
 /** The part of a stream's credit that is collected before it is returned. */
@@ -316,15 +317,24 @@ export class Millrace extends EventTarget {
     });
   }
 
+  /** @returns {boolean} */
+  get #isOnlyReading() {
+    return this.#presence.isEmpty && [...this.#readers.values()].every((reader) => reader.isOutsideGroups);
+  }
+
   #use(socket, url) {
     const { user, clientId } = this.#options;
     this.#socket = socket;
     this.#error = null;
     let silentPings = 0;
+    let sparedPings = 0;
     // Whoever only listens learns by this alone that the other machine is gone.
     const pings = setInterval(() => {
+      // Any message shows that the broker lives. Workers ping regardless, since that resumes their suspended deliveries.
+      const isSpared = silentPings === 0 && sparedPings < MAX_SPARED_PINGS && this.#isOnlyReading;
+      sparedPings = isSpared ? sparedPings + 1 : 0;
       if (++silentPings > MAX_SILENT_PINGS) end({ reason: 'no answer' });
-      else this.#send({ type: 'ping' });
+      else if (!isSpared) this.#send({ type: 'ping' });
     }, PING_MS);
     const abandon = (ownCode) => {
       clearInterval(pings);

@@ -122,6 +122,11 @@ export class PresenceRows {
     this.#request = request;
   }
 
+  /** @returns {boolean} */
+  get isEmpty() {
+    return this.#byInstance.size === 0;
+  }
+
   /** @type {(topic: string, room: string, data: unknown, options: import('./millrace.js').EnterOptions) => Promise<import('./millrace.js').Presence>} */
   async enter(topic, room, data, options) {
     requireKind('topic', topic, TEXT);
