@@ -304,7 +304,7 @@ final class HttpConnections implements AutoCloseable {
     return channel.pipeline().context(HttpResponseEncoder.class) == null;
   }
 
-  /** A WebSocket has a deadline of its own for the log-in. */
+  /** A WebSocket has a deadline of its own for authentication. */
   private static boolean isIdle(Channel channel, Entry entry) {
     return !isUpgraded(channel) && (entry.response == null || entry.response.ended());
   }

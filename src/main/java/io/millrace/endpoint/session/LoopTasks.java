@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Threading: one event loop.
  */
 public interface LoopTasks {
-  /** Runs the task once the loop has handled what waits for it. */
+  /** Runs the task after those that wait. A chain of such tasks keeps the loop from its sockets. */
   void later(Runnable task);
 
   /** Runs the task after a delay, which may be 0, and after the loop has read its sockets. */

@@ -12,12 +12,16 @@ public final class FakeTasks implements LoopTasks {
   public final List<Runnable> waiting = new ArrayList<>();
   public int onWorkers;
 
+  /** The number of tasks that let the loop read its sockets first. */
+  public int afterReads;
+
   /** The sum of the delays that were asked for. */
   public long delayedNanos;
 
   @Override
   public void afterReading(long delayNanos, Runnable task) {
     delayedNanos += delayNanos;
+    afterReads++;
     waiting.add(task);
   }
 

@@ -408,7 +408,7 @@ public final class MessageHandlers implements MessageDispatcher {
   @Override
   public void onTick(long nowNanos) {
     producers.tick(nowNanos);
-    reads.tick(nowNanos);
+    reads.tick();
     presence.tick(nowNanos);
   }
 

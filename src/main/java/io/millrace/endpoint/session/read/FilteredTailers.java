@@ -20,13 +20,14 @@ import org.jspecify.annotations.Nullable;
  * get another, which merges with it at the end of the log: so a crowd that reconnects is read for a
  * few times, not once for each cursor.
  *
- * <p>They work in turns, and leave the loop to others every 2 ms. The more there are, the longer a
- * new one waits for its first turn, and the more cursors it gathers meanwhile.
+ * <p>They work in turns, and leave the loop to others every 2 to 20 ms. The more there are, the
+ * longer a new one waits for its first turn, and the more cursors it gathers meanwhile.
  *
  * <p>Threading: its loop's event loop.
  */
 final class FilteredTailers {
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long MAX_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final SessionLoop loop;
   private final LiveViews liveViews;
@@ -87,24 +88,30 @@ final class FilteredTailers {
       ready.addLast(tailer);
     }
     if (working == null && !isScheduled) {
-      work();
+      work(TURN_NANOS);
     }
   }
 
+  /**
+   * Plans a turn after the loop has read its sockets, among them those with the node's heartbeats.
+   * The turn may take as long as it has waited, so that a busy loop cannot starve the tailers.
+   */
   private void schedule() {
     if (!isScheduled) {
       isScheduled = true;
+      long sinceNanos = loop.nowNanos();
       loop.tasks()
-          .later(
+          .afterReading(
+              0,
               () -> {
                 isScheduled = false;
-                work();
+                work(Math.max(TURN_NANOS, Math.min(loop.nowNanos() - sinceNanos, MAX_TURN_NANOS)));
               });
     }
   }
 
-  private void work() {
-    long untilNanos = loop.nowNanos() + TURN_NANOS;
+  private void work(long turnNanos) {
+    long untilNanos = loop.nowNanos() + turnNanos;
     try {
       for (boolean hasTime = true; hasTime && !ready.isEmpty(); ) {
         FilteredTailer next = ready.removeFirst();

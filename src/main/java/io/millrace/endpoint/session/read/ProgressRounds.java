@@ -4,6 +4,7 @@ import io.millrace.endpoint.session.SessionLoop;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The rounds in which one event loop's filtered streams and subscriptions by URL report their
@@ -34,7 +35,8 @@ final class ProgressRounds {
     dueNanos.remove(stream);
   }
 
-  void tick(long nowNanos) {
+  void tick(LongSupplier clock) {
+    long nowNanos = clock.getAsLong();
 
     for (int left = dueNanos.size() / TICKS + 1; left > 0 && !dueNanos.isEmpty(); left--) {
       Map.Entry<RecordStream, Long> first = dueNanos.entrySet().iterator().next();
@@ -45,7 +47,7 @@ final class ProgressRounds {
       remove(stream);
       add(stream, nowNanos);
       stream.onRound();
-      if (stream.session().loop().nowNanos() - nowNanos > MAX_TICK_NANOS) {
+      if (clock.getAsLong() - nowNanos > MAX_TICK_NANOS) {
         return;
       }
     }

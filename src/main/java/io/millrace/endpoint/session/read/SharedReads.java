@@ -13,11 +13,13 @@ public final class SharedReads {
   final FilteredTailers filteredTailers;
   final LiveViews liveViews;
   final ProgressRounds progressRounds = new ProgressRounds();
+  private final SessionLoop loop;
 
   /**
    * @param tableMemory shared by all loops of the node
    */
   public SharedReads(SessionLoop loop, TableMemory tableMemory) {
+    this.loop = loop;
     this.tailers = new Tailers(loop);
     this.liveViews = new LiveViews(tableMemory);
     this.filteredTailers = new FilteredTailers(loop, liveViews);
@@ -28,8 +30,8 @@ public final class SharedReads {
     return tailers.size() + filteredTailers.size();
   }
 
-  public void tick(long nowNanos) {
-    progressRounds.tick(nowNanos);
+  public void tick() {
+    progressRounds.tick(loop::nowNanos);
   }
 
   public void close() {

@@ -143,6 +143,7 @@ final class FilteredStreamTest {
     assertThat(reader.all()).hasSizeLessThan(20);
     fixture.tasks.runAll();
     assertThat(reader.all()).hasSize(100);
+    assertThat(fixture.tasks.afterReads).isGreaterThan(3);
   }
 
   @ParameterizedTest
