@@ -12,6 +12,14 @@ final class IsolationDetector {
   /** Added to {@code broker.session.timeout.ms}, after which a lease expires. */
   static final int TIMEOUT_MS = 2_000;
 
+  /**
+   * Added for each thousand clients. A crowd can itself delay the heartbeats, and its reconnections
+   * would then overload the other nodes too.
+   */
+  static final int CROWD_TIMEOUT_MS = 3_000;
+
+  private static final int MAX_TIMEOUT_MS = 30_000;
+
   private final Lease lease;
   private boolean missing;
   private boolean noticed;
@@ -22,7 +30,7 @@ final class IsolationDetector {
   }
 
   /** Whether the node has become isolated; true once, until the node has had a lease again. */
-  boolean hasBecomeIsolated(long nowNanos) {
+  boolean hasBecomeIsolated(long nowNanos, int clients) {
     if (lease.isValid()) {
       missing = false;
       noticed = false;
@@ -32,7 +40,8 @@ final class IsolationDetector {
       missing = true;
       missingSinceNanos = nowNanos;
     }
-    boolean isOver = nowNanos - missingSinceNanos >= TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+    int timeoutMs = Math.min(MAX_TIMEOUT_MS, TIMEOUT_MS + clients / 1_000 * CROWD_TIMEOUT_MS);
+    boolean isOver = nowNanos - missingSinceNanos >= TimeUnit.MILLISECONDS.toNanos(timeoutMs);
     boolean isNews = isOver && !noticed;
     noticed |= isOver;
     return isNews;

@@ -161,7 +161,7 @@ public final class SessionLoop implements AutoCloseable {
     long now = nowNanos();
     timers.tick(now);
     messages.onTick(now);
-    if (isolation.hasBecomeIsolated(now) && !sessions.isEmpty()) {
+    if (isolation.hasBecomeIsolated(now, sessions.size()) && !sessions.isEmpty()) {
       sendAway();
     }
     sweepRounds.tick(now);
