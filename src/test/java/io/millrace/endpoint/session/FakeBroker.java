@@ -139,6 +139,7 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
   public final List<ProduceRequest> produces = new ArrayList<>();
   final AtomicInteger heldSlices = new AtomicInteger();
   public final AtomicInteger fetches = new AtomicInteger();
+  public long fetchedBytes;
 
   /** What happens to the next produce requests, before they are looked at. */
   public final ArrayDeque<ErrorCode> refusals = new ArrayDeque<>();
@@ -330,6 +331,13 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
     }
   }
 
+  /** Answers the waiting fetches, as a leader does that resigns. */
+  public void endWaits() {
+    List<Waiter> ended = List.copyOf(waiters);
+    waiters.clear();
+    ended.forEach(waiter -> waiter.whenDone.accept(read(waiter.request)));
+  }
+
   public int waiting() {
     return waiters.size();
   }
@@ -359,6 +367,7 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
       ReadResult result = read(entry, Math.min(left, entry.maxBytes()), first);
       int size = result.slice().map(RecordSlice::sizeBytes).orElse(0);
       left -= size;
+      fetchedBytes += size;
       first = first && size == 0;
       results.add(result);
     }

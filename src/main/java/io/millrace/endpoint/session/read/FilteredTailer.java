@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.read;
 
+import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
@@ -13,10 +14,12 @@ import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.millrace.record.StoredRecords;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,12 @@ final class FilteredTailer {
 
   private static final int RETRY_MS = 100;
 
+  /** From so many followers on, the tailer finds a new leader for all of them. */
+  static final int FAILOVER_CROWD = 50;
+
+  /** After so many, each stream retries alone, and tells its client. */
+  static final int MAX_RETRIES = 100;
+
   /** From so many followers on, the reads at the end of the log keep a distance. */
   static final int CROWD = 1_000;
 
@@ -63,6 +72,7 @@ final class FilteredTailer {
   private long lowestStart;
 
   private int leaderEpoch = -1;
+  private int retries;
   private @Nullable Block block;
   private long scanNanos;
   private long readNanos;
@@ -202,6 +212,10 @@ final class FilteredTailer {
   }
 
   private void onResult(ReadResult result) {
+    if (audiences.size() >= FAILOVER_CROWD && followsNewLeader(result)) {
+      return;
+    }
+    retries = 0;
     if (result.error() != ErrorCode.NONE) {
       dismiss(follower -> true, !result.error().retriable());
     } else if (result.leaderEpoch() != leaderEpoch) {
@@ -209,6 +223,60 @@ final class FilteredTailer {
     }
     result.slice().ifPresent(slice -> take(result, slice));
     goOn();
+  }
+
+  /** Takes a crowd through a change of leader; false if the result is not about one. */
+  private boolean followsNewLeader(ReadResult result) {
+    if (ReadFailureHandler.OF_LEADER_CHANGE.contains(result.error()) && retries++ < MAX_RETRIES) {
+      loop.after(RETRY_MS, this::goOn);
+      return true;
+    } else if (result.error() != ErrorCode.NONE || result.leaderEpoch() == leaderEpoch) {
+      return false;
+    }
+    OptionalInt lastEpoch =
+        preceding(result.leaderEpoch()).stream().mapToInt(cursor -> cursor.leaderEpoch).max();
+    if (lastEpoch.isPresent()) {
+      result.releaseRecords();
+      compare(lastEpoch.getAsInt(), result.leaderEpoch());
+    }
+    return lastEpoch.isPresent();
+  }
+
+  /** The settled cursors whose positions the leader of this epoch may lack. */
+  private List<StreamCursor> preceding(int epoch) {
+    List<StreamCursor> cursors = new ArrayList<>();
+    for (Audiences.Follower follower : audiences.all()) {
+      if (follower.cursor.tailer == this && follower.cursor.precedes(epoch)) {
+        settle(follower.cursor);
+        cursors.add(follower.cursor);
+      }
+    }
+    return cursors;
+  }
+
+  /**
+   * Asks a new leader once for all cursors of an epoch. Those that it does not confirm ask alone.
+   */
+  private void compare(int epoch, int newEpoch) {
+    loop.offsets(
+            List.of(new OffsetsRequest.Entry(key.partition(), OffsetsRequest.END_OF_EPOCH, epoch)))
+        .map(reply -> reply.results().get(0))
+        .onComplete(
+            end -> {
+              if (closed) {
+                return;
+              }
+              boolean isKnown = end.succeeded() && end.result().error() == ErrorCode.NONE;
+              for (StreamCursor cursor : preceding(newEpoch)) {
+                if (isKnown
+                    && cursor.leaderEpoch == epoch
+                    && cursor.position <= end.result().offset()) {
+                  cursor.leaderEpoch = newEpoch;
+                }
+              }
+              dismiss(follower -> follower.cursor.precedes(newEpoch), false);
+              goOn();
+            });
   }
 
   private void take(ReadResult result, RecordSlice slice) {

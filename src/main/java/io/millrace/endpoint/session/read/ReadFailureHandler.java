@@ -18,7 +18,7 @@ final class ReadFailureHandler {
   /** The same while a partition changes its leader: about 26 s, which outlasts a failover. */
   private static final int LEADER_TOLD_AFTER = 10;
 
-  private static final Set<ErrorCode> OF_LEADER_CHANGE =
+  static final Set<ErrorCode> OF_LEADER_CHANGE =
       Set.of(
           ErrorCode.NOT_LEADER_OR_FOLLOWER,
           ErrorCode.LEADER_NOT_AVAILABLE,

@@ -15,6 +15,9 @@ public final class SharedReads {
   final ProgressRounds progressRounds = new ProgressRounds();
   private final SessionLoop loop;
 
+  /** The fetches in flight of filtered streams that read for themselves. */
+  int filteredFetches;
+
   /**
    * @param tableMemory shared by all loops of the node
    */

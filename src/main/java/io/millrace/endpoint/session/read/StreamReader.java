@@ -40,6 +40,14 @@ final class StreamReader {
   /** Tiered storage does not download ahead for a smaller read. */
   private static final int MIN_READ_BYTES = 32 * 1024;
 
+  /**
+   * With so many fetches of filtered streams in flight, further ones leave the reading to tailers.
+   */
+  static final int CROWD_FETCHES = 16;
+
+  /** The size of a read that only checks a position before a tailer takes over. */
+  static final int PROBE_BYTES = 4 * 1024;
+
   private static final Backoff BACKOFF = new Backoff(100, 5_000);
 
   private final RecordStream stream;
@@ -48,6 +56,7 @@ final class StreamReader {
   private final Set<StreamCursor> wanting = new LinkedHashSet<>(2);
   private PartitionClient.@Nullable Waiting fetch;
   private boolean fetching;
+  private boolean isCounted;
   private @Nullable AvroDelivery unfinished;
   private int scans;
 
@@ -89,12 +98,19 @@ final class StreamReader {
 
   /** Cancels only the fetch; a batch that was begun is sent to its end. */
   void cancelFetch() {
-    fetching = false;
+    setFetching(false);
     PartitionClient.Waiting waiting = fetch;
     fetch = null;
     if (waiting != null) {
       waiting.cancel();
     }
+  }
+
+  private void setFetching(boolean isFetching) {
+    boolean counts = isFetching && stream.filter() != null;
+    stream.shared().filteredFetches += (counts ? 1 : 0) - (isCounted ? 1 : 0);
+    isCounted = counts;
+    fetching = isFetching;
   }
 
   boolean isInBatch() {
@@ -118,23 +134,29 @@ final class StreamReader {
     List<FetchRequest.Entry> entries = new ArrayList<>(cursors.size());
     Isolation isolation = loop.readIsolation(stream.session().isolation());
     StreamFilter filter = stream.filter();
+    boolean isInCrowd =
+        filter != null
+            && (stream.shared().filteredFetches >= CROWD_FETCHES || loop.scans().isCrowded());
     for (StreamCursor cursor : cursors) {
       Optional<KeyHint> hint = filter == null ? Optional.empty() : filter.hint(cursor);
+      boolean isIndexed = filter != null && filter.hints().isIndexed(cursor.partition);
+      boolean isProbe = isInCrowd && !isIndexed && !cursor.scansAlone;
+      int bytes = isProbe ? Math.min(maxBytes, PROBE_BYTES) : maxBytes;
       entries.add(
           new FetchRequest.Entry(
               cursor.partition,
               cursor.position,
               loop.leaderEpoch(cursor.partition),
-              cursor.table == null ? maxBytes : cursor.table.readBytes(cursor.position, maxBytes),
+              cursor.table == null ? bytes : cursor.table.readBytes(cursor.position, maxBytes),
               hint.isEmpty() && mayReadReplica(cursor),
               isolation,
               hint));
     }
     long deadline = loop.requestDeadline();
     FetchRequest request = new FetchRequest(entries, 0, maxBytes, loop.image().version(), deadline);
-    fetching = true;
+    setFetching(true);
     PartitionClient.Waiting waiting =
-        loop.partitions().fetch(request, reply -> onReply(cursors, entries, reply));
+        loop.partitions().fetch(request, reply -> onReply(cursors, entries, reply, isInCrowd));
     // The reply may have arrived already.
     if (fetching) {
       fetch = waiting;
@@ -193,11 +215,14 @@ final class StreamReader {
   }
 
   private void onReply(
-      List<StreamCursor> cursors, List<FetchRequest.Entry> entries, FetchReply reply) {
-    fetching = false;
+      List<StreamCursor> cursors,
+      List<FetchRequest.Entry> entries,
+      FetchReply reply,
+      boolean wasInCrowd) {
+    setFetching(false);
     fetch = null;
     boolean anySlice = reply.results().stream().anyMatch(result -> result.slice().isPresent());
-    boolean isCrowded = loop.scans().isCrowded();
+    boolean isCrowded = wasInCrowd || loop.scans().isCrowded();
     List<StreamCursor> served = new ArrayList<>();
     for (int i = 0; i < cursors.size(); i++) {
       StreamCursor cursor = cursors.get(i);
