@@ -2,6 +2,8 @@ package io.millrace.model.control;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -32,7 +34,8 @@ public record HeartbeatRequest(
     long stateBytes,
     long stateLimitBytes) {
   public HeartbeatRequest {
-    positions = Map.copyOf(positions);
+    // Elections follow this order, and that of Map.copyOf differs from one JVM to the next.
+    positions = Collections.unmodifiableMap(new LinkedHashMap<>(positions));
     retention = Map.copyOf(retention);
   }
 
