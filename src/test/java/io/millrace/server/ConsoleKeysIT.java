@@ -253,7 +253,9 @@ final class ConsoleKeysIT {
 
     // then
     page.awaitText("ecords are rejected. Every partition is served.");
-    assertThat(broker.get("/v1/problems").getString("sentence")).startsWith("Every partition");
+    Await.until(
+        "the route's sentence begins with the partitions",
+        () -> broker.get("/v1/problems").getString("sentence").startsWith("Every partition"));
     console.assertUsable("rejecting");
   }
 

@@ -6,6 +6,7 @@ import io.millrace.client.BlockingConsumer;
 import io.millrace.client.Subscription;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.Await;
 import io.millrace.testing.Http;
 import io.millrace.testing.Search;
 import io.millrace.testing.SettingPairs;
@@ -78,6 +79,8 @@ class HttpRoutesIT {
                 assertThat(refused.body()).contains("NON_EMPTY_GROUP");
               });
     }
+    Await.until(
+        "the member has left", () -> get("/v1/groups/delays").getJsonArray("members").isEmpty());
     post("/v1/topics/flights/records", "[{\"value\":\"4\"},{\"value\":\"5\"}]");
   }
 
@@ -94,6 +97,17 @@ class HttpRoutesIT {
     return send(request(path));
   }
 
+  /** An answer whose first row has a figure. A report that takes over a second is left out. */
+  private static JsonObject awaitReport(String path, String rows, String figure) {
+    return Await.until(
+        () -> {
+          JsonObject answer = get(path);
+          Await.require(answer.getJsonArray("missing").isEmpty(), answer.encode());
+          Await.require(objects(answer, rows).get(0).getValue(figure) != null, answer.encode());
+          return answer;
+        });
+  }
+
   private static JsonObject send(HttpRequest.Builder request) throws Exception {
     HttpResponse<String> answer = Http.send(request);
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
@@ -108,7 +122,7 @@ class HttpRoutesIT {
   @Order(1)
   void shouldListGroups() throws Exception {
     // when
-    JsonObject answer = get("/v1/groups");
+    JsonObject answer = awaitReport("/v1/groups", "groups", "behindMs");
 
     // then
     JsonObject group = answer.getJsonArray("groups").getJsonObject(0);
@@ -423,7 +437,7 @@ class HttpRoutesIT {
   @Test
   void shouldSayWhatEachNodeHasToDo() throws Exception {
     // when
-    JsonObject cluster = get("/v1/cluster");
+    JsonObject cluster = awaitReport("/v1/cluster", "brokers", "usedBytes");
 
     // then
     JsonObject node = objects(cluster, "brokers").get(0);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.Await;
 import io.millrace.testing.Http;
 import io.millrace.testing.JsonMembers;
 import io.millrace.testing.Released;
@@ -97,13 +98,24 @@ class ReleasedHttpIT {
     // when
     List<String> today = new ArrayList<>();
     for (String get : requests) {
-      String path = get.substring("GET ".length());
-      String json = Http.send(request(path)).body();
-      JsonMembers.of(json).forEach(member -> today.add(get + ": " + member));
+      today.addAll(Await.until(() -> membersOf(get)));
     }
 
     // then
     Released.assertKept("http-json.txt", today);
+  }
+
+  /** The members of a complete answer. A report that takes over a second is left out. */
+  private static List<String> membersOf(String get) throws Exception {
+    String json = Http.send(request(get.substring("GET ".length()))).body();
+    List<String> members = new ArrayList<>();
+    JsonMembers.of(json).forEach(member -> members.add(get + ": " + member));
+    List<String> absent =
+        Released.lines("http-json.txt").stream()
+            .filter(line -> line.startsWith(get + ": ") && !members.contains(line))
+            .toList();
+    Await.require(absent.isEmpty(), "released, but gone or different: " + absent);
+    return members;
   }
 
   @Test

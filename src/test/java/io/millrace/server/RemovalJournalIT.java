@@ -41,6 +41,16 @@ class RemovalJournalIT {
         Stream.concat(Stream.of(line.split(" ")), more).toArray(String[]::new));
   }
 
+  /** An explanation with all these parts. A report that takes over a second is left out. */
+  private String awaitWhy(String topic, String... parts) {
+    return Await.until(
+        () -> {
+          String why = run("why topic " + topic).out();
+          Await.require(Stream.of(parts).allMatch(why::contains), List.of(parts) + " in " + why);
+          return why;
+        });
+  }
+
   @Test
   void shouldSayAfterARestartWhoRemovedWhichOffsets() throws Exception {
     // given
@@ -73,22 +83,21 @@ class RemovalJournalIT {
     // then
     String admin = "User:admin at 127.0.0.1 ";
     String offsets = "Offsets 0 to 1 of partition 0 were removed from the log";
-    assertThat(run("why topic gone").out())
-        .contains(admin + "deleted the topic", offsets, "(topic-deleted)", "topic restore gone");
-    assertThat(run("why topic short").out())
-        .contains(admin + "set retention.ms=7", offsets, "(retention)", "--as short-restored");
+    awaitWhy("gone", admin + "deleted the topic", offsets, "(topic-deleted)", "topic restore gone");
+    awaitWhy("short", admin + "set retention.ms=7", offsets, "(retention)", "--as short-restored");
     for (String topic : List.of("tcp", "http", "kafka")) {
-      assertThat(run("why topic " + topic).out())
-          .contains(
-              admin + "deleted the records before offset",
-              "(delete-records)",
-              "topic restore " + topic);
+      awaitWhy(
+          topic,
+          admin + "deleted the records before offset",
+          "(delete-records)",
+          "topic restore " + topic);
     }
-    assertThat(run("why topic erased").out())
-        .contains(admin + "purged the trash", "(purged)")
+    assertThat(awaitWhy("erased", admin + "purged the trash", "(purged)"))
         .doesNotContain("topic restore");
-    assertThat(run("why topic whole").out().lines())
-        .containsExactly("Nothing is known to be wrong with topic whole.");
+    List<String> nothing = List.of("Nothing is known to be wrong with topic whole.");
+    Await.until(
+        "the whole topic has no finding",
+        () -> run("why topic whole").out().lines().toList().equals(nothing));
     run("why topic never").assertFailed(1, "there is no topic 'never'");
   }
 }

@@ -129,7 +129,9 @@ class StateBudgetIT {
                 })
             .hasMessageContaining("state.memory.bytes");
       }
-      assertThat(ask("GET", "/v1/problems", "")).contains("state.memory.bytes");
+      Await.until(
+          "a problem names the setting",
+          () -> ask("GET", "/v1/problems", "").contains("state.memory.bytes"));
       assertThat(ask("GET", "/metrics", "")).contains("millrace_state_memory_limit_bytes 295000");
 
       ask("DELETE", "/v1/topics/large", "");

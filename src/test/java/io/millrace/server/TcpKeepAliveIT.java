@@ -29,6 +29,7 @@ final class TcpKeepAliveIT {
 
   private static final String NONE = "00";
   private static final int TICKS_PER_SECOND = 100;
+  private static final int MAX_TICKS = 2 * TICKS_PER_SECOND + TICKS_PER_SECOND / 2;
 
   @TempDir Path data;
 
@@ -46,7 +47,7 @@ final class TcpKeepAliveIT {
       assertThat(timer[0]).isEqualTo(KEEP_ALIVE);
       assertThat(Integer.parseInt(timer[1], 16))
           .as("hundredths of a second until the first probe")
-          .isLessThanOrEqualTo(2 * TICKS_PER_SECOND + TICKS_PER_SECOND / 2);
+          .isLessThanOrEqualTo(MAX_TICKS);
     } finally {
       server.close();
     }
@@ -58,7 +59,9 @@ final class TcpKeepAliveIT {
     String remote = String.format(Locale.ROOT, ":%04X", client.getLocalPort());
     long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
     Optional<String[]> timer = Optional.empty();
-    while (timer.isEmpty() && System.nanoTime() < deadline) {
+    // The kernel's default applies between the server's two socket options.
+    while (timer.filter(found -> Integer.parseInt(found[1], 16) <= MAX_TICKS).isEmpty()
+        && System.nanoTime() < deadline) {
       timer = find(local, remote).filter(found -> !found[0].equals(NONE));
       Thread.onSpinWait();
     }
