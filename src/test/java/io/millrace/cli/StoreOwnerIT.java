@@ -39,11 +39,14 @@ class StoreOwnerIT {
   @Test
   void shouldTakeTheStoreOfARunningClusterOnlyByForceAndGiveItBack() throws IOException {
     Path bucket = folder.resolve("bucket");
-    try (CommandBroker first = broker(folder.resolve("first"), bucket);
+    // An owner has three times the median gap between its backups to answer a probe.
+    try (CommandBroker first =
+            broker(folder.resolve("first"), bucket, "remote.upload.interval.ms", "1500");
         CommandBroker second = broker(folder.resolve("second"), bucket)) {
       // given
       awaitWhy(first, "No topic is tiered");
       fill(first, bucket);
+      awaitBackup(bucket); // The first gap may be short, since the first backup waits for uploads.
 
       // when // then
       second.talk("cluster", "restore").assertFailed(ExitCode.FAILED, "still runs");

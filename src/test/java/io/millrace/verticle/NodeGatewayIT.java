@@ -1,5 +1,8 @@
 package io.millrace.verticle;
 
+import io.millrace.bus.client.BusPartitionClient;
+import io.millrace.bus.LoopBus;
+import io.millrace.log.ManualTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.BusLimits;
@@ -65,6 +68,7 @@ class NodeGatewayIT {
   private static final List<BusNode> buses = new ArrayList<>();
 
   private final List<TestNode> nodes = new ArrayList<>();
+  private final List<LoopBus> stoppedLoops = new ArrayList<>();
 
   @BeforeAll
   static void join() {
@@ -107,7 +111,36 @@ class NodeGatewayIT {
 
   @AfterEach
   void stop() {
+    nodes
+        .get(TWO)
+        .call(
+            () -> {
+              stoppedLoops.forEach(LoopBus::close);
+              return true;
+            });
     nodes.forEach(TestNode::leave);
+  }
+
+  /** A loop of node TWO whose clock stands in the future, so that no deadline passes anywhere. */
+  private LoopBus loopWithStoppedClock() {
+    ManualTime time = new ManualTime();
+    time.advanceMs(TimeUnit.NANOSECONDS.toMillis(TestNode.inMs(TestNode.FAR_MS)));
+    TestNode two = nodes.get(TWO);
+    LoopBus loop = two.call(() -> LoopBus.open(two.vertx, two.bus, time, two.loopBus.limits()));
+    stoppedLoops.add(loop);
+    return loop;
+  }
+
+  /** Asks node TWO for the latest offset, with a deadline that leaves no time for a retry. */
+  private Future<OffsetsReply> latestAtDeadline(PartitionId partition) {
+    TestNode two = nodes.get(TWO);
+    LoopBus loop = loopWithStoppedClock();
+    OffsetsRequest.Entry entry = new OffsetsRequest.Entry(partition, OffsetsRequest.LATEST);
+    OffsetsRequest request = new OffsetsRequest(List.of(entry), two.version(), loop.nowNanos() + 1);
+    return two.call(
+        () ->
+            BusPartitionClient.ofCluster(loop, two.admissions, two.self, two.latest)
+                .offsets(request));
   }
 
   /** A topic with a partition for each of these leaders. */
@@ -207,7 +240,7 @@ class NodeGatewayIT {
     publish(inSync(2, silent));
     TestNode two = nodes.get(TWO);
     two.offset(all[0], OffsetsRequest.EARLIEST); // The nodes know each other now.
-    OffsetResult early = TestNode.get(two.latest(all[0], 500)).results().get(0);
+    OffsetResult early = TestNode.get(latestAtDeadline(all[0])).results().get(0);
 
     // when
     Future<OffsetsReply> late = two.latest(all[0], TestNode.FAR_MS);
@@ -328,11 +361,18 @@ class NodeGatewayIT {
                 TestImage.broker(new NodeId(10), 1, true).marked(true, true)),
             List.of());
     TestNode two = nodes.get(TWO);
-    NodeReportClient client =
-        two.call(() -> new BusNodeReportClient(two.loopBus, two.self, () -> image));
+    LoopBus loop = loopWithStoppedClock();
+    NodeReportClient client = two.call(() -> new BusNodeReportClient(loop, two.self, () -> image));
 
     // when
-    Future<NodeReports> asked = two.call(() -> client.ask("name", "!"));
+    CompletableFuture<Future<NodeReports>> again = new CompletableFuture<>();
+    Future<NodeReports> asked =
+        two.call(
+            () -> {
+              Future<NodeReports> first = client.ask("name", "!");
+              first.onComplete(done -> again.complete(client.ask("name", "!")));
+              return first;
+            });
 
     // then
     NodeReports all = TestNode.get(asked);
@@ -341,7 +381,8 @@ class NodeGatewayIT {
             Map.entry(new NodeId(ONE), new JsonObject().put("is", "0!")),
             Map.entry(new NodeId(TWO), new JsonObject().put("is", "1!")));
     assertThat(all.missing()).containsExactlyInAnyOrder(silent, fenced);
-    assertThat(two.call(() -> client.ask("name", "!"))).isSameAs(asked);
+    Future<NodeReports> kept = TestNode.get(again);
+    assertThat(kept).isSameAs(asked);
     assertThat(TestNode.get(two.call(() -> client.ask("unknown", ""))).byNode()).isEmpty();
   }
 

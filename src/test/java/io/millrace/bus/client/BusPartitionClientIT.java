@@ -1,5 +1,6 @@
 package io.millrace.bus.client;
 
+import io.millrace.log.ManualTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.Admission;
@@ -18,7 +19,6 @@ import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
-import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.record.ReadResult;
 import io.millrace.testing.TestLoop;
@@ -41,12 +41,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The client against shards that answer as each test says, on one event loop and on two. */
 class BusPartitionClientIT {
   private static final long FAR_MS = 60_000;
+  private static final int GRACE_MS = 500;
   private static final TopicId TOPIC = new TopicId(7, 11);
 
   private final List<ByteBuf> buffers = new ArrayList<>();
   private final List<Admission> admissions =
       List.of(new Admission(4, 1_000), new Admission(4, 1_000));
   private final List<ScriptedShard> shards = new ArrayList<>();
+  private final ManualTime time = new ManualTime();
   private final long sessionDeadlineNanos = inMs(FAR_MS);
   private Vertx vertx;
   private TestLoop loop;
@@ -62,7 +64,7 @@ class BusPartitionClientIT {
     }
     loopBus =
         loop.call(
-            () -> LoopBus.open(vertx, bus, TimeSource.SYSTEM, new BusLimits(4, 1_000, 5, 500)));
+            () -> LoopBus.open(vertx, bus, time, new BusLimits(4, 1_000, 5, GRACE_MS)));
     client = loop.call(() -> new BusPartitionClient(loopBus, admissions, () -> 1));
   }
 
@@ -106,6 +108,7 @@ class BusPartitionClientIT {
     assertThat(taken.entries().get(0).batch().take()).isTrue();
 
     // when
+    advanceMs(200);
     List<BatchResult> results = TestLoop.get(reply).results();
 
     // then
@@ -132,8 +135,8 @@ class BusPartitionClientIT {
     CompletableFuture<ProduceReply> far = produce(Acks.ALL, FAR_MS, List.of(on(0)), 10);
 
     // when
-    ProduceReply near = TestLoop.get(produce(Acks.ALL, 50, List.of(on(1)), 10));
-    ProduceReply next = TestLoop.get(produce(Acks.ALL, 50, List.of(on(1)), 10));
+    ProduceReply near = produceUntilDeadline();
+    ProduceReply next = produceUntilDeadline();
 
     // then
     assertThat(List.of(near.results().get(0).error(), next.results().get(0).error()))
@@ -265,6 +268,7 @@ class BusPartitionClientIT {
 
     // when
     shards.get(0).reply(read, readDone(read, true, little));
+    advanceMs(100);
 
     // then
     shards.get(0).next(ShardRequest.Forget.class);
@@ -289,6 +293,7 @@ class BusPartitionClientIT {
     ShardRequest.Read quick = shards.get(1).next(ShardRequest.Read.class);
     HeldSlice found = new HeldSlice(5);
     shards.get(1).reply(quick, readDone(quick, false, found));
+    advanceMs(10 + GRACE_MS);
 
     // then
     FetchReply answered = TestLoop.get(reply);
@@ -323,6 +328,7 @@ class BusPartitionClientIT {
       ShardReply.ReadDone done = new ShardReply.ReadDone(read.correlationId(), List.of(), false);
       shard.reply(read, new ShardReply.SessionReadDone(done, List.of()));
     }
+    advanceMs(10 + GRACE_MS);
 
     // then
     assertThat(TestLoop.get(reply).isWatched()).isEqualTo(answering == 2);
@@ -609,7 +615,7 @@ class BusPartitionClientIT {
     return reply;
   }
 
-  private static FetchRequest request(int minBytes, long timeoutMs, List<PartitionId> partitions) {
+  private FetchRequest request(int minBytes, long timeoutMs, List<PartitionId> partitions) {
     return new FetchRequest(
         partitions.stream().map(p -> new FetchRequest.Entry(p, 0, -1, 1_000)).toList(),
         minBytes,
@@ -651,7 +657,18 @@ class BusPartitionClientIT {
         watching);
   }
 
-  private static long inMs(long ms) {
-    return TimeSource.SYSTEM.monotonicNanos() + ms * 1_000_000;
+  private ProduceReply produceUntilDeadline() {
+    CompletableFuture<ProduceReply> reply = produce(Acks.ALL, 50, List.of(on(1)), 10);
+    advanceMs(50);
+    return TestLoop.get(reply);
+  }
+
+  /** Moves the clock on the loop that reads it. The loop notices when its alarm next fires. */
+  private void advanceMs(long ms) {
+    loop.run(() -> time.advanceMs(ms));
+  }
+
+  private long inMs(long ms) {
+    return time.monotonicNanos() + ms * 1_000_000;
   }
 }

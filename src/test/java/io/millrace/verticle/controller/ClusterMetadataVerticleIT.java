@@ -187,6 +187,7 @@ class ClusterMetadataVerticleIT {
 
     // when
     open();
+    node.call(() -> true); // The listener's loop has taken the images that were sent to it.
 
     // then
     assertThat(seen).filteredOn(image -> image.version() > 0).isNotEmpty();
