@@ -82,6 +82,7 @@ final class RequestBodiesIT {
 
   @Test
   void shouldServeOthersWhileSlowSendersHaveTakenTheMemory() {
+    server.time.freeze(); // After a second, slow senders would lose their memory.
     try (RawHttp first = begin(10);
         RawHttp second = begin(10);
         RawHttp third = begin(0)) {
@@ -89,6 +90,7 @@ final class RequestBodiesIT {
       HttpFixture.until(() -> server.memory.waiting() == 1);
 
       // when
+      server.time.thaw();
       third.send("x".repeat(BODY_BYTES));
       String answer = third.readToEnd();
       first.send("x".repeat(BODY_BYTES - 10));

@@ -49,6 +49,7 @@ class CompactedTransactionsIT {
 
       // when
       transact(broker);
+      broker.awaitCommitMarkers("bank");
 
       // then
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);

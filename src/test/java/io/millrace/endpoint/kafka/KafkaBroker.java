@@ -6,11 +6,13 @@ import io.millrace.server.Server;
 import io.millrace.testing.FreePorts;
 import io.millrace.testing.SettingPairs;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TransactionState;
 
 /** A whole broker in this process, for Kafka's own clients. */
 final class KafkaBroker implements AutoCloseable {
@@ -56,6 +58,17 @@ final class KafkaBroker implements AutoCloseable {
 
   Admin admin() {
     return Admin.create(client());
+  }
+
+  /** Waits for the markers of a commit, which are written after the producer has its answer. */
+  void awaitCommitMarkers(String id) {
+    try (Admin admin = admin()) {
+      KafkaCluster.until(
+          "the markers of " + id + " are written",
+          () ->
+              await(admin.describeTransactions(List.of(id)).description(id)).state()
+                  == TransactionState.COMPLETE_COMMIT);
+    }
   }
 
   /** Stops and starts the broker on the same port and data. */

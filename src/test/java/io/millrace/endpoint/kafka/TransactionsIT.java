@@ -108,6 +108,7 @@ class TransactionsIT {
       producer.commitTransaction();
 
       // then
+      broker.awaitCommitMarkers("a");
       assertThat(read(IsolationLevel.READ_COMMITTED)).containsExactly("1", "2", "4");
       assertThat(read(IsolationLevel.READ_UNCOMMITTED)).containsExactly("1", "2", "3", "4");
     }
@@ -127,6 +128,7 @@ class TransactionsIT {
 
       // then
       assertThat(before).isEmpty();
+      broker.awaitCommitMarkers("a");
       assertThat(read(IsolationLevel.READ_COMMITTED)).containsExactly("1");
     }
   }
@@ -148,6 +150,7 @@ class TransactionsIT {
 
       // then
       assertThatThrownBy(first::commitTransaction).isInstanceOf(ProducerFencedException.class);
+      broker.awaitCommitMarkers("a");
       assertThat(read(IsolationLevel.READ_COMMITTED)).containsExactly("kept");
     }
   }

@@ -241,6 +241,7 @@ final class TcpEndpointIT {
         RawClient hog = RawClient.greeted(fixture.port());
         RawClient other = RawClient.greeted(fixture.port())) {
       // given
+      fixture.time.freeze(); // After a second, slow senders would lose their memory.
       hog.sendBytes(ByteBuffer.allocate(4).putInt(9_990).array());
       TcpFixture.until(() -> fixture.memory.reservedBytes() == 9_990);
 
@@ -248,6 +249,7 @@ final class TcpEndpointIT {
       other.send(new Ping(1L));
       TcpFixture.until(() -> fixture.memory.waiting() == 1);
       hog.socket.close();
+      fixture.time.thaw();
 
       // then
       assertThat(other.read()).isEqualTo(new Pong(1L));

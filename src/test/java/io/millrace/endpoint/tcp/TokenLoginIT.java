@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
@@ -81,12 +82,13 @@ class TokenLoginIT {
     // given
     try (TcpFixture server = new TcpFixture(issuer.settings(folder));
         LogLines log = new LogLines(SessionLogin.class);
-        RawClient renewed = connect(server, 2_000);
+        RawClient renewed = connect(server, 100_000);
         RawClient taken = connect(server, 100_000);
-        RawClient expired = connect(server, 1_500)) {
+        RawClient expired = connect(server, 100_000)) {
       // when
-      SpecificRecord again = logIn(renewed, issuer.token("alice", 100_000));
+      SpecificRecord again = logIn(renewed, issuer.token("alice", 1_000_000));
       SpecificRecord other = logIn(taken, issuer.token("bob", 100_000));
+      server.time.skipWallClock(Duration.ofSeconds(101));
       SpecificRecord end = expired.read();
 
       // then
