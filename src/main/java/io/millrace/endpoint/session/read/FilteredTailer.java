@@ -49,7 +49,7 @@ final class FilteredTailer {
   static final int FAILOVER_CROWD = 50;
 
   /** After so many, each stream retries alone, and tells its client. */
-  static final int MAX_RETRIES = 100;
+  static final int MAX_RETRIES = 50;
 
   /** From so many followers on, the reads at the end of the log keep a distance. */
   static final int CROWD = 1_000;
@@ -72,6 +72,10 @@ final class FilteredTailer {
   private long lowestStart;
 
   private int leaderEpoch = -1;
+
+  /** The latest epoch of a read. A cursor from before it has missed the comparison of the logs. */
+  private int readEpoch = -1;
+
   private int retries;
   private @Nullable Block block;
   private long scanNanos;
@@ -116,7 +120,8 @@ final class FilteredTailer {
 
   /** Whether it can read for the cursor, which then waits at most about twice as long as alone. */
   boolean suits(StreamCursor cursor) {
-    return cursor.position >= Math.min(scanned, lowestStart)
+    return !cursor.precedes(readEpoch)
+        && cursor.position >= Math.min(scanned, lowestStart)
         && Math.min(cursor.position, cursor.endOffset) - position <= tolerance(cursor);
   }
 
@@ -216,6 +221,7 @@ final class FilteredTailer {
       return;
     }
     retries = 0;
+    readEpoch = Math.max(readEpoch, result.leaderEpoch());
     if (result.error() != ErrorCode.NONE) {
       dismiss(follower -> true, !result.error().retriable());
     } else if (result.leaderEpoch() != leaderEpoch) {
@@ -428,7 +434,10 @@ final class FilteredTailer {
 
   /** Hands its followers to a tailer that has reached the end and is not ahead of it. */
   void mergeInto(FilteredTailer other) {
-    if (other.isAtEnd && position == scanned && position >= other.scanned) {
+    if (other.isAtEnd
+        && position == scanned
+        && position >= other.scanned
+        && preceding(other.readEpoch).isEmpty()) {
       tellArrived();
       for (Audiences.Follower follower : audiences.all()) {
         remove(follower.cursor);

@@ -50,6 +50,26 @@ final class CrowdFailoverTest {
   }
 
   @Test
+  void shouldNotMergeWithTheReadersOfANewLeaderBeforeTheComparison() {
+    // given
+    List<FilteredReader> crowd = open("latest");
+    append("k=1", "other=lost", "other=lost");
+    fixture.broker.log(topic, 0).truncate(1);
+    fixture.broker.endWaits();
+    fixture.broker.publishEpochs();
+
+    // when
+    open("latest");
+    open("latest");
+    append("k=2", "k=3", "k=4");
+    tick();
+
+    // then
+    assertThat(crowd)
+        .allSatisfy(one -> assertThat(one.all()).containsExactly("k=1", "k=2", "k=3", "k=4"));
+  }
+
+  @Test
   void shouldLeaveALongOutageToTheStreams() {
     // given
     open("latest");
