@@ -1,13 +1,12 @@
 package io.millrace.verticle;
 
-import io.millrace.bus.client.BusPartitionClient;
-import io.millrace.bus.LoopBus;
-import io.millrace.log.ManualTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.BusLimits;
+import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.BusNodeReportClient;
+import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.LatestRecord;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
@@ -20,6 +19,7 @@ import io.millrace.bus.request.ShardRequest;
 import io.millrace.cluster.BusNode;
 import io.millrace.cluster.HostPort;
 import io.millrace.log.Batches;
+import io.millrace.log.ManualTime;
 import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ClientCondition;

@@ -1,6 +1,5 @@
 package io.millrace.bus.client;
 
-import io.millrace.log.ManualTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.Admission;
@@ -15,6 +14,7 @@ import io.millrace.bus.request.ProduceRequest;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.bus.wire.HeldSlice;
+import io.millrace.log.ManualTime;
 import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
@@ -62,9 +62,7 @@ class BusPartitionClientIT {
     for (int shard = 0; shard < admissions.size(); shard++) {
       shards.add(new ScriptedShard(vertx, bus, shard));
     }
-    loopBus =
-        loop.call(
-            () -> LoopBus.open(vertx, bus, time, new BusLimits(4, 1_000, 5, GRACE_MS)));
+    loopBus = loop.call(() -> LoopBus.open(vertx, bus, time, new BusLimits(4, 1_000, 5, GRACE_MS)));
     client = loop.call(() -> new BusPartitionClient(loopBus, admissions, () -> 1));
   }
 

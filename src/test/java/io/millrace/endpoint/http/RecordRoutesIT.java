@@ -205,7 +205,7 @@ class RecordRoutesIT {
     var reader =
         java.util.concurrent.CompletableFuture.supplyAsync(
             () -> json(server.get(RECORDS + "?offset=0&waitMs=1000")));
-    EndpointFixture.until(() -> server.partitions.waiting() == 1 || reader.isDone());
+    EndpointFixture.until(() -> server.partitions.waiting() == 1);
 
     // when
     server.metadata.withTransactions();
