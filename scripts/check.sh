@@ -6,8 +6,8 @@
 #
 # Format, linters, size and architecture come first, and a failure there ends the check. Each step has a log in target/.
 #
-#   scripts/check.sh             about 23 minutes on two 2.0 GHz Xeon cores
-#   scripts/check.sh --release   then upgrades, more clients, kills, packages, the manual and the production rehearsal: about an hour in all
+#   scripts/check.sh             about 17 minutes on two 2.0 GHz Xeon cores
+#   scripts/check.sh --release   then upgrades, more clients, kills, packages, the manual and the production rehearsal: over an hour in all
 #   scripts/check.sh --full      then every long run in scripts/full.d, with searches for new seeds and soak tests: half a day
 #
 # These two end with a table of their steps, and keep results and logs in .check. Add --resume to run only the steps that have not passed,
