@@ -4,8 +4,7 @@ const { Kafka, CompressionTypes, ConfigResourceTypes, Partitioners, logLevel } =
 
 const bootstrap = process.argv[2];
 const tag = `${process.pid}-${Math.floor(Math.random() * 1e6)}`;
-// The limit of run.sh is the only one on connecting: a producer without retries would fail if this process stalled for a second.
-const kafka = new Kafka({ clientId: 'compat', brokers: [bootstrap], connectionTimeout: 90000, logLevel: logLevel.ERROR });
+const kafka = new Kafka({ clientId: 'compat', brokers: [bootstrap], logLevel: logLevel.ERROR });
 
 async function withAdmin(work) {
   const admin = kafka.admin();
