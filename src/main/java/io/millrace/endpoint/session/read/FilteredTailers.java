@@ -20,14 +20,18 @@ import org.jspecify.annotations.Nullable;
  * get another, which merges with it at the end of the log: so a crowd that reconnects is read for a
  * few times, not once for each cursor.
  *
- * <p>They work in turns, and leave the loop to others every 2 to 20 ms. The more there are, the
- * longer a new one waits for its first turn, and the more cursors it gathers meanwhile.
+ * <p>They work in turns, and leave the loop to others every 2 ms. The more there are, the longer a
+ * new one waits for its first turn, and the more cursors it gathers meanwhile.
  *
  * <p>Threading: its loop's event loop.
  */
 final class FilteredTailers {
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-  private static final long MAX_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /**
+   * After so many turns in a row, the loop reads its sockets, which carry the node's heartbeats.
+   */
+  private static final int TURNS_BETWEEN_READS = 10;
 
   private final SessionLoop loop;
   private final LiveViews liveViews;
@@ -35,6 +39,7 @@ final class FilteredTailers {
   private final ArrayDeque<FilteredTailer> ready = new ArrayDeque<>();
   private @Nullable FilteredTailer working;
   private boolean isScheduled;
+  private int turnsInARow;
 
   record Key(PartitionId partition, TopicName topic, Isolation isolation) {}
 
@@ -88,30 +93,28 @@ final class FilteredTailers {
       ready.addLast(tailer);
     }
     if (working == null && !isScheduled) {
-      work(TURN_NANOS);
+      work();
     }
   }
 
-  /**
-   * Plans a turn after the loop has read its sockets, among them those with the node's heartbeats.
-   * The turn may take as long as it has waited, so that a busy loop cannot starve the tailers.
-   */
   private void schedule() {
     if (!isScheduled) {
       isScheduled = true;
-      long sinceNanos = loop.nowNanos();
-      loop.tasks()
-          .afterReading(
-              0,
-              () -> {
-                isScheduled = false;
-                work(Math.max(TURN_NANOS, Math.min(loop.nowNanos() - sinceNanos, MAX_TURN_NANOS)));
-              });
+      Runnable turn =
+          () -> {
+            isScheduled = false;
+            work();
+          };
+      if (++turnsInARow % TURNS_BETWEEN_READS == 0) {
+        loop.tasks().afterReading(0, turn);
+      } else {
+        loop.tasks().later(turn);
+      }
     }
   }
 
-  private void work(long turnNanos) {
-    long untilNanos = loop.nowNanos() + turnNanos;
+  private void work() {
+    long untilNanos = loop.nowNanos() + TURN_NANOS;
     try {
       for (boolean hasTime = true; hasTime && !ready.isEmpty(); ) {
         FilteredTailer next = ready.removeFirst();
@@ -123,7 +126,9 @@ final class FilteredTailers {
       }
     } finally {
       working = null;
-      if (!ready.isEmpty()) {
+      if (ready.isEmpty()) {
+        turnsInARow = 0;
+      } else {
         schedule();
       }
     }

@@ -134,7 +134,7 @@ final class FilteredStreamTest {
   void shouldLeaveTheLoopToOthersWhileItFiltersALargeBlock() {
     // given
     FilteredReader reader = open(subscription("latest", "key != 'x'"));
-    fixture.nanosPerLook = 100_000;
+    fixture.nanosPerLook = 1_000_000;
 
     // when
     fixture.broker.appendKeyed(topic, 0, Collections.nCopies(100, "k=v").toArray(String[]::new));
