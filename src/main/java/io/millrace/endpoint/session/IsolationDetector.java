@@ -16,7 +16,7 @@ final class IsolationDetector {
    * Added for each thousand clients. A crowd can itself delay the heartbeats, and its reconnections
    * would then overload the other nodes too.
    */
-  static final int CROWD_TIMEOUT_MS = 3_000;
+  private static final int CROWD_TIMEOUT_MS = 3_000;
 
   private static final int MAX_TIMEOUT_MS = 30_000;
 

@@ -4,12 +4,11 @@ import io.millrace.endpoint.session.SessionLoop;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * The rounds in which one event loop's filtered streams and subscriptions by URL report their
- * progress. Each tick takes an equal share of them, so that thousands of reports never delay
- * records.
+ * progress. Each tick takes an equal share of them, and spreads it over the time until the next, so
+ * that thousands of reports never delay records.
  *
  * <p>Threading: its loop's event loop.
  */
@@ -24,8 +23,25 @@ final class ProgressRounds {
    */
   private static final long MAX_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  private static final int SLICES = 20;
+  private static final int MIN_SLICE = 16;
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
+
+  private final SessionLoop loop;
+
   /** When each one is due, in that order. */
   private final Map<RecordStream, Long> dueNanos = new LinkedHashMap<>();
+
+  /** The reports that the present tick has yet to make. */
+  private int left;
+
+  private long tickNanos;
+  private long spentNanos;
+  private boolean isPaused;
+
+  ProgressRounds(SessionLoop loop) {
+    this.loop = loop;
+  }
 
   void add(RecordStream stream, long nowNanos) {
     dueNanos.put(stream, nowNanos + TimeUnit.MILLISECONDS.toNanos(ROUND_MS));
@@ -35,21 +51,45 @@ final class ProgressRounds {
     dueNanos.remove(stream);
   }
 
-  void tick(LongSupplier clock) {
-    long nowNanos = clock.getAsLong();
-
-    for (int left = dueNanos.size() / TICKS + 1; left > 0 && !dueNanos.isEmpty(); left--) {
-      Map.Entry<RecordStream, Long> first = dueNanos.entrySet().iterator().next();
-      if (first.getValue() - nowNanos > 0) {
-        return;
-      }
-      RecordStream stream = first.getKey();
-      remove(stream);
-      add(stream, nowNanos);
-      stream.onRound();
-      if (clock.getAsLong() - nowNanos > MAX_TICK_NANOS) {
-        return;
-      }
+  void tick() {
+    report(left); // A busy loop has not got to all slices.
+    left = share();
+    tickNanos = loop.nowNanos();
+    spentNanos = 0;
+    if (!isPaused) {
+      reportSlice();
     }
+  }
+
+  private int share() {
+    return dueNanos.size() / TICKS + 1;
+  }
+
+  private void reportSlice() {
+    report(Math.max(MIN_SLICE, share() / SLICES + 1));
+    isPaused = left > 0;
+    if (isPaused) {
+      loop.tasks().afterReading(PAUSE_NANOS, this::reportSlice);
+    }
+  }
+
+  private void report(int most) {
+    for (int i = 0; i < most && left > 0; i++) {
+      left = spentNanos <= MAX_TICK_NANOS && reportNext() ? left - 1 : 0;
+    }
+  }
+
+  /** Returns false if no stream is due. */
+  private boolean reportNext() {
+    long nowNanos = loop.nowNanos();
+    if (dueNanos.isEmpty() || dueNanos.values().iterator().next() - tickNanos > 0) {
+      return false;
+    }
+    RecordStream stream = dueNanos.keySet().iterator().next();
+    remove(stream);
+    add(stream, tickNanos);
+    stream.onRound();
+    spentNanos += loop.nowNanos() - nowNanos;
+    return true;
   }
 }

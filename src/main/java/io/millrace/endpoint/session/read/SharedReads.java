@@ -12,8 +12,7 @@ public final class SharedReads {
   final Tailers tailers;
   final FilteredTailers filteredTailers;
   final LiveViews liveViews;
-  final ProgressRounds progressRounds = new ProgressRounds();
-  private final SessionLoop loop;
+  final ProgressRounds progressRounds;
 
   /** The fetches in flight of filtered streams that read for themselves. */
   int filteredFetches;
@@ -22,7 +21,7 @@ public final class SharedReads {
    * @param tableMemory shared by all loops of the node
    */
   public SharedReads(SessionLoop loop, TableMemory tableMemory) {
-    this.loop = loop;
+    this.progressRounds = new ProgressRounds(loop);
     this.tailers = new Tailers(loop);
     this.liveViews = new LiveViews(tableMemory);
     this.filteredTailers = new FilteredTailers(loop, liveViews);
@@ -34,7 +33,7 @@ public final class SharedReads {
   }
 
   public void tick() {
-    progressRounds.tick(loop::nowNanos);
+    progressRounds.tick();
   }
 
   public void close() {

@@ -43,10 +43,10 @@ final class StreamReader {
   /**
    * With so many fetches of filtered streams in flight, further ones leave the reading to tailers.
    */
-  static final int CROWD_FETCHES = 16;
+  private static final int CROWD_FETCHES = 16;
 
   /** The size of a read that only checks a position before a tailer takes over. */
-  static final int PROBE_BYTES = 4 * 1024;
+  private static final int PROBE_BYTES = 4 * 1024;
 
   private static final Backoff BACKOFF = new Backoff(100, 5_000);
 

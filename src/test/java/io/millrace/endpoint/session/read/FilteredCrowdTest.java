@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many filtered streams at the end of one partition. */
 final class FilteredCrowdTest {
@@ -35,6 +36,29 @@ final class FilteredCrowdTest {
     assertThat(readers).filteredOn(FilteredCrowdTest::isTold).hasSize(expectedInOneTick);
     readers.forEach(each -> fixture.pass(SessionLoop.TICK_MS));
     assertThat(readers).allMatch(FilteredCrowdTest::isTold);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldSpreadTheReportsOfATickAndFinishThemByTheNext(boolean isLoopBusy) {
+    // given
+    TopicImage topic = fixture.broker.topic("t", 1);
+    List<FilteredReader> readers = Stream.generate(this::reader).limit(2_000).toList();
+    fixture.tasks.runAll();
+    fixture.broker.appendKeyed(topic, 0, "other=skipped");
+    fixture.tasks.runAll();
+
+    // when
+    fixture.pass(ProgressRounds.ROUND_MS);
+
+    // then
+    assertThat(readers).filteredOn(FilteredCrowdTest::isTold).hasSize(16);
+    if (isLoopBusy) {
+      fixture.pass(SessionLoop.TICK_MS);
+    } else {
+      fixture.tasks.runAll();
+    }
+    assertThat(readers).filteredOn(FilteredCrowdTest::isTold).hasSize(41);
   }
 
   @Test
