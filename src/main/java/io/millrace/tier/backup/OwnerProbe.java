@@ -16,8 +16,9 @@ public final class OwnerProbe {
   /** An owner looks for probes this often, or once in an upload interval if that is shorter. */
   public static final long MAX_INTERVAL_MS = 10_000;
 
-  private static final long MIN_INTERVAL_MS = 100;
-  private static final long MAX_MARGIN_MS = 5_000;
+  /** The time for an owner's pause or change of controller, however short its interval is. */
+  private static final long MARGIN_MS = 5_000;
+
   private static final String FOLDER = "probes/";
   private static final int LOOKS = 10;
   private static final int GAPS = 9;
@@ -42,7 +43,7 @@ public final class OwnerProbe {
     String probe = FOLDER + askingCluster;
     store.put(probe, ObjectStore.Content.of(new byte[] {'\n'}));
     for (int look = 0; look < LOOKS; look++) {
-      pause.of((intervalMs + Math.min(2 * intervalMs, MAX_MARGIN_MS)) / LOOKS);
+      pause.of((intervalMs + MARGIN_MS) / LOOKS);
       if (!store.list(probe, "").names().contains(probe)
           || !Catalogs.after(store, newest).isEmpty()) {
         return true;
@@ -61,7 +62,7 @@ public final class OwnerProbe {
             .toArray();
     return gapsMs.length == 0
         ? MAX_INTERVAL_MS
-        : Math.max(MIN_INTERVAL_MS, Math.min(MAX_INTERVAL_MS, gapsMs[gapsMs.length / 2]));
+        : Math.min(MAX_INTERVAL_MS, gapsMs[gapsMs.length / 2]);
   }
 
   /**

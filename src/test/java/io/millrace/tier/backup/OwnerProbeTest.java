@@ -33,6 +33,25 @@ class OwnerProbeTest {
   }
 
   @Test
+  void shouldFindAnOwnerWithFrequentBackupsAfterItsPause() throws IOException {
+    // given
+    for (int i = 0; i < 10; i++) {
+      owner.nowMs += 100;
+      owner.backUp();
+    }
+    OwnerProbe.Pause pause =
+        ms -> {
+          waitedMs += ms;
+          if (waitedMs > 4_000) {
+            OwnerProbe.answer(store, owner);
+          }
+        };
+
+    // when // then
+    assertThat(OwnerProbe.isAnswered(store, "second", pause)).isTrue();
+  }
+
+  @Test
   void shouldFindAnOwnerThatOnlyWritesBackups() throws IOException {
     assertThat(OwnerProbe.isAnswered(store, "second", ms -> owner.backUp())).isTrue();
   }
