@@ -328,10 +328,11 @@ public final class PartitionReplication {
    * Answers a follower's fetch, and records its position.
    *
    * @param brokerEpoch the follower's broker epoch
+   * @param imageVersion of the image that the follower has applied
    * @param maxBytes 0 or less to return no batches
    */
   public ReplicaRead onReplicaFetch(
-      NodeId replica, long brokerEpoch, ReplicaFetch fetch, int maxBytes) {
+      NodeId replica, long brokerEpoch, long imageVersion, ReplicaFetch fetch, int maxBytes) {
     LeaderRole leading = partition.leading();
     if (leading == null) {
       return ReplicaRead.without(FollowerRole.notLeading(fetch, partition.leaderEpoch()));
@@ -348,7 +349,17 @@ public final class PartitionReplication {
     Optional<ReplicaReply> refused =
         leading.refuse(replica, brokerEpoch, fetch, partition.tier().endsAtPointer(fetch));
     if (refused.isPresent()) {
-      return ReplicaRead.without(refused.get());
+      boolean mustWait =
+          refused.get().error() == ErrorCode.OFFSET_OUT_OF_RANGE
+              && partition.tier().mayBeUnknownTo(imageVersion);
+      return ReplicaRead.without(
+          mustWait
+              ? ReplicaReply.failed(
+                  ErrorCode.THROTTLED,
+                  "the follower's metadata is older than the leader's uploads; retry",
+                  partition.leaderEpoch(),
+                  fetch)
+              : refused.get());
     } else if (fetch.isComparison() && fetch.fetchOffset() > partition.log().firstOffset()) {
       return leading.showLastBatch(fetch, maxBytes);
     }

@@ -50,6 +50,10 @@ public final class PartitionTier {
   private final PartitionLog log;
   private final MissingStart missingStart;
   private @Nullable TierPointer pointer;
+
+  /** The version of the first image in which this replica saw a pointer. */
+  private long pointerSinceVersion;
+
   private boolean clusterAwaitsTakeover;
   private Optional<String> writeRefusal = Optional.empty();
   private OptionalInt storeOwner = OptionalInt.empty();
@@ -113,16 +117,18 @@ public final class PartitionTier {
       attached.visibility.onOwnerChanged();
     }
     storeOwner = image.tierOwner();
-    follow(image.tier(partition.id()));
+    follow(image.tier(partition.id()), image.version());
     writeRefusal = image.tiers().owner().writeRefusal(partition.name().topic(), pointer != null);
     if (awaitedTakeover) {
       partition.changed();
     }
   }
 
-  void follow(Optional<TierPointer> next) {
+  void follow(Optional<TierPointer> next, long imageVersion) {
     if (next.equals(pointer())) {
       return;
+    } else if (pointer == null) {
+      pointerSinceVersion = imageVersion;
     }
     if (attached != null
         && !next.map(TierPointer::folder).equals(pointer().map(TierPointer::folder))) {
@@ -326,6 +332,14 @@ public final class PartitionTier {
 
   long formerEnd() {
     return formerEnd;
+  }
+
+  /**
+   * Whether a follower with this image may lack the pointer. It would start over without the
+   * producers in the store, and later store their retries again.
+   */
+  boolean mayBeUnknownTo(long imageVersion) {
+    return keepsHistory() && imageVersion < pointerSinceVersion;
   }
 
   /** Whether a follower ends with the last uploaded record, whose epoch a leader's log may lack. */

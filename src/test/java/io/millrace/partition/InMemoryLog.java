@@ -50,8 +50,6 @@ public final class InMemoryLog implements PartitionLog {
   private long expiredBefore;
   private boolean keepsNothing;
 
-  private boolean isRetentionHeld;
-
   /** The batches below it are served to nobody, and only stand for the state of the producers. */
   private long goneBefore;
 
@@ -486,17 +484,12 @@ public final class InMemoryLog implements PartitionLog {
 
   @Override
   public LogTask<?> enforceRetention(long nowMs, long highWatermark, long neededOffset) {
-    if (keepsNothing && !isRetentionHeld) {
+    if (keepsNothing) {
       dropBefore(Math.min(highWatermark, durableEndOffset));
     }
     return expiredBefore > startOffset
         ? deleteRecordsBefore(expiredBefore, Trim.RETENTION)
         : () -> startOffset;
-  }
-
-  /** While it is held, retention deletes nothing. */
-  void holdRetention(boolean isHeld) {
-    isRetentionHeld = isHeld;
   }
 
   private void dropBefore(long offset) {

@@ -313,7 +313,7 @@ class KeyIndexTest {
   private void fetch(int leaderEpoch, int lastEpoch) {
     long end = replica.log.endOffset();
     ReplicaFetch fetch = new ReplicaFetch(leaderEpoch, end, end, lastEpoch, 0);
-    replica.partition.replication().onReplicaFetch(OTHER, 1, fetch, 0);
+    replica.partition.replication().onReplicaFetch(OTHER, 1, 0, fetch, 0);
   }
 
   @Test

@@ -65,7 +65,7 @@ class MessageIdsTest {
     List<BatchResult> repeat = append(3, 2);
     boolean hasWaited = repeat.isEmpty();
     long end = log.endOffset();
-    partition.replication().onReplicaFetch(OTHER, 1, new ReplicaFetch(1, end, end, 1, 0), 0);
+    partition.replication().onReplicaFetch(OTHER, 1, 0, new ReplicaFetch(1, end, end, 1, 0), 0);
 
     // then
     assertThat(hasWaited).isTrue();

@@ -643,7 +643,7 @@ class PartitionReplicationTest {
   private void replicateTo(Partition other) throws IOException {
     for (int i = 0; i < 3; i++) {
       ReplicaFetch fetch = other.replication().nextFetch();
-      ReplicaRead read = partition.replication().onReplicaFetch(OTHER, 3, fetch, 10_000);
+      ReplicaRead read = partition.replication().onReplicaFetch(OTHER, 3, 0, fetch, 10_000);
       FollowerAction next = other.replication().onReplicaAnswer(read.answer(), bytes(read));
       if (next instanceof FollowerAction.Delete delete) {
         delete.task().run();
@@ -683,6 +683,7 @@ class PartitionReplicationTest {
         .onReplicaFetch(
             OTHER,
             brokerEpoch,
+            0,
             new ReplicaFetch(leaderEpoch, offset, offset, lastEpoch, 0),
             10_000);
   }

@@ -50,6 +50,7 @@ public final class SimulatedPartition {
   private final Partition partition;
   private boolean fetching;
   private long fetchNumber;
+  private long imageVersion;
   private long checkedTo;
   private int watchedEpoch = -1;
   private long watchedHighWatermark;
@@ -197,15 +198,15 @@ public final class SimulatedPartition {
             });
   }
 
-  public void follow(Optional<TierPointer> pointer) {
-    partition.tier().follow(pointer);
+  public void follow(Optional<TierPointer> pointer, long version) {
+    imageVersion = version;
+    partition.tier().follow(pointer, version);
   }
 
-  /** Lets a tiered replica do what is due with the store, and with its local records if it may. */
-  public void tier(boolean deletes) {
-    log.holdRetention(!deletes); // The partition also starts retention itself, after an upload.
+  /** Lets a tiered replica do what is due with the store, and with its local records. */
+  public void tier() {
     partition.tier().proceed();
-    if (deletes && !partition.replication().isTruncating()) {
+    if (!partition.replication().isTruncating()) {
       run(partition.enforceRetention());
     }
   }
@@ -242,8 +243,9 @@ public final class SimulatedPartition {
     fetching = true;
     long number = ++fetchNumber;
     long epoch = node.brokerEpoch();
+    long version = imageVersion;
     ReplicaFetch asked = partition.replication().nextFetch();
-    node.send(leader.get(), other -> other.answer(this, number, epoch, asked));
+    node.send(leader.get(), other -> other.answer(this, number, epoch, version, asked));
     node.later(FETCH_TIMEOUT_MS, FETCH_TIMEOUT_MS, () -> gaveUp(number));
   }
 
@@ -253,9 +255,12 @@ public final class SimulatedPartition {
     }
   }
 
-  private void answer(SimulatedPartition follower, long number, long epoch, ReplicaFetch asked) {
+  private void answer(
+      SimulatedPartition follower, long number, long epoch, long version, ReplicaFetch asked) {
     ReplicaRead read =
-        partition.replication().onReplicaFetch(follower.node.self(), epoch, asked, FETCH_BYTES);
+        partition
+            .replication()
+            .onReplicaFetch(follower.node.self(), epoch, version, asked, FETCH_BYTES);
     byte[] batches =
         read.batches() instanceof ReadOutcome.Batches found ? bytes(found.slice()) : new byte[0];
     node.send(

@@ -63,6 +63,33 @@ class TieredFollowerTest {
     assertThat(world.node(0).log.startOffset()).as("the local start of another replica").isZero();
   }
 
+  @Test
+  void shouldNotStartOverWithoutTheProducersWhileItsImageHasNoPointer() {
+    // given
+    cutOff(2, 0, 1);
+    ByteBuffer resent = world.batch(TestBatches.from(7, 0, 0), "r");
+    world.append(resent.duplicate(), AppendOrigin.CLIENT);
+    world.write(99, "r");
+    world.upload();
+    world.node(2).missesPointers = true;
+    world.node(2).restart();
+
+    // when
+    world.node(2).reconnect();
+    world.pass(3 * TieredReplicas.TICK_MS);
+    world.node(2).missesPointers = false;
+    world.node(2).follow();
+    world.pass(3 * TieredReplicas.TICK_MS);
+
+    // then
+    world.elect(0, 1, 2);
+    world.elect(2, 0, 1);
+    world.upload();
+    world.append(resent, AppendOrigin.CLIENT);
+    assertThat(world.leader().log.endOffset()).isEqualTo(100);
+    assertAllHave(values("r", 0, 100));
+  }
+
   @ParameterizedTest
   @CsvSource({"false, LEFT_BEHIND", "true, LOST_BY_STORE"})
   void shouldStartOverWithoutGivingUpTheLastCopyOfALostObject(boolean isLost, Cut reason) {

@@ -70,6 +70,9 @@ final class TieredReplica {
   /** Whether it hears neither of its leader nor of the controller. */
   boolean isCutOff;
 
+  /** Whether its image is from before the first pointer. */
+  boolean missesPointers;
+
   long fetchedBytes;
   final List<Cut> cuts = new ArrayList<>();
 
@@ -161,8 +164,8 @@ final class TieredReplica {
   }
 
   void followPointer() {
-    if (!isCutOff) {
-      partition.tier().follow(Optional.ofNullable(world.pointer));
+    if (!isCutOff && !missesPointers) {
+      partition.tier().follow(Optional.ofNullable(world.pointer), 1);
     }
   }
 
@@ -176,7 +179,11 @@ final class TieredReplica {
     PartitionReplication own = partition.replication();
     for (int idle = 0; idle < 2 && !isCutOff && own.leaderToFetchFrom().isPresent(); idle++) {
       ReplicaRead read =
-          world.leader().partition.replication().onReplicaFetch(self, 1, own.nextFetch(), 10_000);
+          world
+              .leader()
+              .partition
+              .replication()
+              .onReplicaFetch(self, 1, missesPointers ? 0 : 1, own.nextFetch(), 10_000);
       ReadOutcome outcome =
           read.batches() instanceof ReadOutcome.Cold cold
               ? SimulatedPartition.run(cold.task())

@@ -196,7 +196,8 @@ public final class ReplicaFetchHandler {
       ReplicaRead read =
           partition
               .replication()
-              .onReplicaFetch(request.replica(), request.brokerEpoch(), fetch, most);
+              .onReplicaFetch(
+                  request.replica(), request.brokerEpoch(), request.imageVersion(), fetch, most);
       if (read.batches() instanceof ReadOutcome.Cold cold && !isFull) {
         readCold(partition, entry, read.answer(), cold);
         return false;

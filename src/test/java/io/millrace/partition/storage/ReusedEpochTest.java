@@ -183,7 +183,7 @@ final class ReusedEpochTest {
     restart(LEADING);
     follower
         .replication()
-        .onReplicaFetch(OTHER, 1, new ReplicaFetch(EPOCH + 4, 40, 40, EPOCH + 1, 40), 0);
+        .onReplicaFetch(OTHER, 1, 0, new ReplicaFetch(EPOCH + 4, 40, 40, EPOCH + 1, 40), 0);
 
     // when
     own.remove(MOVED_AWAY);
@@ -218,7 +218,7 @@ final class ReusedEpochTest {
   }
 
   private void exchange(ReplicaFetch fetch, int maxBytes) throws IOException {
-    ReplicaRead read = leader.replication().onReplicaFetch(SELF, 1, fetch, maxBytes);
+    ReplicaRead read = leader.replication().onReplicaFetch(SELF, 1, 0, fetch, maxBytes);
     FollowerAction next =
         follower.replication().onReplicaAnswer(read.answer(), bytes(read.batches()));
     if (next instanceof FollowerAction.Truncate cut) {

@@ -413,7 +413,7 @@ final class ClusterNode {
         for (PartitionImage partition : topic.partitions()) {
           PartitionId id = topic.partitionId(partition.partition());
           SimulatedPartition replica = partitions.computeIfAbsent(id, none -> open(id, topic));
-          replica.follow(image.tier(id));
+          replica.follow(image.tier(id), image.version());
           replica.follow(partition);
           if (world.counter() != null && !topic.isInternal()) {
             keys.computeIfAbsent(id, none -> partitions.get(id).indexKeys());

@@ -59,7 +59,6 @@ final class ClusterTiers {
   private List<PartitionId> partitions = List.of();
   private BooleanSupplier isHealing = () -> false;
   private boolean isDown;
-  private boolean deletes;
 
   ClusterTiers(ClusterWorld world) {
     this.world = world;
@@ -101,10 +100,6 @@ final class ClusterTiers {
           if (committed().tiers().pointerCount() == 0) {
             nodes.forEach(node -> node.control(driver -> enable(driver, topic.name())));
           }
-          // The model of a log cannot do without the producers that an older image would lose.
-          deletes |=
-              nodes.stream()
-                  .allMatch(node -> node.image().tiers().pointerCount() == partitions.size());
         });
   }
 
@@ -180,7 +175,7 @@ final class ClusterTiers {
         50,
         150,
         () -> {
-          replica.tier(deletes);
+          replica.tier();
           keepUp(replica, node);
         });
   }
