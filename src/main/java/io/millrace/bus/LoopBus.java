@@ -185,6 +185,7 @@ public final class LoopBus implements AutoCloseable {
   private void onNews(BusReply reply) {
     if (reply instanceof MetadataReply.ImageChanged changed) {
       imageListeners.forEach(listener -> listener.accept(changed));
+      List.copyOf(pending.values()).forEach(Pending::endIfFenced);
     } else {
       reply.discard();
     }
@@ -245,5 +246,11 @@ public final class LoopBus implements AutoCloseable {
      * its admission.
      */
     void onDeadline();
+
+    /**
+     * Ends the call if it waits for a node that the newest image has fenced. A frozen or dead node
+     * would hold it until its deadline, long after another one has taken over.
+     */
+    default void endIfFenced() {}
   }
 }

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
+import io.millrace.bus.client.BusGroupClient;
+import io.millrace.bus.client.BusMetadataClient;
 import io.millrace.bus.client.BusNodeReportClient;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.LatestRecord;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
 import io.millrace.bus.request.Addresses;
+import io.millrace.bus.request.CoordinatorKind;
+import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
@@ -27,6 +31,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -49,6 +54,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -315,6 +321,67 @@ class NodeGatewayIT {
     Future<OffsetsReply> asked = two.latest(all[0], TestNode.FAR_MS);
     TestNode.get(two.publish(topic(TWO)));
     assertThat(TestNode.get(asked).results().get(0).error()).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void shouldAskTheNewLeaderForOffsetsOnceASilentOneIsFenced() {
+    // given
+    BlockingQueue<ShardRequest> taken = new LinkedBlockingQueue<>();
+    TypedBus.Registration gateway =
+        nodes.get(ONE).bus.consume(Addresses.shards(new NodeId(ONE)), taken::add);
+    PartitionId[] all = publish(topic(ONE));
+    Future<OffsetsReply> asked = nodes.get(TWO).latest(all[0], TestNode.FAR_MS);
+    BusNode.until(() -> !taken.isEmpty());
+    gateway.close();
+
+    // when
+    publishNodeOne(true);
+
+    // then
+    assertThat(TestNode.get(asked).results().get(0).error()).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void shouldWaitForASilentCoordinatorOnlyUntilItIsFenced() {
+    // given
+    BlockingQueue<CoordinatorRequest> taken = new LinkedBlockingQueue<>();
+    TypedBus.Registration coordinators =
+        nodes
+            .get(ONE)
+            .bus
+            .consume(
+                Addresses.nodeCoordinators(new NodeId(ONE), CoordinatorKind.GROUP), taken::add);
+    publishNodeOne(false);
+    TestNode two = nodes.get(TWO);
+    SettingValues settings = BrokerSettings.of(Map.of());
+    Future<?> asked =
+        two.call(
+            () ->
+                new BusGroupClient(
+                        two.loopBus,
+                        new BusMetadataClient(two.loopBus, two.latest, 1),
+                        BusGroupClient.newAdmission(settings),
+                        settings)
+                    .list(Set.of(), Set.of(), TestNode.inMs(TestNode.FAR_MS)));
+    BusNode.until(() -> !taken.isEmpty());
+    coordinators.close();
+    publishNodeOne(false);
+    assertThat(two.call(asked::isComplete)).isFalse();
+
+    // when
+    publishNodeOne(true);
+
+    // then
+    BusNode.until(asked::isComplete);
+    assertThat(asked.cause())
+        .isInstanceOfSatisfying(
+            StreamException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_COORDINATOR));
+  }
+
+  /** Gives node TWO an image with node ONE, and with a partition that it leads itself. */
+  private void publishNodeOne(boolean isFenced) {
+    var brokers = List.of(TestImage.broker(new NodeId(ONE), 1, isFenced));
+    TestNode.get(nodes.get(TWO).publish(TestImage.of(0, "c", brokers, List.of(topic(TWO)))));
   }
 
   @Test

@@ -74,6 +74,13 @@ final class CoordinatorCall implements LoopBus.Pending {
     }
   }
 
+  @Override
+  public void endIfFenced() {
+    if (port.isFenced().getAsBoolean()) {
+      lost(true);
+    }
+  }
+
   /** Called when the connection broke while the request was in flight. */
   private void lost(boolean mayHaveLeft) {
     end();

@@ -30,7 +30,8 @@ final class CoordinatorPorts {
       TypedBus bus, CoordinatorTopic topic, boolean localOnly, Supplier<ClusterImage> image) {
     this.bus = bus;
     this.topic = topic;
-    this.local = new CoordinatorPort(false, bus.sender(Addresses.coordinators(topic.kind())));
+    this.local =
+        new CoordinatorPort(false, bus.sender(Addresses.coordinators(topic.kind())), () -> false);
     this.localOnly = localOnly || bus.selfKey().isEmpty();
     this.image = image;
   }
@@ -75,6 +76,8 @@ final class CoordinatorPorts {
             node,
             to ->
                 new CoordinatorPort(
-                    true, bus.sender(Addresses.nodeCoordinators(to, topic.kind()))));
+                    true,
+                    bus.sender(Addresses.nodeCoordinators(to, topic.kind())),
+                    () -> image.get().isFenced(to)));
   }
 }

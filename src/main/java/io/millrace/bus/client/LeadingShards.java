@@ -88,7 +88,8 @@ final class LeadingShards implements ShardPorts {
         true,
         (message, whenLost) -> false,
         new Admission(Integer.MAX_VALUE, Long.MAX_VALUE),
-        answer);
+        answer,
+        () -> false);
   }
 
   /**
@@ -100,7 +101,8 @@ final class LeadingShards implements ShardPorts {
         true,
         bus.sender(Addresses.shards(new NodeId(node))),
         new Admission(Integer.MAX_VALUE, Long.MAX_VALUE),
-        ErrorCode.LEADER_NOT_AVAILABLE);
+        ErrorCode.LEADER_NOT_AVAILABLE,
+        () -> image.get().isFenced(new NodeId(node)));
   }
 
   @Override

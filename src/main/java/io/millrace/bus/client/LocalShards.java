@@ -23,7 +23,8 @@ final class LocalShards implements ShardPorts {
               false,
               bus.sender(Addresses.shard(shard)),
               admissions.get(shard),
-              ErrorCode.NOT_LEADER_OR_FOLLOWER));
+              ErrorCode.NOT_LEADER_OR_FOLLOWER,
+              () -> false));
     }
     this.ports = List.copyOf(all);
   }

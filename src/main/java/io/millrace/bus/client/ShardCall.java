@@ -71,6 +71,13 @@ abstract class ShardCall implements LoopBus.Pending {
     return port.admission().tryTake(requestBytes);
   }
 
+  @Override
+  public final void endIfFenced() {
+    if (port.isFenced().getAsBoolean()) {
+      onLost(true);
+    }
+  }
+
   private void onLost(boolean mayHaveLeft) {
     boolean late = answered;
     end();
@@ -177,7 +184,8 @@ abstract class ShardCall implements LoopBus.Pending {
   abstract void timedOut();
 
   /**
-   * Called when the connection to the other node broke before the request was written.
+   * Called when the connection to the other node broke before the request was written, or when that
+   * node was fenced.
    *
    * @param mayHaveLeft whether part of the request may have been written
    */

@@ -7,6 +7,7 @@ import io.millrace.bus.request.Address;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.ErrorCode;
+import java.util.function.BooleanSupplier;
 
 /**
  * The connection to one shard of this node, or to all shards of another node: its sender, and the
@@ -14,9 +15,14 @@ import io.millrace.model.ErrorCode;
  *
  * @param remote whether the shards are on another node
  * @param closed the error for requests that the sender refuses
+ * @param isFenced whether the shards are on another node that is fenced now
  */
 record ShardPort(
-    boolean remote, Sender<ShardRequest> sender, Admission admission, ErrorCode closed) {
+    boolean remote,
+    Sender<ShardRequest> sender,
+    Admission admission,
+    ErrorCode closed,
+    BooleanSupplier isFenced) {
   /** Another node does not tell how full its shards are, so the unanswered requests stand in. */
   private static final int CROWDED_REMOTE_MESSAGES = 1_000;
 

@@ -187,6 +187,10 @@ public final class ClusterImage {
     return Optional.ofNullable(brokers.get(id));
   }
 
+  public boolean isFenced(NodeId id) {
+    return broker(id).filter(BrokerImage::fenced).isPresent();
+  }
+
   /**
    * @throws StreamException BROKER_NOT_FOUND if there is no such broker
    */

@@ -247,7 +247,7 @@ public final class TestNode implements AutoCloseable {
   }
 
   /** Publishes an image as the next version. */
-  Future<Void> publish(ClusterImage next) {
+  public Future<Void> publish(ClusterImage next) {
     ClusterImage image = next.withVersion(++version);
     return call(() -> publisher.publish(image));
   }
