@@ -53,6 +53,7 @@ tour() {
   cat >"$1/tour.sh" <<'TOUR'
 set -euo pipefail
 cd "/$1"
+: >/tmp/tour.log # Here, or the loop could find the last broker's line.
 $2 serve --data "$(mktemp -d)" >/tmp/tour.log 2>&1 &
 broker=$!
 until grep -q 'is ready: ' /tmp/tour.log; do kill -0 "$broker" || { cat /tmp/tour.log; exit 1; }; sleep 0.1; done
