@@ -66,9 +66,10 @@ final class ProgressRounds {
   }
 
   private void reportSlice() {
+    isPaused = false;
     report(Math.max(MIN_SLICE, share() / SLICES + 1));
-    isPaused = left > 0;
-    if (isPaused) {
+    if (left > 0) {
+      isPaused = true;
       loop.tasks().afterReading(PAUSE_NANOS, this::reportSlice);
     }
   }
