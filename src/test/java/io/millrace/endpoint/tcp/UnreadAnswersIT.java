@@ -12,6 +12,7 @@ import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
@@ -54,12 +55,11 @@ final class UnreadAnswersIT {
         RawClient other = RawClient.greeted(fixture.port())) {
       // given
       GetMetadata request = new GetMetadata(1L, List.of("t"));
-      long first = fixture.metadata.imageReads();
       other.send(request);
       MetadataReply reply = other.read(MetadataReply.class);
       int replyBytes = other.frame(reply).length;
+      long readsPerAnswer = readsPerAnswer(fixture, other, request);
       long before = fixture.metadata.imageReads();
-      long readsPerAnswer = before - first;
 
       // when
       Flood flood = new Flood(greedy.socket.getOutputStream(), greedy.frame(request), REQUESTS);
@@ -117,6 +117,20 @@ final class UnreadAnswersIT {
       TcpFixture.until(() -> fixture.limits.openNow() == 1);
       TcpFixture.until(() -> fixture.memory.reservedBytes() == 0);
     }
+  }
+
+  /** The median of several counts, since other work of the loop also reads the image. */
+  private static long readsPerAnswer(TcpFixture fixture, RawClient client, GetMetadata request)
+      throws IOException {
+    long[] counts = new long[21];
+    for (int i = 0; i < counts.length; i++) {
+      long before = fixture.metadata.imageReads();
+      client.send(request);
+      client.read(MetadataReply.class);
+      counts[i] = fixture.metadata.imageReads() - before;
+    }
+    Arrays.sort(counts);
+    return counts[counts.length / 2];
   }
 
   private static void readAll(RawClient client, SpecificRecord answer, int count)
