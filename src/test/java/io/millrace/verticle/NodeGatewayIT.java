@@ -20,6 +20,8 @@ import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ShardRequest;
+import io.millrace.bus.request.ShareRequest;
+import io.millrace.bus.request.ShareResult;
 import io.millrace.cluster.BusNode;
 import io.millrace.cluster.HostPort;
 import io.millrace.log.Batches;
@@ -28,6 +30,7 @@ import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -41,6 +44,9 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.share.AcknowledgeType;
+import io.millrace.model.share.Acknowledgement;
+import io.millrace.model.share.Worker;
 import io.millrace.partition.TestBatches;
 import io.millrace.record.LogRecord;
 import io.millrace.record.ReadResult;
@@ -64,6 +70,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two nodes with real shards: what the one leads, the other writes and reads. */
 class NodeGatewayIT {
@@ -376,6 +384,34 @@ class NodeGatewayIT {
     assertThat(asked.cause())
         .isInstanceOfSatisfying(
             StreamException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_COORDINATOR));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ACCEPT, LEADER_NOT_AVAILABLE", "UNDELIVERED, UNKNOWN_OUTCOME"})
+  void shouldEndTheRequestOfAQueueOnceItsSilentLeaderIsFenced(
+      AcknowledgeType type, ErrorCode error) {
+    // given
+    BlockingQueue<ShardRequest> taken = new LinkedBlockingQueue<>();
+    TypedBus.Registration gateway =
+        nodes.get(ONE).bus.consume(Addresses.shards(new NodeId(ONE)), taken::add);
+    var acknowledged = List.of(new Acknowledgement(0, 0, type, 1, Acknowledgement.BACKOFF));
+    var entry =
+        new ShareRequest.Entry(publish(topic(ONE))[0], acknowledged, ShareRequest.Action.NONE);
+    TestNode two = nodes.get(TWO);
+    ShareRequest request =
+        ShareRequest.of(
+            new Worker("q", "w", 1), List.of(entry), two.version(), TestNode.inMs(TestNode.FAR_MS));
+    var withQueues = two.latest.get().withMetadataVersion(Feature.latestVersion());
+    CompletableFuture<List<ShareResult>> results = new CompletableFuture<>();
+    two.call(() -> two.client.shares(() -> withQueues).exchange(request, results::complete));
+    BusNode.until(() -> !taken.isEmpty());
+    gateway.close();
+
+    // when
+    publishNodeOne(true);
+
+    // then
+    assertThat(TestNode.get(results).get(0).acknowledged().acknowledgeError()).isEqualTo(error);
   }
 
   /** Gives node TWO an image with node ONE, and with a partition that it leads itself. */

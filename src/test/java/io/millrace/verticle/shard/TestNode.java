@@ -77,7 +77,7 @@ public final class TestNode implements AutoCloseable {
   private final List<String> deployments = new ArrayList<>();
   private final TestLoop clientLoop;
   public final LoopBus loopBus;
-  final BusPartitionClient client;
+  public final BusPartitionClient client;
   final SlowTransactions transactions = new SlowTransactions();
   private final ImagePublisher publisher;
   private volatile long version;
