@@ -53,13 +53,9 @@ public final class ClusterRetention {
   /** The running nodes whose clocks are more than an hour ahead. */
   public List<NodeId> clocksAhead() {
     return declared.entrySet().stream()
-        .filter(each -> each.getValue().clockAhead() && !isFenced(each.getKey()))
+        .filter(each -> each.getValue().clockAhead() && !image.isFenced(each.getKey()))
         .map(Map.Entry::getKey)
         .toList();
-  }
-
-  private boolean isFenced(NodeId node) {
-    return image.broker(node).filter(BrokerImage::fenced).isPresent();
   }
 
   /** The values that count among the nodes; see {@link RetentionSettings}. */
@@ -83,7 +79,8 @@ public final class ClusterRetention {
    */
   public SettingValues imposedOn(NodeId self) {
     boolean isClockInDoubt =
-        clocksAhead().contains(self) || (image.supports(Feature.SAFE_OPERATIONS) && isFenced(self));
+        clocksAhead().contains(self)
+            || (image.supports(Feature.SAFE_OPERATIONS) && image.isFenced(self));
     return isClockInDoubt ? NO_EXPIRY : TopicSettings.of(Map.of());
   }
 
