@@ -76,6 +76,7 @@ run_rabbitmq() {
 }
 
 start_least() {
+  rm -f "$work/least.log"
   "$work/least-server" serve "$LEAST_PORT" "$work/least" >"$work/least.log" 2>&1 </dev/null &
   pids[1]=$!
   disown "$!"

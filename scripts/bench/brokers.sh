@@ -129,7 +129,7 @@ require_nats() {
 
 # start_nats: one server with JetStream, and with the settings in nats_tls for its WebSockets.
 start_nats() {
-  rm -rf "$work/nats"
+  rm -rf "$work/nats" "$work/nats.log"
   mkdir -p "$work/nats"
   cat >"$work/nats.conf" <<END
 listen: 127.0.0.1:$NATS_PORT

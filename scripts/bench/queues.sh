@@ -40,7 +40,7 @@ if [[ $systems == *kafka* ]]; then
   started kafka "$bootstrap" "$records"
 fi
 if [[ $systems == *nats* ]]; then
-  rm -rf "$work/nats"
+  rm -rf "$work/nats" "$work/nats.log"
   nats-server --addr 127.0.0.1 --port 30001 --jetstream --store_dir "$work/nats" >"$work/nats.log" 2>&1 </dev/null &
   pids=([1]="$!")
   disown "$!"
