@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 
@@ -69,6 +70,7 @@ public abstract class EndpointFixture implements AutoCloseable {
   /** The clock of the listener and its sessions. */
   public final SkippingTime time = new SkippingTime();
 
+  private final Map<Class<?>, Long> handled = new ConcurrentHashMap<>();
   private String deployment = "";
   public ListenerVerticle deployed;
 
@@ -97,11 +99,18 @@ public abstract class EndpointFixture implements AutoCloseable {
         sessionServices(),
         meters,
         loop ->
-            new MessageHandlers(
-                new SharedReads(loop, new TableMemory(settings)),
-                new EndpointProducers(loop, new NodeProducers(settings)),
-                new LoopPresence(loop, new NodePresence(settings, "run")),
-                new MemberClaims()));
+            new CountingDispatcher(
+                handled,
+                new MessageHandlers(
+                    new SharedReads(loop, new TableMemory(settings)),
+                    new EndpointProducers(loop, new NodeProducers(settings)),
+                    new LoopPresence(loop, new NodePresence(settings, "run")),
+                    new MemberClaims())));
+  }
+
+  /** The number of messages of this type that have reached their handler. */
+  public final long handled(Class<?> type) {
+    return handled.getOrDefault(type, 0L);
   }
 
   private SessionServices sessionServices() {

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -50,7 +49,6 @@ public final class InMemoryMetadata implements MetadataClient {
   private long version;
   private long nextTopicId = 1;
   private long nextProducerId = 1_000;
-  private final AtomicLong imageReads = new AtomicLong();
   private volatile ClusterImage image;
   private AccessImage access = AccessImage.EMPTY;
   private ErrorCode creationError = ErrorCode.NONE;
@@ -62,7 +60,6 @@ public final class InMemoryMetadata implements MetadataClient {
 
   @Override
   public ClusterImage image() {
-    imageReads.incrementAndGet();
     return image;
   }
 
@@ -88,11 +85,6 @@ public final class InMemoryMetadata implements MetadataClient {
   public synchronized void changeAccess(UnaryOperator<AccessImage> change) {
     access = change.apply(access);
     publish();
-  }
-
-  /** How often the image was asked for. */
-  public long imageReads() {
-    return imageReads.get();
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.Arrays;
 import java.util.List;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
@@ -28,6 +27,9 @@ final class UnreadAnswersIT {
 
   /** The kernel doubles what it is asked for; on the way out there are two buffers. */
   private static final int KERNEL_BYTES = 4 * BUFFER_BYTES;
+
+  /** What Netty's {@code ChannelOutboundBuffer} counts for a waiting message besides its bytes. */
+  private static final int ENTRY_BYTES = 96;
 
   private static TcpFixture fixture() {
     String buffer = Integer.toString(BUFFER_BYTES);
@@ -58,17 +60,15 @@ final class UnreadAnswersIT {
       other.send(request);
       MetadataReply reply = other.read(MetadataReply.class);
       int replyBytes = other.frame(reply).length;
-      long readsPerAnswer = readsPerAnswer(fixture, other, request);
-      long before = fixture.metadata.imageReads();
 
       // when
       Flood flood = new Flood(greedy.socket.getOutputStream(), greedy.frame(request), REQUESTS);
       TcpFixture.until(
           () ->
-              (fixture.metadata.imageReads() - before) / readsPerAnswer * replyBytes
-                  > OUTSTANDING_BYTES);
+              fixture.handled(GetMetadata.class) * (replyBytes + ENTRY_BYTES)
+                  > 2 * OUTSTANDING_BYTES);
       flood.awaitStall(() -> ping(other));
-      long answered = (fixture.metadata.imageReads() - before) / readsPerAnswer;
+      long answered = fixture.handled(GetMetadata.class) - 1;
 
       // then
       assertThat(answered * replyBytes)
@@ -117,20 +117,6 @@ final class UnreadAnswersIT {
       TcpFixture.until(() -> fixture.limits.openNow() == 1);
       TcpFixture.until(() -> fixture.memory.reservedBytes() == 0);
     }
-  }
-
-  /** The median of several counts, since other work of the loop also reads the image. */
-  private static long readsPerAnswer(TcpFixture fixture, RawClient client, GetMetadata request)
-      throws IOException {
-    long[] counts = new long[21];
-    for (int i = 0; i < counts.length; i++) {
-      long before = fixture.metadata.imageReads();
-      client.send(request);
-      client.read(MetadataReply.class);
-      counts[i] = fixture.metadata.imageReads() - before;
-    }
-    Arrays.sort(counts);
-    return counts[counts.length / 2];
   }
 
   private static void readAll(RawClient client, SpecificRecord answer, int count)

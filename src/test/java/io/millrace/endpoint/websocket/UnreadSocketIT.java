@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.endpoint.Flood;
 import io.millrace.endpoint.StrictWebSocket;
 import io.millrace.endpoint.http.HttpFixture;
+import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.testing.LongRun;
 import io.millrace.testing.Seeds;
 import java.nio.charset.StandardCharsets;
@@ -55,6 +56,10 @@ final class UnreadSocketIT {
     return new String(socket.message(), StandardCharsets.UTF_8);
   }
 
+  private long answers() {
+    return server.handled(GetMetadata.class);
+  }
+
   private static String ask(StrictWebSocket socket) {
     socket.fragment(true, REQUEST, true);
     return text(socket);
@@ -65,24 +70,18 @@ final class UnreadSocketIT {
     try (StrictWebSocket greedy = greeted();
         StrictWebSocket other = greeted()) {
       // given
-      long first = server.metadata.imageReads();
       String reply = ask(other);
-      long[] otherReads = {0};
-      long before = server.metadata.imageReads();
-      long readsPerAnswer = before - first;
+      long[] otherAnswers = {1};
 
       // when
       Flood flood = greedy.floodOfTexts(REQUEST, REQUESTS);
-      HttpFixture.until(
-          () ->
-              (server.metadata.imageReads() - before) / readsPerAnswer * reply.length()
-                  > BUFFER_BYTES);
+      HttpFixture.until(() -> (answers() - 1) * reply.length() > BUFFER_BYTES);
       flood.awaitStall(
           () -> {
-            otherReads[0]++;
+            otherAnswers[0]++;
             ask(other);
           });
-      long answered = (server.metadata.imageReads() - before) / readsPerAnswer - otherReads[0];
+      long answered = answers() - otherAnswers[0];
 
       // then
       assertThat(answered * reply.length())
