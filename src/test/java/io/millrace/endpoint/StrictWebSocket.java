@@ -261,6 +261,8 @@ public final class StrictWebSocket implements AutoCloseable {
 
   private Flood flood(byte[] frame, int count) {
     try {
+      // The default send buffer grows to megabytes, and would hide a stall.
+      socket.setSendBufferSize(socket.getReceiveBufferSize());
       return new Flood(socket.getOutputStream(), frame, count);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

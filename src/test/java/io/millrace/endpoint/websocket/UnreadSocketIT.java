@@ -20,6 +20,13 @@ import org.junit.jupiter.api.Timeout;
 final class UnreadSocketIT {
   private static final int REQUESTS = Seeds.sample(5_000, 20_000);
   private static final int PINGS = 200_000;
+
+  /**
+   * A limit at which Netty's overhead per answer offsets the segment by which a socket buffer
+   * overshoots.
+   */
+  private static final int OUTSTANDING_BYTES = 131_072;
+
   private static final int BUFFER_BYTES = 65_536;
   private static final int KERNEL_BYTES = 4 * BUFFER_BYTES;
   private static final String HELLO =
@@ -33,7 +40,7 @@ final class UnreadSocketIT {
   private final HttpFixture server =
       StreamFixture.ready(
           "connection.outstanding.bytes",
-          Integer.toString(BUFFER_BYTES),
+          Integer.toString(OUTSTANDING_BYTES),
           "socket.send.buffer.bytes",
           Integer.toString(BUFFER_BYTES),
           "socket.receive.buffer.bytes",
@@ -75,7 +82,7 @@ final class UnreadSocketIT {
 
       // when
       Flood flood = greedy.floodOfTexts(REQUEST, REQUESTS);
-      HttpFixture.until(() -> (answers() - 1) * reply.length() > BUFFER_BYTES);
+      HttpFixture.until(() -> (answers() - 1) * reply.length() > OUTSTANDING_BYTES);
       flood.awaitStall(
           () -> {
             otherAnswers[0]++;
@@ -85,7 +92,7 @@ final class UnreadSocketIT {
 
       // then
       assertThat(answered * reply.length())
-          .isLessThan(2 * BUFFER_BYTES + KERNEL_BYTES + reply.length());
+          .isLessThan(2 * OUTSTANDING_BYTES + KERNEL_BYTES + reply.length());
       assertThat(answered).isLessThan(REQUESTS);
       for (int i = 0; i < REQUESTS; i++) {
         if (!text(greedy).equals(reply)) {
