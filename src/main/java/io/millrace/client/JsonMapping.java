@@ -58,6 +58,7 @@ final class JsonMapping {
             .annotationIntrospector(rules)
             .addModule(times())
             .addModule(new OptionalModule())
+            .addModule(new VertxJsonModule())
             .addModule(new SimpleModule("lost types").setSerializerModifier(lostTypes))
             .build();
     this.mapper = built;

@@ -56,6 +56,7 @@ final class LostTypes extends BeanSerializerModifier {
     AnnotationIntrospector rules = config.getAnnotationIntrospector();
     AnnotatedClass annotated = config.introspectClassAnnotations(type).getClassInfo();
     return TreeNode.class.isAssignableFrom(type.getRawClass())
+        || VertxJsonModule.maps(type.getRawClass())
         || rules.findTypeResolver(config, annotated, type) != null
         || annotated.hasAnnotation(JsonDeserialize.class);
   }

@@ -123,7 +123,8 @@ final class JsonValues {
   static byte[] readBytes(JsonNode value) throws InvalidValueException {
     require(value.isTextual(), value, "base64");
     try {
-      return Base64.getDecoder().decode(value.textValue());
+      // Vert.x writes bytes in the URL alphabet.
+      return Base64.getDecoder().decode(value.textValue().replace('-', '+').replace('_', '/'));
     } catch (IllegalArgumentException e) {
       throw new InvalidValueException("is not base64: " + e.getMessage());
     }
