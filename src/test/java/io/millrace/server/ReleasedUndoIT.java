@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -27,8 +26,10 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 class ReleasedUndoIT {
   private static final List<String> WITH_TRASH =
-      Released.sample(List.of("6782901", "c0a246d", "0352e0b"));
-  private static final List<String> WITH_HISTORY = Released.sample(List.of("c0a246d", "0352e0b"));
+      Released.sample(List.of("6782901", "c0a246d", "0352e0b", "a6c5331"));
+  private static final List<String> WITH_HISTORY =
+      Released.sample(List.of("c0a246d", "0352e0b", "a6c5331"));
+  private static final List<String> WITH_ERASURES = Released.sample(List.of("0352e0b", "a6c5331"));
   private static final List<Integer> NUMBERS = IntStream.rangeClosed(1, 3_000).boxed().toList();
 
   @TempDir private Path data;
@@ -84,10 +85,11 @@ class ReleasedUndoIT {
     assertThat(history.lines()).hasSize(100).doesNotHaveDuplicates();
   }
 
-  @Test
-  void shouldKeepErasuresKeysMessageIdsAndPresence() throws Exception {
+  @ParameterizedTest
+  @FieldSource("WITH_ERASURES")
+  void shouldKeepErasuresKeysMessageIdsAndPresence(String release) throws Exception {
     // given
-    start("0352e0b");
+    start(release);
     Http http = Http.at(server.port(Listener.HTTP));
     // The sample's window ends after a week, so its digests are compared with those of a new write.
     http.post("/v1/topics/retries", "{\"settings\":{\"message.id.window.ms\":60000}}");

@@ -76,7 +76,7 @@ class ReleasedDataIT {
 
   @LongRun
   @ParameterizedTest
-  @ValueSource(strings = {"95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b"})
+  @ValueSource(strings = {"95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331"})
   void shouldShowTheDataOfThreeNodes(String commit) {
     // given
     Released.unpack(commit, "three-nodes/", folder);
