@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
@@ -56,20 +57,20 @@ public record Mutant(String name, String source, String original, String mutated
 
   /** The real program, loaded in the same way. */
   public static ClassLoader unchanged() {
-    return new Loader(Map.of(), RELOADED);
+    return new Loader(Map.of(), Map.of(), RELOADED);
   }
 
   public ClassLoader load() throws IOException {
     return loadWith(List.of());
   }
 
-  /** With pieces of other files written differently as well. */
+  /** With pieces of other files written differently as well, which are no mistakes. */
   public ClassLoader loadWith(List<Mutant> others) throws IOException {
-    Map<String, byte[]> all = new HashMap<>(compile());
+    Map<String, byte[]> harmless = new HashMap<>();
     for (Mutant other : others) {
-      all.putAll(other.compile());
+      harmless.putAll(other.compile());
     }
-    return new Loader(all, RELOADED);
+    return new Loader(compile(), harmless, RELOADED);
   }
 
   /** These mistakes together, for a simulation that runs the whole program. */
@@ -85,7 +86,7 @@ public record Mutant(String name, String source, String original, String mutated
               (earlier, alone) -> earlier.replace(mistake.original, mistake.mutated));
       all.putAll(mistake.compile(text));
     }
-    return new Loader(all, List.of("io.millrace."));
+    return new Loader(all, Map.of(), List.of("io.millrace."));
   }
 
   private Map<String, byte[]> compile() throws IOException {
@@ -118,27 +119,43 @@ public record Mutant(String name, String source, String original, String mutated
     return firstSeedThatFails(loader, simulation, LongStream.range(0, seeds));
   }
 
-  /** The first of these seeds with which the simulation finds something wrong. */
+  /**
+   * The first of these seeds with which the simulation finds something wrong.
+   *
+   * @throws AssertionError if that seed also fails without the loader's mistakes
+   */
   public static OptionalLong firstSeedThatFails(
       ClassLoader loader, Class<?> simulation, LongStream seeds) {
+    for (long seed : seeds.toArray()) {
+      Optional<Throwable> found = failure(loader, simulation, seed);
+      if (found.isPresent()) {
+        if (SAYS) {
+          System.out.println("seed " + seed + ": " + found.get());
+        }
+        Optional<Throwable> anyway = failure(((Loader) loader).withoutMistakes(), simulation, seed);
+        if (anyway.isPresent()) {
+          throw new AssertionError("seed " + seed + " fails without a mistake", anyway.get());
+        }
+        return OptionalLong.of(seed);
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  private static Optional<Throwable> failure(ClassLoader loader, Class<?> simulation, long seed) {
     try {
       Class<?> world = loader.loadClass(simulation.getName());
       Constructor<?> constructor = world.getDeclaredConstructor(long.class);
       Method run = world.getDeclaredMethod("run");
       constructor.setAccessible(true);
       run.setAccessible(true);
-      for (long seed : seeds.toArray()) {
-        Object one = constructor.newInstance(seed);
-        try {
-          run.invoke(one);
-        } catch (InvocationTargetException found) {
-          if (SAYS) {
-            System.out.println("seed " + seed + ": " + found.getCause());
-          }
-          return OptionalLong.of(seed);
-        }
+      Object one = constructor.newInstance(seed);
+      try {
+        run.invoke(one);
+        return Optional.empty();
+      } catch (InvocationTargetException found) {
+        return Optional.of(found.getCause());
       }
-      return OptionalLong.empty();
     } catch (ReflectiveOperationException e) {
       throw new AssertionError(e);
     }
@@ -175,12 +192,20 @@ public record Mutant(String name, String source, String original, String mutated
   /** Defines these packages anew, so that what is mutated and what uses it meet. */
   private static final class Loader extends ClassLoader {
     private final Map<String, byte[]> mutated;
+    private final Map<String, byte[]> harmless;
     private final List<String> packages;
 
-    Loader(Map<String, byte[]> mutated, List<String> packages) {
+    Loader(Map<String, byte[]> mistakes, Map<String, byte[]> harmless, List<String> packages) {
       super(Mutant.class.getClassLoader());
-      this.mutated = mutated;
+      this.mutated = new HashMap<>(mistakes);
+      this.mutated.putAll(harmless);
+      this.harmless = harmless;
       this.packages = packages;
+    }
+
+    /** The same packages defined anew, since that alone can break a simulation. */
+    Loader withoutMistakes() {
+      return new Loader(Map.of(), harmless, packages);
     }
 
     @Override

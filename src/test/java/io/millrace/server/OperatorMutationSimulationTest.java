@@ -451,6 +451,5 @@ class OperatorMutationSimulationTest {
 
     // then
     assertThat(found).as(mistake + " was not found in " + SEEDS + " seeds").isPresent();
-    OperatorSimulationTest.run(found.getAsLong());
   }
 }

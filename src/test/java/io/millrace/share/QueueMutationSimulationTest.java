@@ -149,7 +149,6 @@ class QueueMutationSimulationTest {
 
     // then
     assertThat(found).as(mutant.name() + " was not found in " + SEEDS + " seeds").isPresent();
-    new QueueWorld(found.getAsLong()).run(); // Without the mistake, that seed passes.
   }
 
   @Test

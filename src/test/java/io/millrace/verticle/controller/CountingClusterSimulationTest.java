@@ -99,10 +99,5 @@ class CountingClusterSimulationTest {
 
     // then
     assertThat(seed).as(mistake.name()).isPresent();
-    assertThat(
-            Mutant.firstSeedThatFails(
-                Mutant.unchanged(), CountingClusterWorld.class, seed.stream()))
-        .as("the same seed without the mistake")
-        .isEmpty();
   }
 }

@@ -70,9 +70,5 @@ class TransactionalClusterSimulationTest {
     ClassLoader loader = mistake.loadWith(List.of(ClusterMutationSimulationTest.WITHOUT_KEYS));
     OptionalLong seed = Mutant.firstSeedThatFails(loader, TransactionalClusterWorld.class, seeds);
     assertThat(seed).as(mistake.name()).isPresent();
-    ClassLoader right = ClusterMutationSimulationTest.WITHOUT_KEYS.load();
-    assertThat(Mutant.firstSeedThatFails(right, TransactionalClusterWorld.class, seed.stream()))
-        .as("the same seed without the mistake")
-        .isEmpty();
   }
 }
