@@ -61,17 +61,16 @@ public final class BlockingConsumer implements AutoCloseable {
     this.queue =
         new PollQueue<>(
             ConsumerRecord::sizeBytes, consumer.settings().get(ConsumerSettings.MAX_POLL_BYTES));
-    this.buffer = new PollBuffer(queue, consumer);
+    this.buffer = new PollBuffer(queue, progress, consumer);
     consumer.callbacks().moveToLoop();
     consumer.run(() -> consumer.stream().delivery().handlers().buffer(this::onGap));
     consumer.exceptionHandler(queue::fail);
     consumer.waitThroughRestarts();
     consumer.endHandler(nothing -> queue.end());
-    consumer.processed(progress);
     if (consumer.isInGroup()) {
       consumer.rebalanceListener(new Rebalancing());
     }
-    consumer.run(() -> consumer.stream().delivery().onPolls(buffer));
+    consumer.deliverTo(buffer);
   }
 
   private void onGap(ConsumerGap gap) {

@@ -43,15 +43,12 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   private final ConsumerDelivery delivery;
   private final ConsumerStream stream;
   private final KeyRequests keys;
-  private final HandlerWatch watch;
   private final SettingValues settings;
   private final RandomGenerator random;
   private final Promise<Void> closed = Promise.promise();
-  private volatile @Nullable GroupRunner runner; // Set by process.
+  private volatile RecordTarget target; // The delivery gets it in order with the other calls.
   private volatile boolean hadHandler;
-  private volatile boolean isPiped;
   private volatile boolean isPaused;
-  private boolean isClosing; // The loop's.
 
   Consumer(SettingValues settings, EventLoop loop, Wire.Opener opener, RandomGenerator random) {
     this.settings = settings;
@@ -60,7 +57,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     this.stream = new ConsumerStream(settings, loop, opener, random);
     this.delivery = stream.delivery();
     this.keys = new KeyRequests(settings, loop, stream.connection());
-    this.watch = new HandlerWatch(settings, loop, stream);
+    this.target = delivery.plain();
     run(stream.connection()::start);
   }
 
@@ -77,7 +74,8 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
 
   static Consumer on(VertxEventLoop loop, SettingValues settings) {
     Consumer consumer = new Consumer(settings, loop, loop.opener(settings), new Random());
-    loop.closeWithOwner(new ClientOwner.Member(true, consumer::closeWithOwner, consumer.closed()));
+    loop.closeWithOwner(
+        new ClientOwner.Member(true, () -> consumer.close(true), consumer.closed()));
     return consumer;
   }
 
@@ -106,7 +104,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     Objects.requireNonNull(handler, "handler");
     if (!isInGroup()) {
       throw noGroup();
-    } else if (hadHandler || runner != null) {
+    } else if (hadHandler || target instanceof GroupRunner) {
       throw secondHandler();
     } else if (closed().isComplete()) {
       return Future.failedFuture(ClientExceptions.closed("consumer"));
@@ -123,8 +121,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     made.ended()
         .onFailure(failure -> delivery.handlers().tellEnd())
         .onComplete(ended -> closed.tryComplete());
-    runner = made;
-    run(watch::close);
+    target = made;
     run(made::attach);
     return callbacks().forCaller(made.ended());
   }
@@ -135,22 +132,22 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   }
 
   private synchronized void noteHandler(@Nullable Handler<?> handler) {
-    if (handler != null && runner != null) {
+    if (handler != null && target instanceof GroupRunner) {
       throw secondHandler();
     }
     hadHandler |= handler != null;
-    if (handler != null && isPiped && !isInGroup()) {
-      run(delivery.writes()::forgetAll); // The application reads on, past any failed write.
+    if (handler != null) {
+      delivery.plain().onHandler();
     }
   }
 
   /** As {@link #pipeTo}, with options. */
   @Override
   public Pipe<ConsumerRecord> pipe() {
-    if (runner != null) {
+    if (target instanceof GroupRunner) {
       throw secondHandler();
     }
-    isPiped = true;
+    delivery.plain().onPipe();
     Pipe<ConsumerRecord> pipe = ReadStream.super.pipe();
     waitThroughRestarts();
     return new ConsumerPipe(this, pipe);
@@ -182,27 +179,13 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    *     waits, as {@code reconnect.timeout.ms} says
    */
   public Future<Void> subscribe(Subscription subscription) {
-    GroupRunner processing = runner;
-    return onLoop(
-        (Promise<Void> done) -> {
-          if (processing == null) {
-            watch.begin();
-            stream.subscribe(subscription, done);
-          } else {
-            processing.subscribe(subscription).onComplete(done);
-          }
-        });
+    return onLoop((Promise<Void> done) -> stream.subscribe(subscription, done));
   }
 
   /** Ends the subscription; records that were received and not handled are dropped. */
   public Future<Void> unsubscribe() {
-    GroupRunner processing = runner;
     return onLoop(
         (Promise<Void> done) -> {
-          if (processing != null) {
-            processing.unsubscribe();
-          }
-          watch.end();
           stream.unsubscribe();
           done.complete();
         });
@@ -215,17 +198,12 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    *     StreamException, and reading goes on as before
    */
   public Future<Void> seek(StartPosition position) {
-    GroupRunner held = runner;
-    Runnable release = held == null ? () -> {} : held.hold();
+    Runnable release = target.hold();
     return onLoop(
         (Promise<Void> done) ->
             stream.seek(
                 position,
                 (sought, failure) -> {
-                  GroupRunner processing = runner;
-                  if (processing != null && failure == null) {
-                    processing.onSought(position);
-                  }
                   release.run();
                   done.complete(null, failure);
                 }));
@@ -236,30 +214,13 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    * that was handled. It does not pass an unfinished write of a pipe.
    */
   public Future<Map<TopicPartition, Long>> positions() {
-    boolean isOwnCall = delivery.isOwnCall();
+    FinishedOffsets seen = target.seenByCaller();
     return onLoop(
-        (Promise<Map<TopicPartition, Long>> done) -> done.complete(handled(isOwnCall).offsets()));
+        (Promise<Map<TopicPartition, Long>> done) -> done.complete(handled(seen).offsets()));
   }
 
-  /** A handler that asks sees its own record as handled, as it would on the loop. */
-  private ConsumerPositions handled(boolean isOwnCall) {
-    GroupRunner processing = runner;
-    if (processing != null) {
-      return delivery.delivered().asProcessed(processing);
-    }
-    return delivery
-        .delivered()
-        .asProcessed(
-            new OffsetCommitter.Processed() {
-              @Override
-              public long position(TopicPartition partition, ConsumerPositions.Place delivered) {
-                return Math.min(
-                    delivered.nextOffset(),
-                    isOwnCall
-                        ? delivery.writes().unfinishedOffset(partition)
-                        : delivery.unfinishedOffset(partition));
-              }
-            });
+  private ConsumerPositions handled(FinishedOffsets seen) {
+    return delivery.delivered().asProcessed(seen);
   }
 
   /**
@@ -268,11 +229,11 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    * {@link #subscribe} is complete.
    */
   public Future<String> resumeToken() {
-    boolean isOwnCall = delivery.isOwnCall();
+    FinishedOffsets seen = target.seenByCaller();
     return onLoop(
         (Promise<String> done) -> {
           if (stream.isEstablished()) {
-            done.complete(stream.resumeToken(handled(isOwnCall)));
+            done.complete(stream.resumeToken(handled(seen)));
           } else {
             done.fail(ClientExceptions.closed("subscription"));
           }
@@ -356,62 +317,16 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    * {@code request.timeout.ms}.
    */
   public Future<Void> close() {
-    delivery.finishOwnCall();
-    return closeWithin(
-        settings.get(
-            isPiped ? ClientSettings.REQUEST_TIMEOUT_MS : ConsumerSettings.MAX_POLL_INTERVAL_MS));
+    delivery.plain().finishOwnCall();
+    return close(false);
   }
 
-  private void closeWithOwner() {
-    if (!callbacks().followsContexts() && !isPiped && runner == null) {
-      // Such an application expects a last commit only from its own close.
-      run(
-          () -> {
-            if (!isClosing) {
-              stream.connection().close();
-            }
-          });
-    }
-    closeWithin(ClientOwner.GRACE_MS);
-  }
-
-  private Future<Void> closeWithin(long patienceMs) {
-    GroupRunner processing = runner;
+  private Future<Void> close(boolean isByOwner) {
     if (closed().isComplete()) {
       return Future.succeededFuture();
-    } else if (processing != null) {
-      processing.stop();
-      run(() -> processing.giveUpAfter(patienceMs));
-    } else if (!isInGroup() && !callbacks().followsContexts()) {
-      run(this::leave); // No commit depends on the writes of its pipe.
-    } else {
-      run(watch::close);
-      run(
-          () -> {
-            delivery.stop();
-            delivery.whenIdle(
-                delivery.delivered().offsets().keySet(),
-                patienceMs,
-                () -> stream.afterMove(this::leave));
-          });
     }
+    target.close(isByOwner).onComplete(done -> closed.tryComplete());
     return callbacks().forCaller(closed());
-  }
-
-  private void leave() {
-    if (!isClosing) {
-      isClosing = true;
-      GroupMembership group = stream.group();
-      Future<Void> committed = group == null ? Future.succeededFuture() : group.leave();
-      committed.onComplete(ended -> stream.leaveAndClose(this::onClosed));
-    }
-  }
-
-  private void onClosed() {
-    if (isPiped && callbacks().followsContexts()) {
-      delivery.handlers().tellEnd();
-    }
-    closed.tryComplete();
   }
 
   Future<Void> closed() {
@@ -446,7 +361,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    *     {@code max.poll.interval.ms}, or with the reason why the first offset was refused
    */
   public Future<Map<TopicPartition, CommittedOffset>> commit() {
-    delivery.finishOwnCall();
+    delivery.plain().finishOwnCall();
     return inGroup(GroupMembership::commit);
   }
 
@@ -477,16 +392,11 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
         ErrorCode.INVALID_REQUEST, "a consumer without group.id is in no group: set group.id");
   }
 
-  /**
-   * Sets the source that says which delivered records are processed, for callers that process them
-   * later.
-   */
-  void processed(OffsetCommitter.Processed processed) {
-    run(() -> stream.lag().processed(processed));
-    GroupMembership group = stream.group();
-    if (group != null) {
-      run(() -> group.offsets().processed(processed));
-    }
+  /** Sends the records to the polls of a {@link BlockingConsumer}, in place of a handler. */
+  void deliverTo(PollBuffer polls) {
+    target = polls;
+    run(() -> delivery.target(polls));
+    resume();
   }
 
   /** The member of the group as it is now; null without {@code group.id}. On the loop only. */
@@ -534,7 +444,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
 
   /** The broker's token follows all that it has sent, some of which may be unfinished. */
   private ConsumerCaughtUp asHandled(ConsumerCaughtUp event) {
-    ConsumerPositions handled = handled(false);
+    ConsumerPositions handled = handled(delivery.target().seenByCaller());
     return handled.offsets().equals(delivery.delivered().offsets())
         ? event
         : new ConsumerCaughtUp(stream.resumeToken(handled), event.lagRecords(), event.lagMs());
@@ -573,12 +483,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
 
   private Consumer setPaused(boolean isOn) {
     isPaused = isOn;
-    GroupRunner processing = runner;
-    if (processing == null) {
-      run(isOn ? delivery::pause : delivery::resume);
-    } else {
-      processing.pause(isOn);
-    }
+    target.pause(isOn);
     return this;
   }
 

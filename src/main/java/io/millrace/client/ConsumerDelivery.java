@@ -8,16 +8,14 @@ import io.millrace.record.BatchFault;
 import io.vertx.core.Handler;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers what a {@link ConsumerStream} receives to the application's handlers, in order and as
- * fast as the application asks for it. Records wait here for demand; other events wait only for the
+ * Delivers what a {@link ConsumerStream} receives to its {@link RecordTarget}, in order and as fast
+ * as the application asks for it. Records wait here for demand; other events wait only for the
  * records before them. The credit follows the room in the window and not the demand, so records are
  * prefetched.
  *
@@ -29,49 +27,35 @@ final class ConsumerDelivery {
 
   private static final int RUN_BYTES = 1 << 20;
 
-  /** The interval at which a revocation or a close looks whether the work is finished. */
-  private static final int LOOK_MS = 10;
-
   private final EventLoop loop;
   private final ConsumerHandlers handlers;
   private final CreditWindow credit;
-  private final Runnable topUp;
-  private final Handler<StreamException> whenUnreadable;
+  private final ConsumerStream stream;
   private final PrefetchQueue queue;
   private final PipeWrites writes = new PipeWrites();
   private final AtomicInteger callsUnderWay = new AtomicInteger();
   private final ConsumerPositions delivered = new ConsumerPositions();
-  private volatile @Nullable HandlerRun run;
-  private @Nullable PollBuffer polls;
+  private final HandlerTarget plain;
+  private RecordTarget target;
   private long sliceStartNanos;
   private long spentNanos; // In handlers, since the loop last had a turn.
   private boolean prefetches = true;
   private boolean isStopped;
   private long demand = Long.MAX_VALUE;
-  private boolean isThrottled;
   private boolean delivering;
   private boolean turnScheduled;
 
-  /**
-   * @param topUp grants the broker {@link #moreCredit}
-   * @param whenUnreadable ends the subscription and drops its chunks, so that no position passes
-   *     records that only this client cannot read
-   */
-  ConsumerDelivery(
-      SettingValues settings,
-      EventLoop loop,
-      ClientMetrics metrics,
-      Runnable topUp,
-      Handler<StreamException> whenUnreadable) {
-    this.whenUnreadable = whenUnreadable;
+  ConsumerDelivery(SettingValues settings, EventLoop loop, ConsumerStream stream) {
     this.loop = loop;
-    this.handlers = new ConsumerHandlers(loop, metrics, writes);
-    this.topUp = topUp;
+    this.stream = stream;
+    this.handlers = new ConsumerHandlers(loop, stream.connection().metrics(), writes);
     this.credit =
         new CreditWindow(
             settings.get(ConsumerSettings.FETCH_MAX_RECORDS),
             settings.get(ConsumerSettings.FETCH_MAX_BYTES));
     this.queue = new PrefetchQueue(credit);
+    this.plain = new HandlerTarget(settings, loop, stream, this);
+    this.target = plain;
   }
 
   void onRecord(@Nullable Handler<ConsumerRecord> handler) {
@@ -84,10 +68,18 @@ final class ConsumerDelivery {
     proceed();
   }
 
-  /** Sends the records to the polls of a {@link BlockingConsumer}, in place of a handler. */
-  void onPolls(PollBuffer buffer) {
-    polls = buffer;
-    resume();
+  /** The target with which every consumer begins. Any thread. */
+  HandlerTarget plain() {
+    return plain;
+  }
+
+  RecordTarget target() {
+    return target;
+  }
+
+  /** Replaces the plain target, before that has got a record. */
+  void target(RecordTarget other) {
+    target = other;
   }
 
   /**
@@ -116,7 +108,7 @@ final class ConsumerDelivery {
     callsUnderWay.incrementAndGet();
     Runnable task =
         () -> {
-          recall();
+          plain.recall();
           callsUnderWay.decrementAndGet();
           call.run();
         };
@@ -127,50 +119,9 @@ final class ConsumerDelivery {
     }
   }
 
-  /** Counts the record as handled whose handler is calling, as it would on the loop. Any thread. */
-  void finishOwnCall() {
-    HandlerRun present = run;
-    if (present != null) {
-      present.finishOwnCall();
-    }
-  }
-
-  /** Whether the present thread is in a handler's call off the loop. Any thread. */
-  boolean isOwnCall() {
-    HandlerRun present = run;
-    return present != null && present.isOwnCall();
-  }
-
-  /** For how long the loop has waited for a handler on another thread. */
-  long msInHandler() {
-    HandlerRun present = run;
-    return present == null
-        ? 0
-        : TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - present.postedNanos);
-  }
-
-  /** The lowest delivered offset that a handler or a pipe has not finished; else Long.MAX_VALUE. */
-  long unfinishedOffset(TopicPartition partition) {
-    // In this order, since a handler's call ends after its write has begun.
-    return Math.min(offsetInHandler(partition), writes.unfinishedOffset(partition));
-  }
-
-  private long offsetInHandler(TopicPartition partition) {
-    HandlerRun present = run;
-    return present == null ? Long.MAX_VALUE : present.unfinishedOffset(partition);
-  }
-
-  /**
-   * Runs a task when no handler call or write of these partitions is under way, or after a time.
-   */
-  void whenIdle(Set<TopicPartition> partitions, long timeoutMs, Runnable task) {
-    if (timeoutMs > 0
-        && partitions.stream()
-            .anyMatch(each -> offsetInHandler(each) != Long.MAX_VALUE || writes.isWriting(each))) {
-      loop.schedule(LOOK_MS, () -> whenIdle(partitions, timeoutMs - LOOK_MS, task));
-    } else {
-      task.run();
-    }
+  /** Whether the loop has got to all that {@link #submit} was given. Any thread. */
+  boolean hasRunAllCalls() {
+    return callsUnderWay.get() == 0;
   }
 
   /** Delivers and prefetches no more records. */
@@ -185,17 +136,6 @@ final class ConsumerDelivery {
   /** The handlers for everything but records. */
   ConsumerHandlers handlers() {
     return handlers;
-  }
-
-  /**
-   * Stops or continues the credit, for a handler that buffers. What arrives is still delivered at
-   * once.
-   */
-  void throttle(boolean isOn) {
-    if (isOn != isThrottled) {
-      isThrottled = isOn;
-      proceed();
-    }
   }
 
   void pause() {
@@ -225,11 +165,13 @@ final class ConsumerDelivery {
       spentNanos = loop.nanoTime() - sliceStartNanos;
       delivering = false;
     }
-    topUp.run();
+    stream.topUp();
   }
 
   private void deliver() {
-    for (ConsumerEvent event = queue.peek(); event != null && run == null; event = queue.peek()) {
+    for (ConsumerEvent event = queue.peek();
+        event != null && !plain.isRunning();
+        event = queue.peek()) {
       if (!(event instanceof RecordChunk chunk)) {
         queue.remove();
         tell(event);
@@ -243,8 +185,8 @@ final class ConsumerDelivery {
    * Whether a record may be delivered now. Slow handlers must leave time for heartbeats and
    * commits.
    */
-  private boolean mayDeliver() {
-    if (demand <= 0 || isStopped || run != null) {
+  boolean mayDeliver() {
+    if (demand <= 0 || isStopped || plain.isRunning()) {
       return false;
     } else if (loop.nanoTime() - sliceStartNanos >= EventLoop.SLICE_NANOS) {
       scheduleTurn();
@@ -270,102 +212,48 @@ final class ConsumerDelivery {
     try {
       if (chunk.sizeBytes() == 0) {
         finish(chunk); // Only the position moves, past records that this client does not see.
-      } else if (!handlers.takesChunks() || queue.isBegun(chunk)) {
-        deliverRecords(chunk);
-      } else if (mayDeliver()) {
-        deliverWhole(chunk);
+      } else {
+        target.offer(chunk);
       }
     } catch (StreamException e) {
-      whenUnreadable.handle(e);
+      stream.onUnreadable(e);
     }
     // If the handler sought elsewhere, another chunk may be at the head already.
     return queue.peek() != chunk;
   }
 
-  private void deliverWhole(RecordChunk chunk) {
-    chunk.requireCodecs(); // The position moves before the handler reads the records.
-    if (handlers.areOffLoop()) {
-      handOver(new HandlerRun(chunk, List.of(), loop.nanoTime()));
-    } else {
-      take(chunk.recordCountBound());
-      finish(chunk);
-      handlers.deliver(chunk);
-    }
-  }
-
-  private void deliverRecords(RecordChunk chunk) {
+  /** Lets a target take records from a chunk's cursor, while it has room and there is demand. */
+  void decode(RecordChunk chunk, BooleanSupplier hasRoom, Handler<ChunkCursor> taker) {
     ChunkCursor cursor = null;
-    while (queue.peek() == chunk && room() > 0 && mayDeliver()) {
+    while (queue.peek() == chunk && hasRoom.getAsBoolean() && mayDeliver()) {
       cursor = cursor == null ? queue.cursor(chunk) : cursor;
-      if (!hasNext(chunk, cursor)) {
-        continue;
-      }
-      if (polls != null) {
-        List<ConsumerRecord> records = cursor.next(room(), RUN_BYTES);
-        pass(chunk, records);
-        polls.add(records);
-      } else if (handlers.areOffLoop()) {
-        handOver(new HandlerRun(chunk, cursor.next(room(), RUN_BYTES), loop.nanoTime()));
-      } else {
-        ConsumerRecord record = cursor.next();
-        take(1);
-        delivered.set(chunk, record.offset() + 1);
-        handlers.deliver(record);
+      if (hasNext(chunk, cursor)) {
+        taker.handle(cursor);
       }
     }
   }
 
-  /** The number of records that can be delivered in one go. */
-  private long room() {
-    if (polls == null ? !handlers.takesRecords() : polls.isFull(prefetches)) {
-      return 0;
-    }
-    return Math.min(demand, RUN_RECORDS);
+  /** The records that can be delivered in one go. */
+  List<ConsumerRecord> nextRun(ChunkCursor cursor) {
+    return cursor.next(Math.min(demand, RUN_RECORDS), RUN_BYTES);
   }
 
-  private void pass(RecordChunk chunk, List<ConsumerRecord> records) {
+  /** Counts the first chunk as delivered. */
+  void passWhole(RecordChunk chunk) {
+    take(chunk.recordCountBound());
+    finish(chunk);
+  }
+
+  /** Counts a record of the first chunk as delivered. */
+  void pass(RecordChunk chunk, ConsumerRecord record) {
+    take(1);
+    delivered.set(chunk, record.offset() + 1);
+  }
+
+  void pass(RecordChunk chunk, List<ConsumerRecord> records) {
     if (!records.isEmpty()) {
       take(records.size());
       delivered.set(chunk, records.get(records.size() - 1).offset() + 1);
-    }
-  }
-
-  private void handOver(HandlerRun next) {
-    run = next;
-    IntConsumer call = handlers.callsOf(next);
-    Runnable end =
-        () -> {
-          recall();
-          run = null;
-          proceed();
-        };
-    loop.callbacks()
-        .inOrder(
-            () -> {
-              try {
-                next.run(call, () -> callsUnderWay.get() == 0, loop);
-              } finally {
-                loop.execute(end);
-              }
-            });
-  }
-
-  /**
-   * Takes back the records whose calls have not begun off the loop, and counts the others as
-   * delivered.
-   */
-  private void recall() {
-    HandlerRun present = run;
-    int begun = present == null ? -1 : present.recall();
-    if (present == null || begun < 0) {
-      return;
-    }
-    if (!present.records.isEmpty()) {
-      pass(present.chunk, present.records.subList(0, begun));
-      queue.cursor(present.chunk).putBack(present.records.subList(begun, present.records.size()));
-    } else if (begun > 0) {
-      take(present.chunk.recordCountBound());
-      finish(present.chunk);
     }
   }
 
@@ -442,7 +330,7 @@ final class ConsumerDelivery {
 
   /** Drops the events of these partitions that were not delivered, and returns their credit. */
   void drop(Predicate<TopicPartition> partitions) {
-    recall();
+    plain.recall();
     queue.drop(partitions);
     if (queue.peek() != null) {
       scheduleTurn();
@@ -459,7 +347,7 @@ final class ConsumerDelivery {
 
   /** The positions after what was delivered. */
   ConsumerPositions delivered() {
-    recall();
+    plain.recall();
     return delivered;
   }
 
@@ -470,12 +358,15 @@ final class ConsumerDelivery {
 
   /** The credit that the broker gets now. */
   CreditWindow.Grant moreCredit() {
-    if (isThrottled || isStopped) {
-      return CreditWindow.Grant.NONE;
-    } else if (polls != null) {
-      return polls.moreCredit(credit, prefetches, queue.pausedAmount());
-    }
-    long wanted = prefetches ? Long.MAX_VALUE : Math.max(0, demand);
-    return credit.next(handlers.takesRecords() || handlers.takesChunks() ? wanted : 0);
+    return isStopped ? CreditWindow.Grant.NONE : target.moreCredit();
+  }
+
+  boolean prefetches() {
+    return prefetches;
+  }
+
+  /** The number of records that the broker may be asked for. */
+  long wantedRecords() {
+    return prefetches ? Long.MAX_VALUE : Math.max(0, demand);
   }
 }

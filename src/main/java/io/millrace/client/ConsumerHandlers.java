@@ -69,20 +69,13 @@ final class ConsumerHandlers {
     onBufferedGap = gaps;
   }
 
-  /**
-   * Passes chunks, gaps, errors and the end to a {@link GroupRunner}, which calls the application.
-   */
+  /** Passes gaps, errors and the end to a {@link GroupRunner}, which calls the application. */
   void divert(Handler<ConsumerEvent> events) {
     runner = events;
   }
 
   boolean isDiverted() {
     return runner != null;
-  }
-
-  /** True if records go to a handler on another thread. */
-  boolean areOffLoop() {
-    return runner == null && loop.callbacks().isOffLoop();
   }
 
   /** Keeps the errors of restarts from the present exception handler, which would stop at them. */
@@ -146,7 +139,7 @@ final class ConsumerHandlers {
 
   /** Whether there is a handler for chunks, which comes before that for records. */
   boolean takesChunks() {
-    return onChunk != null || runner != null;
+    return onChunk != null;
   }
 
   /** The calls of the present handler, by their index in a run; for the handler's thread. */
@@ -163,11 +156,7 @@ final class ConsumerHandlers {
   }
 
   void deliver(RecordChunk chunk) {
-    if (runner == null) {
-      handle(onChunk, chunk);
-    } else {
-      runner.handle(chunk);
-    }
+    handle(onChunk, chunk);
   }
 
   private void handle(@Nullable Handler<ConsumerRecord> handler, ConsumerRecord record) {

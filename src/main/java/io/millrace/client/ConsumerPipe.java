@@ -59,11 +59,10 @@ final class ConsumerPipe implements Pipe<ConsumerRecord> {
     if (isRewinding) {
       return;
     }
-    Map<TopicPartition, Long> offsets = consumer.stream().delivery().delivered().offsets();
+    ConsumerDelivery delivery = consumer.stream().delivery();
+    Map<TopicPartition, Long> offsets =
+        delivery.delivered().asProcessed(delivery.target()).offsets();
     if (offsets.keySet().stream().anyMatch(writes::hasFailed)) {
-      offsets.replaceAll(
-          (partition, next) ->
-              Math.min(next, consumer.stream().delivery().unfinishedOffset(partition)));
       isRewinding = true;
       // After a seek that fails, the partitions are assigned again at their committed offsets.
       consumer.stream()

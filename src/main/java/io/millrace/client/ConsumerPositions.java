@@ -28,6 +28,13 @@ final class ConsumerPositions {
    *     no record that this consumer sees
    */
   record Place(String topicId, long nextOffset, int leaderEpoch, long recordsEnd) {
+    /** This position, or an offset before it, whose epoch is unknown. */
+    CommittedOffset upTo(long offset) {
+      return offset < nextOffset
+          ? new CommittedOffset(offset, -1, "")
+          : new CommittedOffset(nextOffset, leaderEpoch, "");
+    }
+
     private Place passedTo(long offset, int epoch) {
       return new Place(topicId, offset, epoch, recordsEnd);
     }
@@ -96,11 +103,11 @@ final class ConsumerPositions {
   }
 
   /** A copy with the positions up to which these are processed. */
-  ConsumerPositions asProcessed(OffsetCommitter.Processed processed) {
+  ConsumerPositions asProcessed(FinishedOffsets processed) {
     ConsumerPositions copy = new ConsumerPositions();
     places.forEach(
         (partition, place) -> {
-          long offset = processed.position(partition, place);
+          long offset = processed.finishedOffset(partition, place).offset();
           copy.places.put(
               partition, offset == place.nextOffset() ? place : place.passedTo(offset, -1));
         });

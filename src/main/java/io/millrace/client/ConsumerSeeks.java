@@ -70,8 +70,10 @@ final class ConsumerSeeks {
     if (current == seek) {
       current = null;
       for (Position position : sought.getPositions()) {
-        if (seek.moves(TopicPartition.of(position.getTopic(), position.getPartition()))) {
+        TopicPartition partition = TopicPartition.of(position.getTopic(), position.getPartition());
+        if (seek.moves(partition)) {
           stream.receiver().begin(position);
+          stream.delivery().target().onSought(partition);
         }
       }
       seek.done.succeed();

@@ -53,6 +53,7 @@ final class ConsumerStream implements Connection.Listener {
   private final ConsumerSeeks seeks;
   private final StreamReceiver receiver;
   private final PausedPartitions pauses = new PausedPartitions(this);
+  private final HandlerWatch watch;
   private final LagProbe lag;
 
   private Phase phase = Phase.NONE;
@@ -72,8 +73,8 @@ final class ConsumerStream implements Connection.Listener {
     this.reset = settings.get(ConsumerSettings.AUTO_OFFSET_RESET);
     this.backoff = JitteredBackoff.ofRetries(settings, random);
     this.connection = new Connection(settings, loop, opener, random, this);
-    this.delivery =
-        new ConsumerDelivery(settings, loop, connection.metrics(), this::topUp, this::onUnreadable);
+    this.delivery = new ConsumerDelivery(settings, loop, this);
+    this.watch = new HandlerWatch(settings, loop, this);
     this.lag = new LagProbe(loop, this);
     this.reconnectTimeout =
         new ReconnectTimeout(
@@ -107,6 +108,10 @@ final class ConsumerStream implements Connection.Listener {
     return pauses;
   }
 
+  HandlerWatch watch() {
+    return watch;
+  }
+
   LagProbe lag() {
     return lag;
   }
@@ -114,10 +119,6 @@ final class ConsumerStream implements Connection.Listener {
   /** True while there is a subscription, with or without a connection. */
   boolean isWanted() {
     return wanted != null;
-  }
-
-  @Nullable Subscription subscription() {
-    return wanted;
   }
 
   int streamId() {
@@ -157,6 +158,7 @@ final class ConsumerStream implements Connection.Listener {
     unsubscribe();
     wanted = subscription.from(start);
     opening = whenOpen;
+    watch.begin(wanted);
     delivery.begin(wanted);
     if (group != null) {
       group.begin();
@@ -175,6 +177,7 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   private void leave(StreamException cause) {
+    watch.end();
     cancelHandover();
     reconnectTimeout.end();
     if (group != null) {
@@ -230,12 +233,21 @@ final class ConsumerStream implements Connection.Listener {
         subscription.isFiltered() ? StartFields.filtered(message, subscription) : message);
   }
 
-  /** Opens another stream, which begins after what was delivered. */
+  /**
+   * Opens another stream, which begins after what was delivered. A member gets its partitions
+   * again.
+   */
   void reopen() {
     if (phase == Phase.OPEN) {
       receiver.rewind();
+      if (group != null) {
+        group.leave();
+      }
       connection.send(new Unsubscribe(streamId));
       open();
+      if (group != null) {
+        group.onStreamLost();
+      }
     }
   }
 
@@ -459,7 +471,11 @@ final class ConsumerStream implements Connection.Listener {
     }
   }
 
-  private void onUnreadable(StreamException failure) {
+  /**
+   * Ends the subscription and drops its chunks, so that no position passes records that only this
+   * client cannot read.
+   */
+  void onUnreadable(StreamException failure) {
     receiver.rewind();
     if (wanted == null) {
       delivery.onFailure(failure); // The end is already queued.

@@ -44,7 +44,6 @@ final class GroupMembership {
   private final WaitingCommits commits;
   private final Set<TopicPartition> assigned = new LinkedHashSet<>();
   private RebalanceListener listener = NOBODY;
-  private RebalanceListener runner = NOBODY;
   private String memberId = "";
   private int memberEpoch;
   private int life; // Callbacks of an earlier life are ignored.
@@ -56,7 +55,7 @@ final class GroupMembership {
     this.loop = loop;
     this.random = random;
     this.stream = stream;
-    this.offsets = new OffsetCommitter(settings, loop, stream);
+    this.offsets = new OffsetCommitter(settings, loop, stream, assigned);
     this.commits = new WaitingCommits(settings, loop, stream, offsets, assigned);
   }
 
@@ -72,9 +71,8 @@ final class GroupMembership {
     listener = told == null ? NOBODY : told;
   }
 
-  /** Sets the {@link GroupRunner}, which is told before the application's listener. */
-  void runner(RebalanceListener told) {
-    runner = told;
+  private RecordTarget target() {
+    return stream.delivery().target();
   }
 
   /** Begins a new membership. */
@@ -82,13 +80,13 @@ final class GroupMembership {
     life++;
     memberId = Long.toHexString(random.nextLong()) + Long.toHexString(random.nextLong());
     memberEpoch = 0;
-    offsets.begin(assigned);
+    offsets.begin();
     int intervalMs = settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS) / SIGNS_PER_INTERVAL;
     signs = loop.repeat(Math.max(1, intervalMs), this::showLife);
   }
 
   private void showLife() {
-    if (offsets.processed().isAlive() && stream.isOpen()) {
+    if (target().isAlive() && stream.isOpen()) {
       stream.connection().send(new Credit(stream.streamId(), 0L, 0L));
     }
   }
@@ -137,7 +135,7 @@ final class GroupMembership {
       stream.pauses().onBegun(partition);
     }
     if (!positions.isEmpty()) {
-      runner.onAssigned(positions);
+      target().onAssigned(positions.keySet());
       loop.runReporting(() -> listener.onAssigned(positions));
       commits.proceed();
     }
@@ -154,17 +152,7 @@ final class GroupMembership {
       return;
     }
     int mine = life;
-    Runnable tell = () -> tellRevoked(gone, mine);
-    if (runner != NOBODY) {
-      runner.onRevoked(gone).onComplete(done -> loop.execute(tell));
-    } else {
-      // A write that stalls must not cost the membership; its record is delivered again.
-      int patienceMs =
-          Math.min(
-              settings.get(ClientSettings.REQUEST_TIMEOUT_MS),
-              settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS) / 2);
-      stream.delivery().whenIdle(gone, patienceMs, tell);
-    }
+    target().whenIdle(gone, () -> tellRevoked(gone, mine));
   }
 
   private void tellRevoked(Set<TopicPartition> gone, int mine) {
@@ -219,7 +207,6 @@ final class GroupMembership {
     life++;
     drop(gone);
     if (!gone.isEmpty()) {
-      runner.onLost(gone);
       loop.runReporting(() -> listener.onLost(Set.copyOf(gone)));
     }
   }
@@ -227,7 +214,7 @@ final class GroupMembership {
   private void drop(Set<TopicPartition> gone) {
     assigned.removeAll(gone);
     offsets.drop(gone);
-    gone.forEach(stream.delivery().writes()::forget);
+    target().drop(gone);
     stream.delivery().delivered().removeAll(gone);
   }
 
@@ -273,11 +260,11 @@ final class GroupMembership {
 
   /** Commits everything that is delivered and processed. */
   Future<Map<TopicPartition, CommittedOffset>> commit() {
-    return commit(offsets.processed());
+    return commit(target());
   }
 
   /** Commits the assigned partitions as far as this source calls them processed. */
-  Future<Map<TopicPartition, CommittedOffset>> commit(OffsetCommitter.Processed processed) {
+  Future<Map<TopicPartition, CommittedOffset>> commit(FinishedOffsets processed) {
     return commits.commit(offsets.positions(assigned, processed), commits.generation(), false);
   }
 

@@ -26,13 +26,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The logic of a {@link GroupWorker} and of {@link Consumer#process}: it gives its partitions turns
- * on the handler's threads, limits what waits for them, and commits. A turn takes all that has
- * arrived and ends with the first call that returns after a tick, so quick handlers cost few
- * changes of thread.
+ * on the handler's threads, and limits what waits for them. A turn takes all that has arrived and
+ * ends with the first call that returns after a tick, so quick handlers cost few changes of thread.
  *
  * <p>Threading: the loop; only the turns run on the executor.
  */
-final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed {
+final class GroupRunner implements RecordTarget {
   private static final Logger LOG = LoggerFactory.getLogger(GroupWorker.class);
   private static final int TICK_MS = 100;
   private static final int COMMIT_INTERVAL_MS = 1_000;
@@ -47,7 +46,8 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
   private final SettingValues settings;
   private final EventLoop loop;
   private final ConsumerStream stream;
-  private final GroupMembership group;
+  private final ConsumerDelivery delivery;
+  private final OffsetCommitter committer;
   private final boolean commits;
   private final int commitIntervalMs;
   private final Executor threads;
@@ -65,35 +65,15 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
   private @Nullable Throwable fatal;
   private long activeBytes;
   private long pausedBytes;
-  private long commitDueNanos;
   private long busyNanos;
-  private boolean isCommitting;
+  private boolean isFull;
   private boolean awaitsPartitions;
   private boolean isClosing;
   private volatile boolean isStopping;
   private volatile boolean isPaused;
   private boolean isOutOfPatience;
-  private @Nullable Subscription subscription; // To join with again.
 
-  GroupRunner(
-      SettingValues settings,
-      EventLoop loop,
-      Wire.Opener opener,
-      RandomGenerator random,
-      Subscription subscription,
-      Executor threads,
-      GroupHandling handling) {
-    this(
-        settings,
-        loop,
-        new ConsumerStream(settings, loop, opener, random),
-        random,
-        threads,
-        handling);
-    this.subscription = subscription;
-  }
-
-  /** A runner for the stream of a {@link Consumer}; {@link #attach} follows. */
+  /** A runner for a stream; {@link #start} or {@link #attach} follows. */
   GroupRunner(
       SettingValues settings,
       EventLoop loop,
@@ -104,7 +84,8 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
     this.settings = settings;
     this.loop = loop;
     this.stream = stream;
-    this.group = Objects.requireNonNull(stream.group());
+    this.delivery = stream.delivery();
+    this.committer = Objects.requireNonNull(stream.group()).offsets();
     this.commits = settings.get(ConsumerSettings.ENABLE_AUTO_COMMIT);
     this.commitIntervalMs =
         settings.given().containsKey(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS.name())
@@ -118,80 +99,63 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
             settings.get(ConsumerSettings.HANDLER_BACKOFF_MS),
             settings.get(ConsumerSettings.HANDLER_BACKOFF_MAX_MS),
             random);
-    this.commitDueNanos = loop.nanoTime();
-    this.busyNanos = commitDueNanos;
+    this.busyNanos = loop.nanoTime();
   }
 
   /** Connects; completes when the worker has joined its group. */
-  Future<Void> start() {
-    Subscription first = Objects.requireNonNull(subscription);
+  Future<Void> start(Subscription subscription) {
     attach();
     stream.connection().start();
-    return subscribe(first).onFailure(this::fail);
+    return Future.<Void>future(joined -> stream.subscribe(subscription, joined))
+        .onFailure(this::fail);
   }
 
-  /** Takes over the stream's records and commits, and any subscription that it has. */
+  /** Becomes the stream's target, also for the partitions that it has. */
   void attach() {
-    subscription = stream.subscription();
-    stream.delivery().handlers().divert(this::onEvent);
-    group.runner(this);
-    group.offsets().handOver(this);
-    stream.lag().processed(this);
+    delivery.target(this);
+    delivery.handlers().divert(this::onEvent);
+    committer.commitEvery(commitIntervalMs, this::onCommit);
     tick = loop.repeat(TICK_MS, this::onTick);
-    Map<TopicPartition, Long> assigned = stream.delivery().delivered().offsets();
+    Set<TopicPartition> assigned = delivery.delivered().offsets().keySet();
     if (!assigned.isEmpty()) {
       onAssigned(assigned);
     }
-    stream.delivery().resume();
+    delivery.resume();
   }
 
-  /** Joins the group, in place of any subscription before. */
-  Future<Void> subscribe(Subscription wanted) {
-    unsubscribe();
-    lastFailure = null;
-    Promise<Void> joined = Promise.promise();
-    stream.subscribe(wanted, joined);
-    return joined.future().onSuccess(done -> subscription = wanted);
-  }
-
-  void unsubscribe() {
-    subscription = null;
-    if (stream.isWanted()) {
-      leaveGroup();
+  @Override
+  public void offer(RecordChunk chunk) {
+    if (delivery.mayDeliver()) {
+      chunk.requireCodecs();
+      delivery.passWhole(chunk);
+      onEvent(chunk.topicPartition(), chunk);
     }
   }
 
-  private void leaveGroup() {
-    if (stream.isOpen()) {
-      commit(uncommitted());
-    }
-    stream.unsubscribe();
-    onLost(partitions.keySet());
+  @Override
+  public CreditWindow.Grant moreCredit() {
+    return isFull ? CreditWindow.Grant.NONE : delivery.credit().next(Long.MAX_VALUE);
   }
 
-  /** Drops what waits for the partitions that a seek has moved. */
-  void onSought(StartPosition target) {
-    partitions.forEach(
-        (name, partition) -> {
-          ConsumerPositions.Place start = stream.delivery().delivered().place(name);
-          if (start != null
-              && (!(target instanceof StartPosition.Offsets given)
-                  || given.offsets().containsKey(name))) {
-            partition.onSought(start);
-          }
-        });
+  @Override
+  public void onSought(TopicPartition name) {
+    partition(name).onSought(place(name));
   }
 
-  /** Lets no further handler call begin, or lets them begin again. Any thread. */
-  void pause(boolean isOn) {
+  private ConsumerPositions.Place place(TopicPartition name) {
+    return Objects.requireNonNull(delivery.delivered().place(name));
+  }
+
+  @Override
+  public void pause(boolean isOn) {
     isPaused = isOn;
     if (!isOn) {
       offerAll();
     }
   }
 
-  /** Lets no further handler call begin until the returned task has run. Any thread. */
-  Runnable hold() {
+  @Override
+  public Runnable hold() {
     holds.incrementAndGet();
     return () -> {
       holds.decrementAndGet();
@@ -200,23 +164,34 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
   }
 
   private void offerAll() {
-    loop.execute(() -> List.copyOf(partitions.values()).forEach(this::offer));
+    loop.execute(() -> List.copyOf(partitions.values()).forEach(this::schedule));
   }
 
   private boolean mayCall() {
     return !isStopping && !isPaused && holds.get() == 0;
   }
 
-  /** Makes a runner that is stopping give up on the calls that still run after this time. */
-  void giveUpAfter(long timeoutMs) {
-    EventLoop.Timer limit = loop.schedule(timeoutMs, () -> isOutOfPatience = true);
-    ended().onComplete(done -> limit.cancel());
+  @Override
+  public Future<Void> close(boolean isByOwner) {
+    int patienceMs =
+        isByOwner ? ClientOwner.GRACE_MS : settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS);
+    stop();
+    delivery.submit(
+        () -> {
+          EventLoop.Timer limit = loop.schedule(patienceMs, () -> isOutOfPatience = true);
+          ended().onComplete(done -> limit.cancel());
+        });
+    return ended();
   }
 
   /** Lets no further handler call begin, and ends the worker. Any thread. */
   void stop() {
     isStopping = true;
-    loop.execute(this::settle);
+    loop.execute(
+        () -> {
+          stream.watch().close();
+          settle();
+        });
   }
 
   /** Completes when the connection is closed; fails unless {@link #stop} was the cause. */
@@ -233,12 +208,14 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
   }
 
   @Override
-  public long position(TopicPartition name, ConsumerPositions.Place delivered) {
-    return partition(name).advance(delivered).offset();
+  public CommittedOffset finishedOffset(TopicPartition name, ConsumerPositions.Place delivered) {
+    return partition(name).advance(delivered);
   }
 
   @Override
-  public void onAssigned(Map<TopicPartition, Long> positions) {
+  public void onAssigned(Set<TopicPartition> names) {
+    Map<TopicPartition, Long> positions = delivery.delivered().offsets();
+    positions.keySet().retainAll(names);
     LOG.info("Assigned: {}", positions);
     awaitsPartitions = false;
     if (loop.callbacks().isOffLoop()) {
@@ -246,31 +223,28 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
       Runnable release = hold();
       loop.execute(() -> loop.callbacks().inOrder(release));
     }
-    for (TopicPartition name : positions.keySet()) {
-      partition(name).onAssigned(Objects.requireNonNull(stream.delivery().delivered().place(name)));
-    }
-    commitDueNanos = loop.nanoTime();
+    names.forEach(name -> partition(name).onAssigned(place(name)));
+    // The group may have no offset yet, and its next member would then begin at a later end.
+    committer.commitChanges(names);
     settle();
   }
 
   @Override
-  public Future<Void> onRevoked(Set<TopicPartition> names) {
+  public void whenIdle(Set<TopicPartition> names, Runnable task) {
     LOG.info("Revoked: {}", names);
     List<Future<Void>> released = names.stream().map(name -> partition(name).toRevoked()).toList();
     settle();
-    return Future.all(released).mapEmpty();
+    Future.all(released).onComplete(done -> loop.execute(task));
   }
 
   @Override
-  public void onLost(Set<TopicPartition> names) {
-    awaitsPartitions = true;
+  public void drop(Set<TopicPartition> names) {
+    awaitsPartitions |= names.stream().anyMatch(name -> partition(name).isAssigned());
     names.forEach(name -> partition(name).toLost());
   }
 
   private void onEvent(ConsumerEvent event) {
-    if (event instanceof RecordChunk chunk) {
-      onEvent(chunk.topicPartition(), chunk);
-    } else if (event instanceof ConsumerGap gap) {
+    if (event instanceof ConsumerGap gap) {
       onEvent(gap.topicPartition(), gap);
     } else if (event instanceof StreamFailure failure) {
       onFailure(failure.cause());
@@ -284,13 +258,13 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
     long beforeBytes = partition.sizeBytes();
     partition.add(event);
     account(partition, partition.sizeBytes() - beforeBytes);
-    offer(partition);
+    schedule(partition);
   }
 
   /**
    * Puts a partition at the end of the line if it has work, and begins turns on the free threads.
    */
-  private void offer(WorkerPartition offered) {
+  private void schedule(WorkerPartition offered) {
     if (offered.isReady()) {
       ready.add(offered);
     }
@@ -353,10 +327,10 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
           backoff.delayMs(turn.backlog.failures()),
           () -> {
             partition.endBackoff(turn);
-            offer(partition);
+            schedule(partition);
           });
     }
-    offer(partition);
+    schedule(partition);
     if (isStopping || partition.isLeaving()) {
       settle();
     }
@@ -372,9 +346,11 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
   }
 
   private void throttle() {
-    stream
-        .delivery()
-        .throttle(activeBytes >= windowBytes || pausedBytes >= PAUSED_WINDOWS * windowBytes);
+    boolean wasFull = isFull;
+    isFull = activeBytes >= windowBytes || pausedBytes >= PAUSED_WINDOWS * windowBytes;
+    if (wasFull && !isFull) {
+      delivery.proceed();
+    }
   }
 
   /**
@@ -389,8 +365,8 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
         (name, partition) -> {
           Turn turn = running.get(partition);
           boolean isSlow = turn != null && msSince(turn.begunNanos) >= TICK_MS;
-          boolean isFull = partition.sizeBytes() > windowBytes / 8;
-          if (partition.isInBackoff() || (isFull && (isSlow || paused.contains(partition)))) {
+          boolean isLarge = partition.sizeBytes() > windowBytes / 8;
+          if (partition.isInBackoff() || (isLarge && (isSlow || paused.contains(partition)))) {
             paused.add(partition);
             names.add(name);
             pausedBytes += partition.sizeBytes();
@@ -407,6 +383,11 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
     return TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - nanos);
   }
 
+  @Override
+  public long busyMs() {
+    return running.values().stream().mapToLong(turn -> msSince(turn.begunNanos)).max().orElse(0);
+  }
+
   private boolean isOverdue(Turn turn) {
     return msSince(turn.begunNanos) >= settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS);
   }
@@ -416,35 +397,24 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
         .filter(turn -> msSince(turn.begunNanos) >= TICK_MS)
         .forEach(turn -> turn.mayContinue = false);
     updatePauses();
-    boolean hangs = running.values().stream().anyMatch(this::isOverdue);
-    if (!isStopping && hangs && stream.isOpen()) {
-      LOG.error(
-          "A handler has run for max.poll.interval.ms. The worker leaves its group until the handler returns, and other members handle its records again.");
-      stream.connection().metrics().errors.incrementAndGet();
-      leaveGroup();
-    } else if (!isStopping && !hangs && !stream.isWanted() && subscription != null) {
-      subscribe(subscription).onFailure(this::fail);
-    }
     settle();
   }
 
-  /** Commits if that is due, releases revoked partitions, and ends a worker that has stopped. */
+  /** Commits and releases revoked partitions, and ends a worker that has stopped. */
   private void settle() {
     if (isClosing) {
       return;
     }
-    Map<TopicPartition, CommittedOffset> offsets = uncommitted();
-    boolean isDue = isStopping || loop.nanoTime() - commitDueNanos >= 0;
-    for (Map.Entry<TopicPartition, WorkerPartition> each : partitions.entrySet()) {
-      if (each.getValue().isLeaving() && offsets.containsKey(each.getKey())) {
-        isDue = true;
-      } else if (each.getValue().isLeaving()) {
-        each.getValue().toLost();
-      }
-    }
-    if (isDue && !isCommitting && !offsets.isEmpty() && stream.isOpen()) {
-      commit(offsets);
-    }
+    Set<TopicPartition> due = new LinkedHashSet<>();
+    partitions.forEach(
+        (name, partition) -> {
+          if (partition.isLeaving() && committer.isCommitted(Set.of(name))) {
+            partition.toLost();
+          } else if (partition.isLeaving() || (isStopping && partition.isAssigned())) {
+            due.add(name);
+          }
+        });
+    committer.commitChanges(due);
     // A handler in System.exit waits for the shutdown hook, which waits for this worker.
     if (!isStopping
         || !running.values().stream()
@@ -457,49 +427,26 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
       return;
     }
     boolean isCommitted =
-        offsets.isEmpty()
+        committer.isCommitted(due)
             && !(commits
                 && awaitsPartitions
                 && partitions.values().stream().anyMatch(WorkerPartition::isAhead));
     if (isCommitted
         || !stream.isWanted()
         || msSince(busyNanos) >= settings.get(ClientSettings.REQUEST_TIMEOUT_MS)) {
-      close(isCommitted);
+      end(isCommitted);
     }
   }
 
-  private Map<TopicPartition, CommittedOffset> uncommitted() {
-    Map<TopicPartition, CommittedOffset> offsets = new LinkedHashMap<>();
-    partitions.forEach(
-        (name, partition) -> {
-          ConsumerPositions.Place delivered = stream.delivery().delivered().place(name);
-          if (partition.isAssigned() && delivered != null) {
-            CommittedOffset handled = partition.advance(delivered);
-            if (commits && partition.needsCommit()) {
-              offsets.put(name, handled);
-            }
-          }
-        });
-    return offsets;
-  }
-
-  private void commit(Map<TopicPartition, CommittedOffset> offsets) {
-    isCommitting = true;
-    commitDueNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(commitIntervalMs);
-    group
-        .offsets()
-        .commit(offsets)
-        .onComplete(
-            committed -> {
-              isCommitting = false;
-              committed.forEach((name, offset) -> partition(name).onCommitted(offset.offset()));
-              loop.execute(this::settle);
-            },
-            failure -> {
-              isCommitting = false;
-              stream.connection().metrics().errors.incrementAndGet();
-              LOG.warn("A commit has failed: {}", failure.getMessage());
-            });
+  private void onCommit(
+      Map<TopicPartition, CommittedOffset> committed, @Nullable Throwable failure) {
+    if (failure == null) {
+      committed.forEach((name, offset) -> partition(name).onCommitted(offset.offset()));
+      loop.execute(this::settle);
+    } else {
+      stream.connection().metrics().errors.incrementAndGet();
+      LOG.warn("A commit has failed: {}", failure.getMessage());
+    }
   }
 
   private void onFailure(StreamException failure) {
@@ -520,7 +467,10 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
   private void onEnd() {
     if (lastFailure == null || !EXPULSIONS.contains(lastFailure.code())) {
       fail(lastFailure == null ? ClientExceptions.closed("subscription") : lastFailure);
+    } else {
+      stream.watch().rejoin();
     }
+    lastFailure = null;
   }
 
   private void fail(Throwable cause) {
@@ -531,7 +481,7 @@ final class GroupRunner implements RebalanceListener, OffsetCommitter.Processed 
     }
   }
 
-  private void close(boolean isCommitted) {
+  private void end(boolean isCommitted) {
     if (!isCommitted) {
       LOG.warn(
           "The worker could not commit before its end, so its last records will be handled again");

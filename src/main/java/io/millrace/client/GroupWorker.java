@@ -61,8 +61,7 @@ public final class GroupWorker implements AutoCloseable {
     boolean shouldSkip(ConsumerRecord record, Throwable failure, int attempts) throws Exception;
   }
 
-  private GroupWorker(
-      Vertx vertx, SettingValues settings, Subscription subscription, GroupHandling handling) {
+  private GroupWorker(Vertx vertx, SettingValues settings, GroupHandling handling) {
     String name = "millrace-group-" + settings.get(ConsumerSettings.GROUP_ID) + "-";
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     ExecutorService threads =
@@ -80,9 +79,8 @@ public final class GroupWorker implements AutoCloseable {
         new GroupRunner(
             settings,
             loop,
-            Wire.Opener.of(vertx, settings),
+            new ConsumerStream(settings, loop, Wire.Opener.of(vertx, settings), new Random()),
             new Random(),
-            subscription,
             threads,
             handling);
     runner.ended().onComplete(ended -> onEnded(vertx, threads));
@@ -237,10 +235,9 @@ public final class GroupWorker implements AutoCloseable {
               skipPolicy,
               gapListener);
       GroupWorker worker =
-          BlockingCalls.withOwnLoop(
-              vertx -> new GroupWorker(vertx, settings, subscription, handling));
+          BlockingCalls.withOwnLoop(vertx -> new GroupWorker(vertx, settings, handling));
       Promise<Void> joined = Promise.promise();
-      worker.loop.execute(() -> worker.runner.start().onComplete(joined));
+      worker.loop.execute(() -> worker.runner.start(subscription).onComplete(joined));
       try {
         BlockingCalls.await(joined.future());
       } catch (InterruptedException e) {

@@ -4,13 +4,15 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
 import io.vertx.core.Future;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The limit of {@code max.poll.interval.ms} for a group member's plain handler off the loop. The
- * broker cannot tell that it hangs, because the loop still sends signs of life.
+ * The limit of {@code max.poll.interval.ms} for a group member's handlers. The broker cannot tell
+ * that one hangs, because the loop still sends signs of life. The member leaves its group, and
+ * joins again when no handler hangs.
  *
  * <p>Threading: the loop.
  */
@@ -22,7 +24,8 @@ final class HandlerWatch {
   private final ConsumerStream stream;
   private final int limitMs;
   private EventLoop.Timer tick = () -> {};
-  private @Nullable Subscription left; // To join with again.
+  private @Nullable Subscription watched;
+  private boolean mustJoin;
   private boolean isClosed;
 
   HandlerWatch(SettingValues settings, EventLoop loop, ConsumerStream stream) {
@@ -31,38 +34,48 @@ final class HandlerWatch {
     this.limitMs = settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS);
   }
 
-  /** Watches a new subscription of the application. */
-  void begin() {
+  /** Watches a new subscription. */
+  void begin(Subscription subscription) {
     end();
-    GroupMembership group = stream.group();
-    if (group != null && !isClosed && loop.callbacks().isOffLoop()) {
-      tick = loop.repeat(TICK_MS, () -> onTick(group));
+    watched = subscription;
+    if (stream.group() != null && !isClosed) {
+      tick = loop.repeat(TICK_MS, () -> onTick(subscription));
     }
   }
 
   void end() {
     tick.cancel();
-    left = null;
+    watched = null;
+    mustJoin = false;
   }
 
   void close() {
     isClosed = true;
-    end();
+    tick.cancel();
   }
 
-  private void onTick(GroupMembership group) {
-    boolean hangs = stream.delivery().msInHandler() >= limitMs;
+  /** Gives up all partitions, and soon joins the group as a new member. */
+  void rejoin() {
+    Subscription subscription = watched;
+    GroupMembership group = Objects.requireNonNull(stream.group());
+    group.leave();
+    group.onStreamLost();
+    // The listener may have ended or replaced the subscription.
+    if (subscription != null && subscription.equals(watched)) {
+      stream.unsubscribe();
+      begin(subscription);
+      mustJoin = true;
+    }
+  }
+
+  private void onTick(Subscription wanted) {
+    boolean hangs = stream.delivery().target().busyMs() >= limitMs;
     if (hangs && stream.isOpen()) {
       LOG.error(
           "A handler has run for max.poll.interval.ms. The consumer leaves its group until the handler returns, and its record is delivered again.");
       stream.connection().metrics().errors.incrementAndGet();
-      left = stream.subscription();
-      group.leave();
-      group.onStreamLost();
-      stream.unsubscribe();
-    } else if (!hangs && left != null) {
-      Subscription wanted = left;
-      left = null;
+      rejoin();
+    } else if (!hangs && mustJoin) {
       Future.<Void>future(joined -> stream.subscribe(wanted, joined))
           .onFailure(failure -> onNotJoined(ClientExceptions.of(failure)));
     }
@@ -72,7 +85,7 @@ final class HandlerWatch {
     // CLOSED means that the application has ended the subscription meanwhile.
     if (failure.code() != ErrorCode.CLOSED) {
       stream.delivery().handlers().tell(failure);
-      stream.delivery().handlers().tellEnd();
+      stream.delivery().handlers().tell(new StreamEnd(ClientExceptions.reason(failure)));
     }
   }
 }

@@ -21,16 +21,11 @@ final class LagProbe {
 
   private final EventLoop loop;
   private final ConsumerStream stream;
-  private OffsetCommitter.Processed processed = OffsetCommitter.Processed.WHAT_IS_DELIVERED;
   private boolean mayStart = true; // Guarded by this.
 
   LagProbe(EventLoop loop, ConsumerStream stream) {
     this.loop = loop;
     this.stream = stream;
-  }
-
-  void processed(OffsetCommitter.Processed source) {
-    processed = source;
   }
 
   synchronized ClientMetrics metrics() {
@@ -69,10 +64,7 @@ final class LagProbe {
     for (Map.Entry<TopicPartition, OffsetAnswer> end : ends.entrySet()) {
       ConsumerPositions.Place place = stream.delivery().delivered().place(end.getKey());
       if (place != null) {
-        long position =
-            Math.min(
-                processed.position(end.getKey(), place),
-                stream.delivery().unfinishedOffset(end.getKey()));
+        long position = stream.delivery().target().finishedOffset(end.getKey(), place).offset();
         if (position < 0 || end.getValue().error() != ErrorCode.NONE) {
           return ClientMetrics.UNKNOWN;
         }

@@ -8,6 +8,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.CommitPosition;
 import io.millrace.protocol.stream.message.Committed;
+import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -16,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +26,7 @@ import org.slf4j.LoggerFactory;
  * Commits the offsets of a group member: when the application asks, and, with {@code
  * enable.auto.commit}, at intervals and when partitions are given up.
  *
- * <p>At least once: no record is committed that was not delivered, or, with {@link #processed}, not
- * processed.
+ * <p>At least once: no record is committed that the {@link RecordTarget} has not finished.
  *
  * <p>Threading: the loop.
  */
@@ -33,58 +35,51 @@ final class OffsetCommitter {
 
   private final ConsumerStream stream;
   private final EventLoop loop;
-  private int autoCommitIntervalMs; // 0 if only the application commits.
+  private final boolean isAutomatic;
   private final int requestTimeoutMs;
-  private final Map<TopicPartition, Long> committed = new HashMap<>(); // Or about to be.
-  private Processed processed = Processed.WHAT_IS_DELIVERED;
+  private final Set<TopicPartition> assigned;
+  private final Map<TopicPartition, Sent> committed = new HashMap<>(); // Or about to be.
+  private int intervalMs;
+  private Completable<Map<TopicPartition, CommittedOffset>> listener = OffsetCommitter::logFailure;
   private EventLoop.Timer timer = () -> {};
 
-  /** Says how far the application has processed what was delivered to it. */
-  interface Processed {
-    Processed WHAT_IS_DELIVERED = new Processed() {};
+  /** The last automatic commit of a partition. */
+  private record Sent(long offset, Future<?> outcome) {}
 
-    /**
-     * The position up to which a partition is processed, given that up to which it is delivered.
-     */
-    default long position(TopicPartition partition, ConsumerPositions.Place delivered) {
-      return delivered.nextOffset();
-    }
-
-    /** Whether the application was active since the last call. */
-    default boolean isAlive() {
-      return true;
-    }
-  }
-
-  OffsetCommitter(SettingValues settings, EventLoop loop, ConsumerStream stream) {
+  /**
+   * @param assigned a live view of the member's partitions
+   */
+  OffsetCommitter(
+      SettingValues settings, EventLoop loop, ConsumerStream stream, Set<TopicPartition> assigned) {
     this.stream = stream;
     this.loop = loop;
-    this.autoCommitIntervalMs =
-        settings.get(ConsumerSettings.ENABLE_AUTO_COMMIT)
-            ? settings.get(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS)
-            : 0;
+    this.assigned = assigned;
+    this.isAutomatic = settings.get(ConsumerSettings.ENABLE_AUTO_COMMIT);
+    this.intervalMs = settings.get(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS);
     this.requestTimeoutMs = settings.get(ClientSettings.REQUEST_TIMEOUT_MS);
   }
 
-  void processed(Processed what) {
-    processed = what;
+  private static void logFailure(
+      Map<TopicPartition, CommittedOffset> unused, @Nullable Throwable cause) {
+    if (cause != null) {
+      LOG.info("Offsets were not committed: {}", ClientExceptions.reason(cause));
+    }
   }
 
-  /** Leaves the automatic commits to a {@link GroupRunner}. */
-  void handOver(Processed runner) {
-    processed = runner;
-    autoCommitIntervalMs = 0;
-    timer.cancel();
-  }
-
-  Processed processed() {
-    return processed;
+  /** Sets the interval of the automatic commits, and the listener for their outcomes. */
+  void commitEvery(int otherMs, Completable<Map<TopicPartition, CommittedOffset>> told) {
+    intervalMs = otherMs;
+    listener = told;
+    if (stream.isWanted()) {
+      begin();
+    }
   }
 
   /** Begins to commit at intervals, if {@code enable.auto.commit} is on. */
-  void begin(Set<TopicPartition> assigned) {
-    if (autoCommitIntervalMs > 0) {
-      timer = loop.repeat(autoCommitIntervalMs, () -> commitChanges(assigned));
+  void begin() {
+    end();
+    if (isAutomatic) {
+      timer = loop.repeat(intervalMs, () -> commitChanges(assigned));
     }
   }
 
@@ -102,40 +97,48 @@ final class OffsetCommitter {
    * the next time.
    */
   Future<Void> commitChanges(Set<TopicPartition> of) {
-    if (autoCommitIntervalMs == 0 || !stream.isOpen()) {
+    if (!isAutomatic || !stream.isOpen()) {
       return Future.succeededFuture();
     }
     Map<TopicPartition, CommittedOffset> changes = positions(of);
-    changes
-        .entrySet()
-        .removeIf(each -> each.getValue().offset() == committed.getOrDefault(each.getKey(), -1L));
-    changes.forEach((partition, position) -> committed.put(partition, position.offset()));
-    return commit(changes)
-        .onFailure(
-            cause -> {
-              committed.keySet().removeAll(changes.keySet());
-              LOG.info("Offsets were not committed: {}", ClientExceptions.reason(cause));
-            })
-        .mapEmpty();
+    changes.entrySet().removeIf(each -> isSent(each, outcome -> !outcome.failed()));
+    if (changes.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    Future<Map<TopicPartition, CommittedOffset>> outcome = commit(changes);
+    changes.forEach(
+        (partition, position) -> committed.put(partition, new Sent(position.offset(), outcome)));
+    return outcome.onComplete(listener).mapEmpty();
   }
 
-  /** The positions after what is delivered and processed. */
+  /** True if no automatic commit of these partitions is needed or unanswered. */
+  boolean isCommitted(Set<TopicPartition> of) {
+    return !isAutomatic
+        || positions(of).entrySet().stream().allMatch(each -> isSent(each, Future::succeeded));
+  }
+
+  private boolean isSent(
+      Map.Entry<TopicPartition, CommittedOffset> position, Predicate<Future<?>> outcome) {
+    Sent last = committed.get(position.getKey());
+    return last != null
+        && last.offset() == position.getValue().offset()
+        && outcome.test(last.outcome());
+  }
+
+  /** The positions that may be committed. */
   Map<TopicPartition, CommittedOffset> positions(Set<TopicPartition> of) {
-    return positions(of, processed);
+    return positions(of, stream.delivery().target());
   }
 
-  /** The same by another source of what is processed. */
-  Map<TopicPartition, CommittedOffset> positions(Set<TopicPartition> of, Processed progress) {
+  /** The same by an earlier state of the target's progress. */
+  Map<TopicPartition, CommittedOffset> positions(Set<TopicPartition> of, FinishedOffsets progress) {
     Map<TopicPartition, CommittedOffset> positions = new LinkedHashMap<>();
     for (TopicPartition partition : of) {
       ConsumerPositions.Place place = stream.delivery().delivered().place(partition);
       if (place != null) {
-        long offset =
-            Math.min(
-                progress.position(partition, place), stream.delivery().unfinishedOffset(partition));
-        int leaderEpoch = offset == place.nextOffset() ? place.leaderEpoch() : -1;
-        if (offset >= 0) {
-          positions.put(partition, new CommittedOffset(offset, leaderEpoch, ""));
+        CommittedOffset finished = progress.finishedOffset(partition, place);
+        if (finished.offset() >= 0) {
+          positions.put(partition, finished);
         }
       }
     }

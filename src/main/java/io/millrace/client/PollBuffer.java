@@ -1,27 +1,33 @@
 package io.millrace.client;
 
 import io.millrace.client.CreditWindow.Grant;
+import io.millrace.model.TopicPartition;
+import io.vertx.core.Future;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The flow control of the decoded records that wait for a {@link BlockingConsumer}'s polls. They
- * count against the consumer's window. Several polls are decoded ahead, so that few have to wake
- * the loop.
+ * The target whose decoded records wait for a {@link BlockingConsumer}'s polls. They count against
+ * the consumer's window. Several polls are decoded ahead, so that few have to wake the loop.
  *
  * <p>Threading: {@link #onPolled} on the thread that polls; the rest on the loop.
  */
-final class PollBuffer {
+final class PollBuffer implements RecordTarget {
   private static final int MIN_RECORDS = 4_096;
 
   private final PollQueue<ConsumerRecord> queue;
   private final Consumer consumer;
+  private final PolledProgress progress;
+  private final ConsumerDelivery delivery;
   private final long twoPolls;
   private final long maxRecords;
   private final long maxBytes;
   private final AtomicBoolean isRefillAsked = new AtomicBoolean();
 
-  PollBuffer(PollQueue<ConsumerRecord> queue, Consumer consumer) {
+  PollBuffer(PollQueue<ConsumerRecord> queue, PolledProgress progress, Consumer consumer) {
+    this.progress = progress;
+    this.delivery = consumer.stream().delivery();
     this.queue = queue;
     this.consumer = consumer;
     this.twoPolls = 2L * consumer.settings().get(ConsumerSettings.MAX_POLL_RECORDS);
@@ -29,26 +35,64 @@ final class PollBuffer {
     this.maxBytes = consumer.settings().get(ConsumerSettings.FETCH_MAX_BYTES);
   }
 
-  boolean isFull(boolean prefetches) {
+  private boolean hasRoom() {
     Grant waiting = queue.waiting();
-    return waiting.records() >= (prefetches ? maxRecords : twoPolls) || waiting.bytes() >= maxBytes;
+    return waiting.records() < (delivery.prefetches() ? maxRecords : twoPolls)
+        && waiting.bytes() < maxBytes;
   }
 
-  void add(List<ConsumerRecord> records) {
-    queue.addAll(records);
+  @Override
+  public void offer(RecordChunk chunk) {
+    delivery.decode(
+        chunk,
+        this::hasRoom,
+        cursor -> {
+          List<ConsumerRecord> records = delivery.nextRun(cursor);
+          delivery.pass(chunk, records);
+          queue.addAll(records);
+        });
   }
 
-  /**
-   * The credit to grant now.
-   *
-   * @param paused the chunks of paused partitions
-   */
-  Grant moreCredit(CreditWindow credit, boolean prefetches, Grant paused) {
+  @Override
+  public Grant moreCredit() {
     Grant held = queue.held();
-    return credit.next(
-        prefetches ? Long.MAX_VALUE : twoPolls,
-        queue.waiting(),
-        paused.plus(held.records(), held.bytes()));
+    Grant paused = delivery.queue().pausedAmount().plus(held.records(), held.bytes());
+    return delivery
+        .credit()
+        .next(delivery.prefetches() ? Long.MAX_VALUE : twoPolls, queue.waiting(), paused);
+  }
+
+  @Override
+  public CommittedOffset finishedOffset(
+      TopicPartition partition, ConsumerPositions.Place delivered) {
+    return progress.finishedOffset(partition, delivered);
+  }
+
+  /** The blocking consumer asks for the delivered positions, from which its polls continue. */
+  @Override
+  public FinishedOffsets seenByCaller() {
+    return (partition, delivered) -> delivered.upTo(Long.MAX_VALUE);
+  }
+
+  /** The blocking consumer's rebalance listener waits for the next poll. */
+  @Override
+  public void whenIdle(Set<TopicPartition> revoked, Runnable task) {
+    task.run();
+  }
+
+  @Override
+  public boolean isAlive() {
+    return progress.isAlive();
+  }
+
+  @Override
+  public void pause(boolean isOn) {
+    delivery.plain().pause(isOn);
+  }
+
+  @Override
+  public Future<Void> close(boolean isByOwner) {
+    return delivery.plain().close(isByOwner);
   }
 
   /** Has the loop decode and fetch more, once half of the buffer is free. */
@@ -66,7 +110,7 @@ final class PollBuffer {
           .execute(
               () -> {
                 isRefillAsked.set(false);
-                consumer.stream().delivery().proceed();
+                delivery.proceed();
               });
     }
   }

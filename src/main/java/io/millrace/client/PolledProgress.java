@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Threading: any.
  */
-final class PolledProgress implements OffsetCommitter.Processed {
+final class PolledProgress implements FinishedOffsets {
   private final Map<TopicPartition, Long> processed = new ConcurrentHashMap<>();
   private volatile boolean polling;
   private volatile boolean polled = true;
@@ -49,13 +49,14 @@ final class PolledProgress implements OffsetCommitter.Processed {
   }
 
   @Override
-  public long position(TopicPartition partition, ConsumerPositions.Place delivered) {
+  public CommittedOffset finishedOffset(
+      TopicPartition partition, ConsumerPositions.Place delivered) {
     long reached = processed.getOrDefault(partition, -1L);
-    return reached >= delivered.recordsEnd() ? delivered.nextOffset() : reached;
+    return delivered.upTo(reached >= delivered.recordsEnd() ? Long.MAX_VALUE : reached);
   }
 
-  @Override
-  public boolean isAlive() {
+  /** Whether the application has polled since the last call. */
+  boolean isAlive() {
     boolean alive = polling || polled;
     polled = false;
     return alive;

@@ -36,7 +36,6 @@ final class WorkerPartition {
   private String topicId = "";
   private CommittedOffset handled = CommittedOffset.NONE;
   private long committedOffset = -1;
-  private boolean hasCommitted;
   private @Nullable PartitionBacklog backlog;
   private @Nullable Turn turn;
   private boolean isInBackoff;
@@ -73,8 +72,6 @@ final class WorkerPartition {
     passedOffset = start.nextOffset();
     topicId = start.topicId();
     committedOffset = start.nextOffset();
-    // The group may have no offset yet, and its next member would then begin at a later end.
-    hasCommitted = false;
   }
 
   /** Continues at the position of a seek, whatever was handled before. */
@@ -201,14 +198,9 @@ final class WorkerPartition {
     return handled.offset() > committedOffset;
   }
 
-  boolean needsCommit() {
-    return handled.offset() >= 0 && (!hasCommitted || handled.offset() != committedOffset);
-  }
-
   void onCommitted(long offset) {
     // The present assignment may still deliver the batches below its first commit.
     checksums.headMap(Math.min(offset, passedOffset), true).clear();
     committedOffset = offset;
-    hasCommitted = true;
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
+import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.Assigned;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.Committed;
@@ -85,19 +86,20 @@ class GroupRunnerTest {
           values.forEach(value -> during.getOrDefault(value, () -> {}).run());
           handled.add(String.join("", values));
         };
+    SettingValues settings =
+        ConsumerSettings.of(
+            Map.of("group.id", "g", "auto.commit.interval.ms", "5000", "fetch.max.bytes", "1kB"));
+    Random random = new Random(1);
     runner =
         new GroupRunner(
-            ConsumerSettings.of(
-                Map.of(
-                    "group.id", "g", "auto.commit.interval.ms", "5000", "fetch.max.bytes", "1kB")),
+            settings,
             loop,
-            broker,
-            new Random(1),
-            Subscription.topics("t"),
+            new ConsumerStream(settings, loop, broker, random),
+            random,
             turns::add,
             GroupHandling.blocking(
                 handler, 1, maxRecords, 4, policy, gap -> handled.add(gap.cause())));
-    runner.start();
+    runner.start(Subscription.topics("t"));
     loop.runFor(1);
     assign(0, 10);
   }

@@ -1,0 +1,246 @@
+package io.millrace.client;
+
+import io.millrace.model.TopicPartition;
+import io.millrace.model.config.SettingValues;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The target that calls a plain handler, on the loop or in a {@link HandlerRun}. A record is
+ * finished when the call has returned and, if the handler is a pipe's, its write has succeeded.
+ *
+ * <p>Threading: the loop, unless a method says otherwise.
+ */
+final class HandlerTarget implements RecordTarget {
+  /** The interval at which a revocation or a close looks whether the work is finished. */
+  private static final int LOOK_MS = 10;
+
+  private final SettingValues settings;
+  private final EventLoop loop;
+  private final ConsumerStream stream;
+  private final ConsumerDelivery delivery;
+  private final ConsumerHandlers handlers;
+  private final PipeWrites writes;
+  private final Promise<Void> closed = Promise.promise();
+  private volatile @Nullable HandlerRun run;
+  private volatile boolean isPiped;
+  private boolean isClosing;
+
+  HandlerTarget(
+      SettingValues settings, EventLoop loop, ConsumerStream stream, ConsumerDelivery delivery) {
+    this.settings = settings;
+    this.loop = loop;
+    this.stream = stream;
+    this.delivery = delivery;
+    this.handlers = delivery.handlers();
+    this.writes = delivery.writes();
+  }
+
+  @Override
+  public void offer(RecordChunk chunk) {
+    if (!handlers.takesChunks() || delivery.queue().isBegun(chunk)) {
+      delivery.decode(chunk, handlers::takesRecords, cursor -> offerRecords(chunk, cursor));
+    } else if (delivery.mayDeliver()) {
+      chunk.requireCodecs(); // The position moves before the handler reads the records.
+      if (loop.callbacks().isOffLoop()) {
+        handOver(new HandlerRun(chunk, List.of(), loop.nanoTime()));
+      } else {
+        delivery.passWhole(chunk);
+        handlers.deliver(chunk);
+      }
+    }
+  }
+
+  private void offerRecords(RecordChunk chunk, ChunkCursor cursor) {
+    if (loop.callbacks().isOffLoop()) {
+      handOver(new HandlerRun(chunk, delivery.nextRun(cursor), loop.nanoTime()));
+    } else {
+      ConsumerRecord record = cursor.next();
+      delivery.pass(chunk, record);
+      handlers.deliver(record);
+    }
+  }
+
+  private void handOver(HandlerRun next) {
+    run = next;
+    IntConsumer call = handlers.callsOf(next);
+    Runnable end =
+        () -> {
+          recall();
+          run = null;
+          delivery.proceed();
+        };
+    loop.callbacks()
+        .inOrder(
+            () -> {
+              try {
+                next.run(call, delivery::hasRunAllCalls, loop);
+              } finally {
+                loop.execute(end);
+              }
+            });
+  }
+
+  /**
+   * Takes back the records whose calls have not begun off the loop, and counts the others as
+   * delivered.
+   */
+  void recall() {
+    HandlerRun present = run;
+    int begun = present == null ? -1 : present.recall();
+    if (present == null || begun < 0) {
+      return;
+    }
+    if (!present.records.isEmpty()) {
+      delivery.pass(present.chunk, present.records.subList(0, begun));
+      delivery
+          .queue()
+          .cursor(present.chunk)
+          .putBack(present.records.subList(begun, present.records.size()));
+    } else if (begun > 0) {
+      delivery.passWhole(present.chunk);
+    }
+  }
+
+  /** True while another thread has records, which no event may pass. */
+  boolean isRunning() {
+    return run != null;
+  }
+
+  /** Counts the record as handled whose handler is calling, as it would on the loop. Any thread. */
+  void finishOwnCall() {
+    HandlerRun present = run;
+    if (present != null) {
+      present.finishOwnCall();
+    }
+  }
+
+  /** The application has asked for a pipe. Any thread. */
+  void onPipe() {
+    isPiped = true;
+  }
+
+  /** The application has set a handler. Any thread. */
+  void onHandler() {
+    if (isPiped && stream.group() == null) {
+      delivery.submit(writes::forgetAll); // The application reads on, past any failed write.
+    }
+  }
+
+  @Override
+  public CreditWindow.Grant moreCredit() {
+    return delivery
+        .credit()
+        .next(handlers.takesRecords() || handlers.takesChunks() ? delivery.wantedRecords() : 0);
+  }
+
+  @Override
+  public CommittedOffset finishedOffset(
+      TopicPartition partition, ConsumerPositions.Place delivered) {
+    // In this order, since a handler's call ends after its write has begun.
+    return delivered.upTo(Math.min(offsetInHandler(partition), writes.unfinishedOffset(partition)));
+  }
+
+  private long offsetInHandler(TopicPartition partition) {
+    HandlerRun present = run;
+    return present == null ? Long.MAX_VALUE : present.unfinishedOffset(partition);
+  }
+
+  /** A handler that asks sees its own record as handled, as it would on the loop. */
+  @Override
+  public FinishedOffsets seenByCaller() {
+    HandlerRun present = run;
+    return present != null && present.isOwnCall()
+        ? (partition, delivered) -> delivered.upTo(writes.unfinishedOffset(partition))
+        : this;
+  }
+
+  @Override
+  public void whenIdle(Set<TopicPartition> revoked, Runnable task) {
+    // A write that stalls must not cost the membership; its record is delivered again.
+    int patienceMs =
+        Math.min(
+            settings.get(ClientSettings.REQUEST_TIMEOUT_MS),
+            settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS) / 2);
+    whenIdle(revoked, patienceMs, task);
+  }
+
+  private void whenIdle(Set<TopicPartition> partitions, long timeoutMs, Runnable task) {
+    if (timeoutMs > 0
+        && partitions.stream()
+            .anyMatch(each -> offsetInHandler(each) != Long.MAX_VALUE || writes.isWriting(each))) {
+      loop.schedule(LOOK_MS, () -> whenIdle(partitions, timeoutMs - LOOK_MS, task));
+    } else {
+      task.run();
+    }
+  }
+
+  @Override
+  public void drop(Set<TopicPartition> partitions) {
+    partitions.forEach(writes::forget);
+  }
+
+  @Override
+  public long busyMs() {
+    HandlerRun present = run;
+    return present == null
+        ? 0
+        : TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - present.postedNanos);
+  }
+
+  @Override
+  public void pause(boolean isOn) {
+    delivery.submit(isOn ? delivery::pause : delivery::resume);
+  }
+
+  @Override
+  public Future<Void> close(boolean isByOwner) {
+    int patienceMs =
+        isByOwner
+            ? ClientOwner.GRACE_MS
+            : settings.get(
+                isPiped
+                    ? ClientSettings.REQUEST_TIMEOUT_MS
+                    : ConsumerSettings.MAX_POLL_INTERVAL_MS);
+    boolean followsContexts = loop.callbacks().followsContexts();
+    delivery.submit(
+        () -> {
+          stream.watch().close();
+          if (isByOwner && !followsContexts && !isPiped && !isClosing) {
+            // Such an application expects a last commit only from its own close.
+            stream.connection().close();
+          }
+          if (stream.group() == null && !followsContexts) {
+            leave(); // No commit depends on the writes of its pipe.
+          } else {
+            delivery.stop();
+            whenIdle(
+                delivery.delivered().offsets().keySet(),
+                patienceMs,
+                () -> stream.afterMove(this::leave));
+          }
+        });
+    return closed.future();
+  }
+
+  private void leave() {
+    if (!isClosing) {
+      isClosing = true;
+      GroupMembership group = stream.group();
+      Future<Void> committed = group == null ? Future.succeededFuture() : group.leave();
+      committed.onComplete(ended -> stream.leaveAndClose(this::onClosed));
+    }
+  }
+
+  private void onClosed() {
+    if (isPiped && loop.callbacks().followsContexts()) {
+      handlers.tellEnd();
+    }
+    closed.tryComplete();
+  }
+}
