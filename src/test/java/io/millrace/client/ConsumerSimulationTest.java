@@ -2,6 +2,8 @@ package io.millrace.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.millrace.client.ModelBroker.Faults;
 import io.millrace.model.TopicPartition;
 import io.millrace.testing.Seeds;
@@ -11,6 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * The consumer against a broker whose connections break in the middle of everything; a seed printed
@@ -23,6 +28,8 @@ import org.junit.jupiter.api.Test;
  *   <li>TokenContinues: another consumer that begins with the resume token of one reads the rest
  *   <li>SeekIsExact: the first record that is handled after a seek is the one sought
  * </ul>
+ *
+ * <p>{@link GroupWorld} has the invariants of groups.
  */
 class ConsumerSimulationTest {
   private static final String TOPIC = "events";
@@ -83,6 +90,20 @@ class ConsumerSimulationTest {
 
       // then
       run.assertReadsAll();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldCommitOnlyFinishedRecordsInAGroup(GroupWorld.Mode mode) {
+    Logger log = (Logger) LoggerFactory.getLogger("io.millrace.client");
+    log.setLevel(Level.OFF); // Each of thousands of faults is a warning.
+    try {
+      for (long seed = 1; seed <= SEEDS; seed++) {
+        new GroupWorld(seed, mode).run();
+      }
+    } finally {
+      log.setLevel(null);
     }
   }
 

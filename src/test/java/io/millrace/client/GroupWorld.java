@@ -1,0 +1,200 @@
+package io.millrace.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.model.TopicPartition;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/**
+ * One seeded run of a group whose members come and go. In three of four runs, they also crash, lose
+ * connections, are expelled, and have work that fails or hangs.
+ *
+ * <ul>
+ *   <li>CommittedIsFinished: no commit passes a record whose work has not succeeded
+ *   <li>OnlyAssigned: the listener has been told of each partition that is read, and of its loss
+ *   <li>InOrder: process begins a record when those before it have finished
+ *   <li>NothingTwice: without faults, each record is finished once
+ *   <li>Progress: when the faults end, everything is committed, and every member closes
+ * </ul>
+ */
+final class GroupWorld {
+  private static final int MAX_POLL_INTERVAL_MS = 1_000;
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          "group.id", "g",
+          "fetch.max.bytes", "600",
+          "auto.commit.interval.ms", "70",
+          "max.poll.interval.ms", "" + MAX_POLL_INTERVAL_MS,
+          "handler.backoff.ms", "10",
+          "reconnect.backoff.ms", "5",
+          "reconnect.backoff.max.ms", "100");
+
+  enum Mode {
+    HANDLER,
+    PIPE,
+    PROCESS
+  }
+
+  private final long seed;
+  private final Mode mode;
+  private final Random random;
+  private final SimulatedLoop loop = new SimulatedLoop();
+  private final ModelGroup group;
+  private final List<Instance> instances = new ArrayList<>();
+  private final List<Future<Void>> closes = new ArrayList<>();
+  private final List<BitSet> finished;
+  private final List<String> violations = new ArrayList<>(); // The client catches what is thrown.
+  private final boolean hasFaults;
+  private boolean isHealed;
+
+  GroupWorld(long seed, Mode mode) {
+    this.seed = seed;
+    this.mode = mode;
+    this.random = new Random(new SplittableRandom(seed).nextLong());
+    this.hasFaults = random.nextInt(4) > 0;
+    this.finished = Stream.generate(BitSet::new).limit(1 + random.nextInt(4)).toList();
+    this.group = new ModelGroup(loop, random, finished.size(), this::onCommit);
+  }
+
+  void run() {
+    for (int step = 0; step < 60; step++) {
+      group.write(random.nextInt(finished.size()), 1 + random.nextInt(5));
+      loop.runFor(random.nextInt(80));
+      if (!instances.isEmpty()) {
+        disturb(instances.get(random.nextInt(instances.size())));
+      }
+      if (instances.isEmpty() || (instances.size() < 3 && random.nextInt(8) == 0)) {
+        instances.add(new Instance());
+      }
+    }
+    isHealed = true;
+    require(loop.runUntil(group::isAllCommitted, 60_000), "Progress of commits");
+    instances.forEach(each -> closes.add(each.consumer.close()));
+    require(loop.runUntil(Future.all(closes)::succeeded, 60_000), "Progress of closes");
+    assertThat(loop.reported()).as("%s, seed %s", mode, seed).isEmpty();
+    assertThat(violations).as("%s, seed %s", mode, seed).isEmpty();
+  }
+
+  private void disturb(Instance instance) {
+    if (random.nextInt(20) == 0) {
+      instances.remove(instance);
+      closes.add(instance.consumer.close());
+    } else if (random.nextInt(20) == 0 && mode != Mode.PIPE) {
+      instance.consumer.pause();
+      loop.schedule(random.nextInt(200), instance.consumer::resume);
+    } else if (isFault(40)) {
+      instances.remove(instance);
+      instance.host.disconnect(Integer.MAX_VALUE);
+    } else if (isFault(10)) {
+      instance.host.disconnect(random.nextInt(4) == 0 ? random.nextInt(1_000) : 0);
+    } else if (isFault(20)) {
+      instance.host.expel();
+    }
+  }
+
+  private boolean isFault(int oneIn) {
+    return hasFaults && !isHealed && random.nextInt(oneIn) == 0;
+  }
+
+  private void require(boolean holds, String invariant) {
+    if (!holds) {
+      violations.add(invariant + " at " + loop.elapsedNanos() / 1_000_000 + " ms");
+    }
+  }
+
+  private void onCommit(int partition, long offset) {
+    require(offset <= finished.get(partition).nextClearBit(0), "CommittedIsFinished");
+  }
+
+  /** One process with one member. */
+  private final class Instance implements RebalanceListener {
+    final ModelGroup.Host host = group.new Host();
+    final Consumer consumer = new Consumer(ConsumerSettings.of(SETTINGS), loop, host, random);
+    private final Set<TopicPartition> assigned = new HashSet<>();
+    private final Set<Integer> busy = new HashSet<>();
+
+    Instance() {
+      consumer.rebalanceListener(this);
+      ProcessOptions options = new ProcessOptions().concurrency(1 + random.nextInt(3));
+      switch (mode) {
+        case HANDLER -> consumer.handler(record -> finish(begin(record)));
+        case PIPE -> pipe();
+        case PROCESS -> consumer.process(options, record -> process(List.of(record)));
+      }
+      consumer.subscribe(Subscription.topics(ModelGroup.TOPIC));
+    }
+
+    private void pipe() {
+      consumer
+          .pipeTo(new RecordSink(record -> work(List.of(record))))
+          .onFailure(failure -> loop.execute(this::pipe));
+    }
+
+    private Future<Void> process(List<ConsumerRecord> records) {
+      int partition = records.get(0).partition();
+      require(
+          busy.add(partition) && records.get(0).offset() <= finished.get(partition).nextClearBit(0),
+          "InOrder");
+      return work(records).andThen(done -> busy.remove(partition));
+    }
+
+    private Future<Void> work(List<ConsumerRecord> records) {
+      records.forEach(this::begin);
+      Promise<Void> done = Promise.promise();
+      Runnable end =
+          () -> {
+            if (isFault(30)) {
+              done.fail("the database is down");
+            } else {
+              records.forEach(this::finish);
+              done.complete();
+            }
+          };
+      if (random.nextBoolean()) {
+        end.run();
+      } else {
+        loop.schedule(isFault(100) ? MAX_POLL_INTERVAL_MS + 300 : random.nextInt(30), end);
+      }
+      return done.future();
+    }
+
+    private ConsumerRecord begin(ConsumerRecord record) {
+      require(
+          assigned.contains(TopicPartition.of(record.topic(), record.partition())),
+          "OnlyAssigned: a record");
+      return record;
+    }
+
+    private void finish(ConsumerRecord record) {
+      BitSet offsets = finished.get(record.partition());
+      int offset = Integer.parseInt(record.valueText());
+      require(hasFaults || !offsets.get(offset), "NothingTwice");
+      offsets.set(offset);
+    }
+
+    @Override
+    public void onAssigned(Map<TopicPartition, Long> positions) {
+      positions.keySet().forEach(each -> require(assigned.add(each), "OnlyAssigned: no onLost"));
+    }
+
+    @Override
+    public void onPartitionsRevoked(Set<TopicPartition> partitions) {
+      assigned.removeAll(partitions);
+    }
+
+    @Override
+    public void onLost(Set<TopicPartition> partitions) {
+      assigned.removeAll(partitions);
+    }
+  }
+}
