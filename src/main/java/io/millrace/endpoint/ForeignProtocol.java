@@ -36,7 +36,11 @@ enum ForeignProtocol {
   }
 
   String explanation(Listener listener) {
-    if (this != TEXT) {
+    if (this == TLS && listener != Listener.KAFKA) {
+      return advice
+          + "; a Java client behind a proxy that ends TLS probes it without harm, and stops that with"
+          + " node.discovery.enable=false";
+    } else if (this != TEXT) {
       return advice;
     }
     return "this port expects a 32-bit big-endian length before each binary %s message; %s"

@@ -39,4 +39,9 @@ class ForeignProtocolTest {
   void shouldNotTakeAWrongLengthForText(int length) {
     assertThat(ForeignProtocol.of(length)).isEmpty();
   }
+
+  @Test
+  void shouldNameTheSettingThatStopsAClientsProbes() {
+    assertThat(of("\26\3\1\2").explanation(Listener.TCP)).contains("node.discovery.enable=false");
+  }
 }
