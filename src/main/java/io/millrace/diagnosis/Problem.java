@@ -84,6 +84,7 @@ public record Problem(
     ERASURE_BLOCKED("an erasure cannot read a batch", "erasures cannot read batches"),
     KEY_INDEX_FULL("a key index is out of memory", "key indexes are out of memory"),
     KEY_INDEX_INCOMPLETE("a key index cannot read a batch", "key indexes cannot read batches"),
+    SPLIT_KEYS("a topic has keys in several partitions", "topics have keys in several partitions"),
     KEY_INDEX_UNSAVED(
         "a key index cannot be written to disk", "key indexes cannot be written to disk"),
     KEY_INDEX_BUILDING("a key index is being built", "key indexes are being built"),

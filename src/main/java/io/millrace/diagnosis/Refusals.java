@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +58,7 @@ public final class Refusals {
   private final TimeSource time;
   private final UnusedAddresses addresses;
   private final UncheckedIds uncheckedIds;
+  private final SplitKeys splitKeys;
   private final Map<Refusal, Count> counts = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<Refusal> loggedThisMinute = new HashSet<>();
   private long minute;
@@ -65,6 +67,11 @@ public final class Refusals {
     this.time = time;
     this.addresses = new UnusedAddresses(time);
     this.uncheckedIds = new UncheckedIds(time);
+    this.splitKeys = new SplitKeys(time);
+  }
+
+  public SplitKeys splitKeys() {
+    return splitKeys;
   }
 
   public UncheckedIds uncheckedIds() {
@@ -269,7 +276,7 @@ public final class Refusals {
             problems.merge(newer.id(), newer, (older, same) -> newer.with(older));
           }
         });
-    addresses.problems().stream()
+    Stream.concat(addresses.problems().stream(), splitKeys.problems().stream())
         .filter(each -> subject.isEmpty() || each.isAbout(subject))
         .forEach(each -> problems.merge(each.id(), each, Problem::with));
     return List.copyOf(problems.values());
@@ -354,7 +361,7 @@ public final class Refusals {
     return new Wording(
         "Client %s %s.".formatted(client, parts[0]),
         sentence(parts[1]),
-        "Correct the port or the security protocol in the client's settings.",
+        "If the client fails, correct the port or the security protocol in its settings.",
         "millrace config list --all");
   }
 

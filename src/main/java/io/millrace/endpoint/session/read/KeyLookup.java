@@ -5,6 +5,8 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.bus.client.LatestRecord;
 import io.millrace.bus.client.LatestRecord.Found;
+import io.millrace.diagnosis.RecordOffset;
+import io.millrace.diagnosis.SplitKeys;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.Scan;
@@ -14,6 +16,7 @@ import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicPartition;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.protocol.stream.ContentDecoder;
@@ -126,9 +129,27 @@ public final class KeyLookup {
               if (latest instanceof Found found) {
                 return filtered(found);
               } else if (latest instanceof LatestRecord.Ambiguous several) {
-                return onlyVisible(key, several.partitions());
+                return report(key, several.partitions())
+                    .transform(reported -> onlyVisible(key, several.partitions()));
               }
               return Future.succeededFuture(Optional.empty());
+            });
+  }
+
+  /**
+   * Tells {@code why} of a key in several partitions. The lookup's result does not depend on it.
+   */
+  private Future<LatestRecord> report(ByteBuffer key, List<Integer> partitions) {
+    SplitKeys splitKeys = loop.services().journal().refusals().splitKeys();
+    return loop.clients()
+        .keys()
+        .latest(topic, OptionalInt.of(partitions.get(0)), key, deadlineNanos)
+        .andThen(
+            latest -> {
+              if (latest.result() instanceof Found found) {
+                TopicPartition partition = new TopicPartition(topic.name(), found.partition());
+                splitKeys.onLookup(new RecordOffset(partition, found.offset()), partitions);
+              }
             });
   }
 
