@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 public interface ClientInterceptor {
   /**
    * Called once before a record is sent, also in a transaction or a conditional write. If it
-   * throws, the send fails.
+   * throws, the send fails. Reading the record's buffers does not change what is sent.
    *
    * @param outcome completes as the send does, mostly on the producer's event loop, where nothing
    *     may block; it is cancelled if the condition of a write does not hold

@@ -50,8 +50,10 @@ final class Interception {
   private static Send begin(ClientInterceptor present, ProducerRecord record) {
     CompletableFuture<RecordMetadata> outcome = new CompletableFuture<>();
     try {
-      return new Send(
-          Objects.requireNonNull(present.onSend(record, outcome), "onSend returned null"), outcome);
+      RecordView view = new RecordView(record);
+      ProducerRecord returned =
+          Objects.requireNonNull(present.onSend(view.record(), outcome), "onSend returned null");
+      return new Send(returned.withBuffers(view::unread), outcome);
     } catch (RuntimeException e) {
       outcome.completeExceptionally(e);
       throw ClientExceptions.of(e);

@@ -2,8 +2,6 @@ package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.record.KeyHash;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The partitioners that {@code partitioner.class} names. */
 final class Partitioners {
   /** Kafka's default: the hash of the key, and batches without key to all partitions in turn. */
-  static final Partitioner BY_KEY = Partitioners::byKey;
+  static final Partitioner BY_KEY = Partitioner::byKey;
 
   private Partitioners() {}
 
@@ -25,11 +23,6 @@ final class Partitioners {
       case "round-robin" -> roundRobin();
       default -> ofClass(name);
     };
-  }
-
-  private static int byKey(ProducerRecord record, int partitionCount) {
-    ByteBuffer key = record.key();
-    return key == null ? ProducerRecord.ANY_PARTITION : KeyHash.partitionFor(key, partitionCount);
   }
 
   private static Partitioner roundRobin() {

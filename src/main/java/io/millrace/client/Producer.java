@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +55,7 @@ public final class Producer {
   private final TransactionSender transactions;
   private final KeyRequests keys;
   private final MessageSender messages;
+  private final UnpartitionedWrites unpartitioned;
   private final boolean hasOwnPartitioner;
   private final PendingFlushes flushes;
   private final Interception interception = new Interception();
@@ -86,7 +86,14 @@ public final class Producer {
             () -> sender.senders().stream().flatMap(each -> each.batches().stream()).toList());
     this.topics =
         new ProducerTopics(
-            settings, partitioner, memory, loop, sender, retryBackoff, flushes::onTopicsChanged);
+            settings, partitioner, memory, loop, sender, retryBackoff, this::onTopicsChanged);
+    this.unpartitioned =
+        new UnpartitionedWrites(
+            topics,
+            loop,
+            Math.min(
+                settings.get(ProducerSettings.MAX_BLOCK_MS),
+                settings.get(ProducerSettings.DELIVERY_TIMEOUT_MS)));
     this.transactions =
         new TransactionSender(settings, loop, sender.connection(), random, retryBackoff);
     this.keys = new KeyRequests(settings, loop, sender.connection());
@@ -207,8 +214,8 @@ public final class Producer {
    * Writes records for any topics, and positions of a consumer group, so that readers see all of
    * them or none. After an error that may pass, or a lost connection, the transaction is sent
    * again, which never writes it twice. Transactions are written one after the other; they are
-   * independent of the records of {@link #send}. Records without a partition go where their key
-   * says, those without a key to all partitions in turn.
+   * independent of the records of {@link #send}. Records without a partition go where the
+   * partitioner says.
    *
    * @return the metadata of each record, without an offset if an earlier attempt had written it;
    *     completes when readers can see the transaction. Fails with UNKNOWN_OUTCOME if it may be
@@ -257,8 +264,12 @@ public final class Producer {
     }
     return sendTogether(
         transaction,
-        "transactions",
-        (sizeBytes, promise) -> transactions.send(transaction, sizeBytes, promise));
+        /* isTransaction= */ true,
+        (partitioned, sizeBytes, promise) ->
+            transactions.send(
+                new Transaction(partitioned, positions, transaction.commitId()),
+                sizeBytes,
+                promise));
   }
 
   /**
@@ -283,16 +294,15 @@ public final class Producer {
           new StreamException(
               ErrorCode.INVALID_REQUEST, "a conditional write needs records, all for one topic"));
     }
-    Transaction batch = Transaction.of(records);
     String topic = records.get(0).topic();
     return sendTogether(
-        batch,
-        "conditional writes",
-        (sizeBytes, promise) ->
+        Transaction.of(records),
+        /* isTransaction= */ false,
+        (partitioned, sizeBytes, promise) ->
             keys.sendIf(
                 condition,
                 topic,
-                new PreparedTransaction(batch, loop.wallClockMs()),
+                new PreparedTransaction(Transaction.of(partitioned), loop.wallClockMs()),
                 sizeBytes,
                 promise));
   }
@@ -338,32 +348,38 @@ public final class Producer {
         ? Future.failedFuture(refusal)
         : sendTogether(
             Transaction.of(message.records()),
-            "writes with a message id",
-            (sizeBytes, promise) -> messages.send(message, sizeBytes, promise));
+            /* isTransaction= */ false,
+            (partitioned, sizeBytes, promise) ->
+                messages.send(
+                    new MessageSender.Message(message.id(), message.condition(), partitioned),
+                    sizeBytes,
+                    promise));
+  }
+
+  /** The sending of records in one request. */
+  private interface JointSend<T> {
+    void start(List<ProducerRecord> partitioned, long sizeBytes, Promise<T> promise);
   }
 
   /** Reserves memory for records that the broker puts into batches, and sends them on the loop. */
   private <T> Future<T> sendTogether(
-      Transaction records, String what, BiConsumer<Long, Promise<T>> send) {
-    if (hasOwnPartitioner
-        && records.records().stream()
-            .anyMatch(record -> record.partition() == ProducerRecord.ANY_PARTITION)) {
-      return Future.failedFuture(
-          new StreamException(
-              ErrorCode.INVALID_REQUEST,
-              "the producer's partitioner is not asked for " + what + ": name the partitions"));
-    }
+      Transaction records, boolean isTransaction, JointSend<T> send) {
     long sizeBytes = PreparedTransaction.sizeBoundBytes(records);
     if (!memory.tryReserve(sizeBytes)) {
       return Future.failedFuture(ClientExceptions.exhausted(memory));
     }
     Promise<T> promise = Promise.promise();
+    List<ProducerRecord> own = records.records().stream().map(ProducerRecord::duplicate).toList();
     loop.execute(
         () -> {
           if (ended) {
             promise.fail(ClientExceptions.closed("producer"));
+          } else if (hasOwnPartitioner) {
+            unpartitioned.add(
+                new UnpartitionedWrites.Write(
+                    own, isTransaction, all -> send.start(all, sizeBytes, promise), promise));
           } else {
-            send.accept(sizeBytes, promise);
+            send.start(own, sizeBytes, promise);
           }
         });
     return promise.future().onComplete(done -> memory.release(sizeBytes));
@@ -428,7 +444,11 @@ public final class Producer {
         () -> {
           sender.beginHurry();
           Future<?> others =
-              Future.join(transactions.settled(), keys.settled(), messages.settled());
+              Future.join(
+                  unpartitioned.settled(),
+                  transactions.settled(),
+                  keys.settled(),
+                  messages.settled());
           flushes.add(
               topics.withParked(),
               () -> {
@@ -479,6 +499,7 @@ public final class Producer {
     expiry.cancel();
     refresh.cancel();
     StreamException why = ClientExceptions.closed("producer");
+    unpartitioned.close(why);
     topics.close(why);
     transactions.close(why);
     messages.close(why);
@@ -524,6 +545,11 @@ public final class Producer {
   void onConnected() {
     topics.refreshAll();
     transactions.proceed();
+  }
+
+  private void onTopicsChanged() {
+    unpartitioned.proceed();
+    flushes.onTopicsChanged();
   }
 
   void onLeader(LeaderHint hint) {

@@ -6,13 +6,17 @@ import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A record to send. Key and value are the remaining bytes of their buffers, which the producer
  * reads without moving their positions; they must not change until the record is acknowledged.
+ * Reading from {@code key()} or {@code value()} before the send consumes those bytes; {@link
+ * #keyText} and the like do not.
  *
  * @param topic name of the topic to send to
  * @param partition the partition, {@link #ANY_PARTITION} to let the partitioner choose
@@ -32,7 +36,9 @@ public record ProducerRecord(
   public static final long NOW = -1;
 
   public ProducerRecord {
-    headers = headers.isEmpty() ? List.of() : List.copyOf(headers);
+    if (!(headers instanceof RecordView)) {
+      headers = headers.isEmpty() ? List.of() : List.copyOf(headers);
+    }
     for (int at = 0; at < headers.size(); at++) {
       if (headers.get(at).key() == null) {
         throw RecordOrigin.ofOutput(
@@ -84,6 +90,55 @@ public record ProducerRecord(
     }
   }
 
+  /** A copy of the key. */
+  public byte @Nullable [] keyBytes() {
+    return copy(unreadKey());
+  }
+
+  /** A copy of the value. */
+  public byte @Nullable [] valueBytes() {
+    return copy(unread(value));
+  }
+
+  /** The key as UTF-8. */
+  public @Nullable String keyText() {
+    return text(unreadKey());
+  }
+
+  /** The value as UTF-8. */
+  public @Nullable String valueText() {
+    return text(unread(value));
+  }
+
+  @Nullable ByteBuffer unreadKey() {
+    return unread(key);
+  }
+
+  private @Nullable ByteBuffer unread(@Nullable ByteBuffer bytes) {
+    return headers instanceof RecordView view ? view.unread(bytes) : bytes;
+  }
+
+  /** An equal record whose buffers share their bytes with this one's, but not their positions. */
+  ProducerRecord duplicate() {
+    return withBuffers(ByteBuffer::duplicate);
+  }
+
+  /** The same record with a replacement for each of its buffers. */
+  ProducerRecord withBuffers(Function<ByteBuffer, @Nullable ByteBuffer> replace) {
+    List<RecordHeader> replaced = new ArrayList<>(headers.size());
+    for (RecordHeader header : headers) {
+      ByteBuffer bytes = header.value();
+      replaced.add(bytes == null ? header : new RecordHeader(header.key(), replace.apply(bytes)));
+    }
+    return new ProducerRecord(
+        topic,
+        partition,
+        timestampMs,
+        key == null ? null : replace.apply(key),
+        value == null ? null : replace.apply(value),
+        replaced);
+  }
+
   public ProducerRecord withPartition(int chosen) {
     return new ProducerRecord(topic, chosen, timestampMs, key, value, headers);
   }
@@ -107,6 +162,19 @@ public record ProducerRecord(
   /** The same record with these headers in place of its own. */
   public ProducerRecord withHeaders(List<RecordHeader> more) {
     return new ProducerRecord(topic, partition, timestampMs, key, value, more);
+  }
+
+  private static byte @Nullable [] copy(@Nullable ByteBuffer bytes) {
+    if (bytes == null) {
+      return null;
+    }
+    byte[] copy = new byte[bytes.remaining()];
+    bytes.get(bytes.position(), copy);
+    return copy;
+  }
+
+  private static @Nullable String text(@Nullable ByteBuffer bytes) {
+    return bytes == null ? null : StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
   }
 
   private static @Nullable ByteBuffer wrap(byte @Nullable [] bytes) {

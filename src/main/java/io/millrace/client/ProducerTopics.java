@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The topics that a producer sends to, and the partitions that they are known to have.
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread offers records; the loop does the rest.
  */
 final class ProducerTopics {
+  private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
+
   private final SettingValues settings;
   private final Partitioner partitioner;
   private final BatchLimits limits;
@@ -34,7 +38,7 @@ final class ProducerTopics {
   private volatile boolean closed;
 
   /** The id and the partitions of a topic that is known. */
-  private record Known(String topicId, List<PartitionSender> partitions) {
+  private record Known(String topicId, List<PartitionSender> partitions, boolean needsKeyLookup) {
     List<PartitionQueue> queues() {
       return partitions.stream().map(PartitionSender::queue).toList();
     }
@@ -80,11 +84,13 @@ final class ProducerTopics {
     }
     long sizeBound = sizeBound(record);
     PartitionQueue.requireFits(sizeBound, limits, memory.totalBytes());
-    TopicQueues queues = topics.get(record.topic());
-    if (queues == null) {
-      queues = queuesOf(record.topic());
-    }
-    return queues.append(record, sizeBound, whoWaits);
+    return topic(record.topic()).append(record, sizeBound, whoWaits);
+  }
+
+  /** The queues of a topic. The metadata of a new one is fetched in the background. */
+  TopicQueues topic(String name) {
+    TopicQueues queues = topics.get(name);
+    return queues == null ? queuesOf(name) : queues;
   }
 
   private static long sizeBound(ProducerRecord record) {
@@ -136,12 +142,17 @@ final class ProducerTopics {
       senders.add(newSender(topic, partition));
     }
     senders.subList(0, partitions).forEach(PartitionSender::onPartitionFound);
-    Known now = new Known(topicId, senders);
+    Known now = new Known(topicId, senders, hasKeyIndex && partitions > 1);
     known.put(topic, now);
-    if (hasKeyIndex
-        && partitions > 1
-        && partitioner == Partitioners.BY_KEY
-        && queues.locator() == null) {
+    if (now.needsKeyLookup() && partitioner != Partitioners.BY_KEY) {
+      if (before == null || !before.needsKeyLookup()) {
+        LOG.warn(
+            "Topic {} has a key index, but only the default partitioner keeps a key in the partition"
+                + " that holds it. If this producer's partitioner chooses another one, lookups of"
+                + " that key fail, and tables show it twice.",
+            topic);
+      }
+    } else if (now.needsKeyLookup() && queues.locator() == null) {
       queues.locateWith(
           new KeyLocator(
               queues,
@@ -192,19 +203,19 @@ final class ProducerTopics {
       if (locator != null && queues.hasParked()) {
         queues.expireParked(SendSettings.of(settings).deliveryTimeoutNanos(), locator.timedOut());
       } else if (queues.hasParked()) {
-        StreamException cause = directory.failureOf(queues.topic());
-        queues.expireParked(
-            nanos,
-            new StreamException(
-                cause.code(),
-                "topic "
-                    + queues.topic()
-                    + " did not become known within max.block.ms: "
-                    + cause.getMessage(),
-                cause));
+        queues.expireParked(nanos, stillUnknown(queues.topic()));
       }
     }
     onChange.run();
+  }
+
+  /** The error of a write that has waited for its topic for max.block.ms. */
+  StreamException stillUnknown(String topic) {
+    StreamException cause = directory.failureOf(topic);
+    return new StreamException(
+        cause.code(),
+        "topic " + topic + " did not become known within max.block.ms: " + cause.getMessage(),
+        cause);
   }
 
   /** The topics for which records wait to become known. */

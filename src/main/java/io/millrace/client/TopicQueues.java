@@ -100,7 +100,9 @@ final class TopicQueues {
     if (!memory.tryReserve(reservedBytes)) {
       return false;
     }
-    parked.add(new Parked(everParked, record, sizeBound, reservedBytes, loop.nanoTime(), whoWaits));
+    parked.add(
+        new Parked(
+            everParked, record.duplicate(), sizeBound, reservedBytes, loop.nanoTime(), whoWaits));
     everParked++;
     if (locating != null && parked.size() == 1) {
       loop.execute(locating::proceed);
@@ -114,14 +116,25 @@ final class TopicQueues {
       long sizeBound,
       @Nullable Completable<RecordMetadata> whoWaits,
       Begin mayBegin) {
+    int chosen = choose(record, known.size());
+    return chosen == ProducerRecord.ANY_PARTITION
+        ? appendAnywhere(known, record, sizeBound, whoWaits, mayBegin)
+        : outcome(known.get(chosen).append(record, sizeBound, whoWaits, mayBegin));
+  }
+
+  /** The partition of a record of this topic, which must be known; may be ANY_PARTITION. */
+  int choose(ProducerRecord record) {
+    return choose(record, Objects.requireNonNull(queues).size());
+  }
+
+  private int choose(ProducerRecord record, int partitionCount) {
     int chosen = record.partition();
     if (chosen == ProducerRecord.ANY_PARTITION) {
-      chosen = partitioner.partition(record, known.size());
+      ProducerRecord shown =
+          partitioner == Partitioners.BY_KEY ? record : new RecordView(record).record();
+      chosen = partitioner.partition(shown, partitionCount);
     }
-    if (chosen == ProducerRecord.ANY_PARTITION) {
-      return appendAnywhere(known, record, sizeBound, whoWaits, mayBegin);
-    }
-    if (chosen < 0 || chosen >= known.size()) {
+    if (chosen < ProducerRecord.ANY_PARTITION || chosen >= partitionCount) {
       throw new StreamException(
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
           "a record is for partition "
@@ -129,9 +142,9 @@ final class TopicQueues {
               + " of topic "
               + topic
               + ", which has the partitions 0 to "
-              + (known.size() - 1));
+              + (partitionCount - 1));
     }
-    return outcome(known.get(chosen).append(record, sizeBound, whoWaits, mayBegin));
+    return chosen;
   }
 
   /**
@@ -283,6 +296,13 @@ final class TopicQueues {
       parked.clear();
     }
     drop(all, cause);
+  }
+
+  /** The reason why the topic takes no more records; null while it does. */
+  @Nullable StreamException refusal() {
+    synchronized (parked) {
+      return refusal;
+    }
   }
 
   boolean hasParked() {
