@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.model.IpAddresses;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.SocketAddress;
@@ -40,9 +41,13 @@ final class HostAddresses {
     if (IpAddresses.parse(IpAddresses.withoutZone(address.host())).isPresent()) {
       return attempt.apply(named);
     }
-    return vertx
-        .nameResolver()
-        .resolveAll(address.host())
+    // No public interface lists a name's addresses by the application's resolver options. Vert.x
+    // 5.0
+    // has only the form with a callback.
+    Promise<List<InetSocketAddress>> resolved = Promise.promise();
+    vertx.nameResolver().resolveAll(address.host(), resolved::handle);
+    return resolved
+        .future()
         .compose(
             all -> all.size() < 2 ? attempt.apply(named) : connect(ordered(address, all), attempt));
   }
