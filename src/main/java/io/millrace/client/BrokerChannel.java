@@ -18,6 +18,7 @@ import io.millrace.protocol.stream.message.NodeList;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Welcome;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,8 +34,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a {@link Wire} to a broker open: connects, does the handshake, detects a dead peer, and
- * reconnects after a wait that grows with every failure, until it is closed. Before each configured
- * address it tries the {@link KnownNodes} that it has reached.
+ * reconnects after a wait that grows with every failure, until it is closed. If it has reached
+ * {@link KnownNodes}, each round first gives the configured addresses a short try, and then those
+ * nodes.
  *
  * <p>All phases are in one class, since silence or a closed wire can end any of them.
  *
@@ -53,7 +55,7 @@ final class BrokerChannel {
   /** The most silence that is counted between two ticks. */
   private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The longest that a learned address, which has answered before, delays the next one. */
+  /** The longest that an address delays the next one while there are learned nodes to try. */
   private static final int LEARNED_TIMEOUT_MS = 1_000;
 
   private final SettingValues settings;
@@ -68,6 +70,8 @@ final class BrokerChannel {
   private ChannelState state = new Closed();
   private int generation; // Events of wires of earlier generations are ignored.
   private @Nullable NodeProbe adopted; // The origin of the wire, until its handshake is complete.
+  private int probedAddresses; // The configured ones, in this round.
+  private OptionalInt sentAwayBy = OptionalInt.empty(); // A node's id, until the next handshake.
   private int failures;
   private long lastHeardNanos;
   private long lastTickNanos;
@@ -142,9 +146,12 @@ final class BrokerChannel {
     return lastFailure;
   }
 
-  /** The next wire is not opened before. */
-  void reopenNotBefore(long nanos) {
-    earliestReopenNanos = nanos;
+  /** The node asks the client to leave, and to open the next wire no earlier than this. */
+  void onGoaway(long reopenNanos) {
+    earliestReopenNanos = reopenNanos;
+    if (state instanceof Up up) {
+      sentAwayBy = OptionalInt.of(up.welcome().getNodeId());
+    }
   }
 
   /** Closes the wire and opens another one. */
@@ -195,22 +202,50 @@ final class BrokerChannel {
     OptionalInt node = nodes.choose(id -> !triedNodes.contains(id));
     if (node.isEmpty()) {
       triedNodes.clear();
+      probedAddresses = 0;
       BrokerAddress address = addresses.next();
       opener.open(address, new WireEvents(mine, address));
       return;
     }
-    triedNodes.add(node.getAsInt());
-    nodes
-        .open(node.getAsInt(), LEARNED_TIMEOUT_MS)
-        .onComplete(
-            probe -> {
-              if (mine == generation && probe.succeeded()) {
-                adopt(probe.result());
-              } else if (mine == generation) {
-                toOpening();
-              } else if (probe.succeeded()) {
-                probe.result().close();
+    Future<NodeProbe> next;
+    if (probedAddresses < addresses.size()) {
+      probedAddresses++;
+      next = probeConfigured();
+    } else {
+      triedNodes.add(node.getAsInt());
+      next = nodes.open(node.getAsInt(), LEARNED_TIMEOUT_MS);
+    }
+    next.onComplete(
+        probe -> {
+          if (mine == generation && probe.succeeded()) {
+            adopt(probe.result());
+          } else if (mine == generation) {
+            toOpening();
+          } else if (probe.succeeded()) {
+            probe.result().close();
+          }
+        });
+  }
+
+  /**
+   * Tries a configured address, which may lead to another cluster by now. Fails if it leads to a
+   * node that the client should leave.
+   */
+  private Future<NodeProbe> probeConfigured() {
+    NodeProbe probe = new NodeProbe(addresses.next());
+    return probe
+        .start(loop, opener, LEARNED_TIMEOUT_MS)
+        .compose(
+            peer -> {
+              boolean isSameCluster = nodes.retainCluster(peer.getClusterId());
+              int nodeId = peer.getNodeId();
+              if (isSameCluster
+                  && (nodes.isFencedOrDraining(nodeId)
+                      || sentAwayBy.equals(OptionalInt.of(nodeId)))) {
+                probe.close();
+                return Future.failedFuture("the address leads to a node that wants no clients");
               }
+              return Future.succeededFuture(probe);
             });
   }
 
@@ -310,6 +345,8 @@ final class BrokerChannel {
       wasAccepted = true;
       adopted = null;
       triedNodes.clear();
+      probedAddresses = 0;
+      sentAwayBy = OptionalInt.empty();
       addresses.onConnected(from);
       nodes.onWelcome(welcome);
       state = new Up(greeting.wire(), welcome);

@@ -278,7 +278,7 @@ final class Connection {
   private void onGoaway(Goaway goaway) {
     LOG.info("The broker asks to leave: {}", goaway.getCause());
     long delayNanos = TimeUnit.MILLISECONDS.toNanos(goaway.getDelayMs());
-    channel.reopenNotBefore(loop.nanoTime() + delayNanos);
+    channel.onGoaway(loop.nanoTime() + delayNanos);
     long timeoutNanos = Math.max(delayNanos, TimeUnit.MILLISECONDS.toNanos(requestTimeoutMs));
     leaving = true;
     leaveByNanos = loop.nanoTime() + timeoutNanos;

@@ -76,11 +76,23 @@ final class KnownNodes {
 
   /** A connection is up. The configured addresses may lead to another cluster than before. */
   void onWelcome(Welcome welcome) {
-    if (!welcome.getClusterId().equals(clusterId)) {
-      nodes.clear();
-    }
+    retainCluster(welcome.getClusterId());
     clusterId = welcome.getClusterId();
     reported = null;
+  }
+
+  /** Forgets the nodes unless they are of this cluster, and returns whether they are. */
+  boolean retainCluster(String id) {
+    boolean isSame = id.equals(clusterId);
+    if (!isSame) {
+      nodes.clear();
+    }
+    return isSame;
+  }
+
+  boolean isFencedOrDraining(int nodeId) {
+    Node node = nodes.get(nodeId);
+    return node != null && (node.listed.getFenced() || node.listed.getDraining());
   }
 
   void onList(NodeList list) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ModelCluster.Fault;
 import io.millrace.protocol.stream.Features;
+import io.millrace.protocol.stream.message.Goaway;
 import io.millrace.protocol.stream.message.Identify;
 import io.millrace.protocol.stream.message.NodesReached;
 import io.millrace.testing.SettingPairs;
@@ -210,5 +211,42 @@ class ManyNodesTest {
     // then
     assertThat(cluster.wires).hasSize(3);
     assertThat(cluster.with(Features.MOVES)).containsExactly(cluster.wires.get(0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NONE, true", "OTHER_CLUSTER, true", "SILENT, false", "REFUSES_LOGIN, false"})
+  void shouldTryItsConfiguredAddressFirstAfterALostConnection(Fault there, boolean isUsed) {
+    // given
+    Producer producer = producer("bootstrap.servers", "proxy");
+    loop.runFor(1_500);
+    cluster.behindProxy = 4;
+    cluster.set(4, there);
+
+    // when
+    cluster.set(1, Fault.DOWN);
+
+    // then
+    assertThat(sendsWithin(producer, 1_200)).isTrue();
+    assertThat(cluster.batchesTo(4)).isEqualTo(isUsed ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldNotReturnToAConfiguredNodeThatWantsNoClients(boolean isDraining) {
+    // given
+    cluster.draining = isDraining ? 1 : 0;
+    producer();
+    loop.runFor(1_500);
+
+    // when
+    if (isDraining) {
+      cluster.wires.get(0).inner.cut();
+    } else {
+      cluster.wires.get(0).inner.toClient(new Goaway(0, "isolated"), 0);
+    }
+    loop.runFor(500);
+
+    // then
+    assertThat(cluster.connected(Features.NODES)).singleElement().isIn(2, 3);
   }
 }

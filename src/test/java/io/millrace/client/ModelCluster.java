@@ -34,6 +34,8 @@ final class ModelCluster implements Wire.Opener {
   final List<NodeWire> wires = new ArrayList<>();
   final Map<Integer, Integer> leaders = new HashMap<>();
   String requiredAddress = "";
+  int behindProxy = 1;
+  int draining;
   private final EventLoop loop;
   private final ModelBroker broker;
   private final Map<Integer, Fault> faults = new HashMap<>();
@@ -77,10 +79,10 @@ final class ModelCluster implements Wire.Opener {
         .toList();
   }
 
-  /** Any other host is a proxy for node 1. */
+  /** Any other host is a proxy. */
   @Override
   public void open(BrokerAddress address, Wire.Events events) {
-    int node = address.host().matches("n\\d") ? address.host().charAt(1) - '0' : 1;
+    int node = address.host().matches("n\\d") ? address.host().charAt(1) - '0' : behindProxy;
     if (has(node, Fault.DOWN)) {
       loop.execute(() -> events.onClosed("connection refused"));
     } else if (!has(node, Fault.SILENT)) {
@@ -158,7 +160,7 @@ final class ModelCluster implements Wire.Opener {
         events.onMessage(
             new NodeList(
                 Stream.of(1, 2, 3)
-                    .map(id -> new ListedNode(id, "n" + id, 7070, false, false))
+                    .map(id -> new ListedNode(id, "n" + id, 7070, false, id == draining))
                     .toList(),
                 requiredAddress));
       }
