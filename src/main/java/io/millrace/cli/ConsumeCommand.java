@@ -306,6 +306,15 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
     if (gap.cause().equals("incomplete")) {
       return "%s-%d may have more matches before offset %d; the search for the last ones ended early"
           .formatted(gap.topic(), gap.partition(), gap.toOffset());
+    } else if (gap.cause().equals("deleted")) {
+      return "topic %s was deleted; partition %d was read up to offset %d"
+          .formatted(gap.topic(), gap.partition(), gap.fromOffset());
+    } else if (gap.toOffset() <= gap.fromOffset()) {
+      return "%s-%d goes back from offset %d to %d (%s)"
+          .formatted(gap.topic(), gap.partition(), gap.fromOffset(), gap.toOffset(), gap.cause());
+    } else if (gap.cause().equals("reset")) {
+      return "%s-%d is skipped from offset %d to %d (reset)"
+          .formatted(gap.topic(), gap.partition(), gap.fromOffset(), gap.toOffset());
     }
     // The server says "compaction" for any offsets that a log lacks, also for erased ones.
     String cause = gap.cause().equals("compaction") ? "" : " (" + gap.cause() + ")";

@@ -23,9 +23,9 @@ public record ConsumerGap(String topic, int partition, long fromOffset, long toO
     metrics.skipped.addAndGet(Math.max(0, toOffset - fromOffset));
   }
 
-  /** Warns, unless the topic or the subscription has asked for such gaps. */
+  /** Warns, except of compaction, which leaves gaps all over a healthy topic. */
   void log() {
-    if (cause.equals("compaction") || cause.equals("skipped")) {
+    if (cause.equals("compaction")) {
       LOG.debug("{}", this);
     } else if (toOffset < 0) {
       LOG.warn("{} was deleted while the consumer was at offset {}", topicPartition(), fromOffset);
@@ -43,7 +43,9 @@ public record ConsumerGap(String topic, int partition, long fromOffset, long toO
           toOffset - 1,
           topicPartition(),
           cause,
-          cause.equals("damaged") ? "" : "; auto.offset.reset decides where it continues");
+          cause.equals("retention") || cause.equals("reset")
+              ? "; auto.offset.reset decides where it continues"
+              : "");
     }
   }
 }

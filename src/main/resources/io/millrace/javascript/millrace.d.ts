@@ -192,6 +192,7 @@ export interface Subscription {
   /** How much may wait in this client: by default 1000 records or 1 MiB. */
   creditRecords?: number;
   creditBytes?: number;
+  /** By default, gaps go to console.warn. */
   onGap?: (gap: Gap) => void;
   /** Called when the loop has processed all records after having been behind. The first time, a table is complete. */
   onCaughtUp?: () => void;

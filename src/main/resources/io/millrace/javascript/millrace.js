@@ -8,6 +8,7 @@ import { Addresses } from './addresses.js';
 import { clientOptions, jobOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, toJson } from './arguments.js';
 import { describeErasure, erase, toErasure } from './erasure.js';
 import { MillraceError, unsupported } from './errors.js';
+import { gapLogger } from './gaps.js';
 import { readHistory, toCursor } from './history.js';
 import { PresenceRows } from './presence.js';
 import { QueueStream } from './queue.js';
@@ -553,6 +554,9 @@ class Reader {
   /** The gaps that the loop has to report because the ticket's permissions have changed. They outlast a connection. */
   #permissionGaps = [];
 
+  /** @type {(gap: import('./millrace.js').Gap) => void} */
+  #onGap;
+
   /** The cluster and the positions at which the first stream began. */
   #start = null;
 
@@ -565,6 +569,7 @@ class Reader {
     this.#options = options;
     this.#stream = stream;
     this.#send = stream.send;
+    this.#onGap = options.onGap?.bind(options) ?? gapLogger();
     if (options.group && !options.instanceId) this.#memberId = randomId();
   }
 
@@ -824,7 +829,7 @@ class Reader {
     try {
       for (;;) {
         while (!this.#queue.length && !this.#permissionGaps.length) await new Promise((wake) => (this.#wake = wake));
-        for (const gap of this.#permissionGaps.splice(0)) this.#options.onGap?.(gap);
+        for (const gap of this.#permissionGaps.splice(0)) this.#onGap(gap);
         if (!this.#queue.length) continue;
         const message = this.#queue.shift();
         // Not earlier: the loop may still add the record that it has in hand.
@@ -832,6 +837,7 @@ class Reader {
         this.#isReset = false;
         if (message.type === 'unsubscribed') {
           if (message.error) throw message.error;
+          if (message.reason) console.warn(`millrace: the broker has ended the subscription to ${this.#options.pattern || this.#options.topics}: ${message.reason}`);
           return;
         }
         if (message.type === 'gap') this.#skip(message);
@@ -847,7 +853,7 @@ class Reader {
     if (gap.isDropped) return;
     if (gap.cause === 'deleted') this.#positions.delete(keyOf(gap));
     else this.#move(gap, gap.toOffset);
-    this.#options.onGap?.({ ...gap, fromOffset: BigInt(gap.fromOffset), toOffset: BigInt(gap.toOffset) });
+    this.#onGap({ ...gap, fromOffset: BigInt(gap.fromOffset), toOffset: BigInt(gap.toOffset) });
   }
 
   *#records(message) {

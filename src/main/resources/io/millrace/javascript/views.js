@@ -1,6 +1,7 @@
 /** Streams and tables as immutable snapshots, for a user interface. A view reads from the broker only while it is subscribed. */
 import { warnIgnored } from './arguments.js';
 import { MillraceError } from './errors.js';
+import { gapLogger } from './gaps.js';
 import { recoveryOf } from './recovery.js';
 
 const RENDER_MS = 16;
@@ -151,8 +152,12 @@ function followKey(client, { topic, key, start = 'last', pageSize = 50, decode =
   };
   const loadOlder = async () => void (hasOlder && !isStopped && (await (loading ??= readPage())));
   const loadFirst = () => void (cursor ?? loadOlder());
+  const logGap = gapLogger();
   /** @param {import('./millrace.js').Gap} gap */
-  const onGap = ({ cause }) => void (['permissions', 'truncation', 'reset', 'deleted'].includes(cause) && !isStopped && restart());
+  const onGap = (gap) => {
+    if (!['permissions', 'truncation', 'reset', 'deleted'].includes(gap.cause)) logGap(gap);
+    else if (!isStopped) restart();
+  };
   /** @param {Erasure} erasure */
   const onErased = (erasure) => {
     marker = erasure;

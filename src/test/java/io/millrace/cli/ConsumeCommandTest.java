@@ -13,4 +13,15 @@ class ConsumeCommandTest {
     assertThat(ConsumeCommand.describe(new ConsumerGap("t", 0, 1, 2, cause)))
         .isEqualTo("t-0 has no records from offset 1 to 2 any more" + shown);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "deleted, -1, topic t was deleted; partition 0 was read up to offset 10",
+    "truncation, 4, t-0 goes back from offset 10 to 4 (truncation)",
+    "reset, 12, t-0 is skipped from offset 10 to 12 (reset)"
+  })
+  void shouldDescribeAGapThatIsNoRangeOfRemovedRecords(String cause, long toOffset, String shown) {
+    assertThat(ConsumeCommand.describe(new ConsumerGap("t", 0, 10, toOffset, cause)))
+        .isEqualTo(shown);
+  }
 }

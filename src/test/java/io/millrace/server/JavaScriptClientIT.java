@@ -99,4 +99,14 @@ class JavaScriptClientIT {
       server.close();
     }
   }
+
+  @Test
+  void shouldWarnOfGapsAndOfALoopThatTheBrokerEnds() throws Exception {
+    Tools.requireNode();
+    try (Server server = Server.open(BrokerSettings.of(SettingPairs.ofBroker(data)))) {
+      run(
+          "src/test/resources/javascript/gaps.mjs",
+          "http://127.0.0.1:" + server.port(Listener.HTTP));
+    }
+  }
 }
