@@ -70,8 +70,8 @@ final class QueueRequeueCommand extends Subcommand implements Callable<Integer> 
   @Option(
       names = "--force",
       description =
-          "Requeue a dead letter even if it cannot be checked whether it was redelivered or"
-              + " aborted.")
+          "Requeue a dead letter even if it cannot be checked whether it was redelivered,"
+              + " aborted or erased.")
   private boolean force;
 
   private final AtomicBoolean caughtUp = new AtomicBoolean();

@@ -165,7 +165,7 @@ final class Requeue {
           flush();
           throw new StreamException(
               ErrorCode.NOT_FOUND,
-              "%s may have been redelivered: the queue does not remember it, as after a restore, a failover, a reset or a deletion; --force writes such letters, whose jobs may then run twice, and 'millrace group reset %s --topic %s' can move past them"
+              "%s may have been redelivered: the queue does not remember it, as after a restore, a failover, a reset or a deletion; --force writes such letters, whose jobs may then run twice, and 'millrace group reset %s --topic %s' can move past them. --force also writes letters that may be erased or of aborted transactions"
                   .formatted(letter, member.group(), letter.copy().topic()));
         }
         return written(letter, origin, whole.record());

@@ -109,7 +109,7 @@ final class RequeueSource implements AutoCloseable {
       return transaction == null || force
           ? new Whole(letter.copy())
           : new Missing(
-              "may be of an aborted transaction, and %s cannot be read; --force writes it"
+              "may be of an aborted transaction, and %s cannot be read; --force writes it, but also letters that may be erased or may have run already"
                   .formatted(origin));
     } else if (isCommitted) {
       return new Whole(original.get());
@@ -148,7 +148,7 @@ final class RequeueSource implements AutoCloseable {
     return unreadable.contains(partition.topic()) && !force
         ? Optional.of(
             new Missing(
-                "may be of an erased record, and you may not read '%s'; --force writes it"
+                "may be of an erased record, and you may not read '%s'; ask for the permission Read on that topic. --force writes it, but also letters that may be of aborted transactions or may have run already"
                     .formatted(partition.topic())))
         : Optional.empty();
   }

@@ -141,6 +141,14 @@ class RequeueIT {
     assertThat(result.err()).contains("you may not read 'few'");
     assertThat(done("queue redeliver few --all")).isEqualTo("redelivered: 0\n");
     assertThat(as("ann", "queue redeliver few --all").err()).contains("GROUP_AUTHORIZATION_FAILED");
+
+    // when the topic is erasable
+    done("topic alter few --config erasure.enable=true");
+    done("group reset few.requeue --topic few.dead --to-earliest");
+
+    // then
+    assertThat(as("ann", "queue requeue few --from few.dead").err())
+        .contains("ask for the permission Read", "aborted transactions", "may have run already");
   }
 
   @Test
