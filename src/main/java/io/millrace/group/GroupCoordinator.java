@@ -86,6 +86,8 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
       transactionalCommits.commit(batch, requestId, commit);
     } else if (request instanceof GroupRequest.WriteMarker marker) {
       transactionalCommits.writeMarker(batch, requestId, marker);
+    } else if (request instanceof GroupRequest.FindAddedPartitions find) {
+      batch.reply(requestId, offsetFetches.findAdded(batch.image(), find));
     } else if (request instanceof GroupRequest.DeleteOffsets delete) {
       offsetRequests.delete(batch, requestId, delete);
     } else if (request instanceof GroupRequest.DeleteGroup delete) {

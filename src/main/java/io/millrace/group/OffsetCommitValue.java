@@ -12,6 +12,8 @@ import io.millrace.model.TopicName;
  * @param commitTimestampMs when it was committed, in milliseconds of wall-clock time
  * @param imageVersion of the image in which the committing coordinator saw the topic: in any image
  *     as new as that one, a topic that is not there has been deleted
+ * @param initialPartitionCount the topic's partition count at the group's first commit in this
+ *     partition, 0 if unknown
  */
 public record OffsetCommitValue(
     TopicName topic,
@@ -19,4 +21,5 @@ public record OffsetCommitValue(
     int leaderEpoch,
     String metadata,
     long commitTimestampMs,
-    long imageVersion) {}
+    long imageVersion,
+    int initialPartitionCount) {}

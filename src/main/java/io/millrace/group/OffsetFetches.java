@@ -2,15 +2,19 @@ package io.millrace.group;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupReply.CommittedOffset;
 import io.millrace.model.group.GroupRequest.FetchOffsets;
+import io.millrace.model.group.GroupRequest.FindAddedPartitions;
 import io.millrace.model.image.ClusterImage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +39,27 @@ final class OffsetFetches {
     GroupError refusal = group == null ? GroupError.NONE : group.offsetRules().checkFetch(request);
     List<CommittedOffset> found = refusal.isError() ? List.of() : found(batch.image(), request);
     batch.reply(requestId, new GroupReply.OffsetsFetched(refusal, found));
+  }
+
+  GroupReply.AddedPartitions findAdded(ClusterImage image, FindAddedPartitions request) {
+    Map<TopicId, Integer> initialCounts = new HashMap<>();
+    offsets
+        .of(request.groupId())
+        .forEach(
+            (partition, value) -> {
+              if (value.initialPartitionCount() > 0) {
+                initialCounts.merge(partition.topicId(), value.initialPartitionCount(), Math::min);
+              }
+            });
+    List<TopicPartition> added = new ArrayList<>();
+    for (TopicPartition asked : request.partitions()) {
+      Integer count =
+          image.topic(asked.topic()).map(topic -> initialCounts.get(topic.id())).orElse(null);
+      if (count != null && asked.partition() >= count) {
+        added.add(asked);
+      }
+    }
+    return new GroupReply.AddedPartitions(GroupError.NONE, added);
   }
 
   private List<CommittedOffset> found(ClusterImage image, FetchOffsets request) {

@@ -1,6 +1,7 @@
 package io.millrace.group;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupError;
@@ -131,12 +132,23 @@ final class OffsetRequests {
             commit.leaderEpoch(),
             commit.metadata(),
             batch.stampMs(),
-            batch.image().version());
+            batch.image().version(),
+            initialPartitionCount(batch.image(), request.groupId(), partition));
     GroupError error = memory.take(partition, value);
     if (!error.isError()) {
       records.accept(new GroupRecord.OffsetCommitted(request.groupId(), partition, value));
     }
     return error;
+  }
+
+  private int initialPartitionCount(ClusterImage image, String groupId, PartitionId partition) {
+    OffsetCommitValue before = offsets.find(groupId, partition);
+    if (before != null && before.initialPartitionCount() > 0) {
+      return before.initialPartitionCount();
+    }
+    return image.supports(Feature.ADDED_PARTITIONS)
+        ? image.topic(partition.topicId()).orElseThrow().partitions().size()
+        : 0;
   }
 
   void delete(GroupBatch batch, long requestId, GroupRequest.DeleteOffsets request) {

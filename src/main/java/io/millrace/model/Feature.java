@@ -118,7 +118,10 @@ public enum Feature {
   /** Replicas download the records that only the object store has, when the controller asks. */
   LOG_DOWNLOADS(11),
   /** Topics have the setting erasure.hide.keyless.markers. */
-  HIDDEN_MARKERS(11);
+  HIDDEN_MARKERS(11),
+
+  /** Committed offsets have the partition count at which their group began to read the topic. */
+  ADDED_PARTITIONS(12);
 
   private final int version;
 

@@ -3,6 +3,7 @@ package io.millrace.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -343,5 +344,34 @@ class OffsetsTest {
 
     // then
     assertThat(driver.committed("jobs.requeue")).containsEntry(0, 5L);
+  }
+
+  private List<TopicPartition> added(String group) {
+    return driver
+        .ask(new GroupRequest.FindAddedPartitions(group, List.of(partition(3), partition(4))))
+        .partitions();
+  }
+
+  @Test
+  void shouldKnowWhichPartitionsAreNewerThanAGroup() {
+    // given
+    int version = Feature.ADDED_PARTITIONS.version();
+    driver.changeImage(driver.image().withMetadataVersion(version - 1));
+    driver.commit("before the upgrade", 0, 1);
+    driver.commit("old", 0, 1);
+    driver.changeImage(driver.image().withMetadataVersion(version));
+    driver.commit("old", 0, 2);
+
+    // when
+    driver.createTopic(TOPIC, 6, 1);
+    driver.commit("old", 0, 3);
+    driver.commit("old", 5, 3);
+    driver.commit("new", 0, 3);
+    driver.reload();
+
+    // then
+    assertThat(added("old")).containsExactly(partition(4));
+    assertThat(added("new")).isEmpty();
+    assertThat(added("before the upgrade")).as("older nodes cannot read the count").isEmpty();
   }
 }

@@ -46,6 +46,7 @@ class RowsTest {
               Feature.LINK_SAFEGUARDS,
               Feature.LOG_DOWNLOADS,
               Feature.HIDDEN_MARKERS,
+              Feature.ADDED_PARTITIONS,
               TopicSettings.ERASURE_HIDE_KEYLESS_MARKERS,
               Feature.TICKET_CONDITIONS,
               Feature.PERSONAL_TICKETS,

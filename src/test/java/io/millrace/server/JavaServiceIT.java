@@ -236,13 +236,37 @@ class JavaServiceIT {
   }
 
   @Test
+  void shouldReadOnlyAPartitionThatIsNewerThanTheGroupFromItsStart() throws Exception {
+    // given
+    create("grown", 2);
+    try (BlockingProducer earlier = BlockingProducer.open(ADDRESS)) {
+      earlier.send(ProducerRecord.ofText("grown", null, "history").withPartition(1)).join();
+    }
+    admin.resetOffsets("grown", Map.of(TopicPartition.of("grown", 0), 0L));
+    admin.createPartitions(new TopicName("grown"), 3);
+    send("grown", 2, 1, "added");
+
+    // when
+    try (BlockingConsumer consumer =
+        BlockingConsumer.open(SettingPairs.over(ADDRESS, "group.id", "grown"))) {
+      consumer.subscribe(Subscription.topics("grown"));
+
+      // then
+      assertThat(consumer.poll(Await.LIMIT))
+          .map(ConsumerRecord::valueText)
+          .containsExactly("added");
+      send("grown", 1, 1, "new");
+      assertThat(consumer.poll(Await.LIMIT)).map(ConsumerRecord::valueText).containsExactly("new");
+    }
+  }
+
+  @Test
   void shouldReportWhatAGroupSkips() throws Exception {
     // given
-    create("skip", 1);
+    create("skip", 2);
     admin.resetOffsets("skip", Map.of(TopicPartition.of("skip", 0), 0L));
-    admin.createPartitions(new TopicName("skip"), 2);
     send("skip", 0, 20, "expired");
-    send("skip", 1, 7, "in a new partition");
+    send("skip", 1, 7, "in a partition without an offset");
     admin.deleteRecords(TopicPartition.of("skip", 0), 10);
     List<ConsumerGap> gaps = new ArrayList<>();
 

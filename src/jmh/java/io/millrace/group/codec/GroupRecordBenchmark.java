@@ -27,7 +27,7 @@ public class GroupRecordBenchmark {
           "departures",
           new PartitionId(new TopicId(7, 9), 3),
           new OffsetCommitValue(
-              new TopicName("flights"), 123_456_789L, 4, "", 1_700_000_000_000L, 77));
+              new TopicName("flights"), 123_456_789L, 4, "", 1_700_000_000_000L, 77, 0));
   private final ByteBuffer key = ByteBuffer.wrap(codec.key(commit));
   private final ByteBuffer value = ByteBuffer.wrap(codec.value(commit));
 

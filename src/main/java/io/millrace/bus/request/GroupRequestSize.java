@@ -43,6 +43,8 @@ public final class GroupRequestSize {
       size += bytes(commit.commit()) + commit.transactionalId().length();
     } else if (request instanceof GroupRequest.FetchOffsets fetch) {
       size += OBJECT_BYTES * sizeOf(fetch.partitions());
+    } else if (request instanceof GroupRequest.FindAddedPartitions find) {
+      size += OBJECT_BYTES * find.partitions().size();
     } else if (request instanceof GroupRequest.DeleteOffsets delete) {
       size += OBJECT_BYTES * delete.partitions().size();
     }

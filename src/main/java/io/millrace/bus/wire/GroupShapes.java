@@ -34,7 +34,8 @@ final class GroupShapes {
               GroupRequest.OpenShareGroup.class,
               GroupRequest.DescribeShareOffsets.class,
               GroupRequest.ResetShareOffsets.class,
-              GroupRequest.DeleteShareOffsets.class));
+              GroupRequest.DeleteShareOffsets.class,
+              GroupRequest.FindAddedPartitions.class));
   static final RecordShape REPLIES =
       ShapeFactory.body(
           GroupReply.class,
@@ -50,7 +51,8 @@ final class GroupShapes {
               GroupReply.Synced.class,
               GroupReply.StreamsHeartbeatDone.class,
               GroupReply.StreamsDescribed.class,
-              GroupReply.ShareOffsets.class));
+              GroupReply.ShareOffsets.class,
+              GroupReply.AddedPartitions.class));
 
   private GroupShapes() {}
 }

@@ -40,7 +40,7 @@ import java.util.List;
  */
 public final class GroupRecordCodec extends AvroRecordCodec<GroupRecord> {
   static final ReleasedSchemas RELEASED =
-      new ReleasedSchemas("group-schemas", List.of("v1", "v2", "v3"));
+      new ReleasedSchemas("group-schemas", List.of("v1", "v2", "v3", "v4"));
 
   static final List<RecordKind<? extends GroupRecord, ?, ?, ?>> KINDS =
       List.of(

@@ -31,7 +31,8 @@ final class ValueDecoding {
         value.getLeaderEpoch(),
         value.getMetadata(),
         value.getCommitTimestampMs(),
-        value.getImageVersion());
+        value.getImageVersion(),
+        value.getInitialPartitionCount());
   }
 
   static GroupRecord.ClassicGroupValue classicGroup(StoredClassicGroup value) {

@@ -30,7 +30,8 @@ final class ValueEncoding {
         value.leaderEpoch(),
         value.metadata(),
         value.commitTimestampMs(),
-        value.imageVersion());
+        value.imageVersion(),
+        value.initialPartitionCount());
   }
 
   static StoredClassicGroup classicGroup(GroupRecord.ClassicGroupValue value) {

@@ -138,6 +138,9 @@ public sealed interface GroupReply {
   /** One result per partition, in the order of the request. */
   record OffsetsDeleted(GroupError error, List<PartitionResult> partitions) implements GroupReply {}
 
+  /** The partitions that are known to be newer than the group's first commit in their topic. */
+  record AddedPartitions(GroupError error, List<TopicPartition> partitions) implements GroupReply {}
+
   /**
    * The description of a group. A group that does not exist is {@link GroupState#DEAD} with
    * GROUP_ID_NOT_FOUND.

@@ -233,6 +233,10 @@ public sealed interface GroupRequest<R extends GroupReply> {
       boolean requireStable)
       implements GroupRequest<GroupReply.OffsetsFetched> {}
 
+  /** Asks which of these partitions were added after the group's first commit in their topic. */
+  record FindAddedPartitions(String groupId, List<TopicPartition> partitions)
+      implements GroupRequest<GroupReply.AddedPartitions> {}
+
   /** Deletes committed offsets of topics that no member is subscribed to (KIP-496). */
   record DeleteOffsets(String groupId, List<TopicPartition> partitions)
       implements GroupRequest<GroupReply.OffsetsDeleted> {}

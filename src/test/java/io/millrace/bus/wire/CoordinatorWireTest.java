@@ -123,6 +123,7 @@ class CoordinatorWireTest {
         new GroupRequest.FetchOffsets("g", null, -1, null, true),
         new GroupRequest.FetchOffsets("g", MEMBER, 4, List.of(PARTITION), false),
         new GroupRequest.DeleteOffsets("g", List.of(PARTITION)),
+        new GroupRequest.FindAddedPartitions("g", List.of(PARTITION)),
         new GroupRequest.DeleteGroup("g"),
         new GroupRequest.Describe("g"),
         new GroupRequest.AwaitNews("g", MEMBER),
@@ -182,6 +183,7 @@ class CoordinatorWireTest {
         new GroupReply.OffsetsFetched(
             GroupError.NONE,
             List.of(new GroupReply.CommittedOffset(PARTITION, -1, -1, "", GroupError.NONE))),
+        new GroupReply.AddedPartitions(GroupError.NONE, List.of(PARTITION)),
         new GroupReply.OffsetsDeleted(GroupError.NONE, List.of()),
         new GroupReply.Described(
             GroupError.NONE,

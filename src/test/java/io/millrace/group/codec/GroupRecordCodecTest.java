@@ -97,6 +97,8 @@ class GroupRecordCodecTest {
     // given
     boolean isNew =
         record.getClass().getSimpleName().matches("(Streams|Share).*")
+            || (record instanceof GroupRecord.OffsetCommitted offset
+                && offset.value().initialPartitionCount() > 0)
             || (record instanceof GroupRecord.ConsumerMemberStored member
                 && member.value() != null
                 && member.value().reader().isPresent());

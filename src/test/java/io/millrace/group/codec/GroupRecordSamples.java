@@ -41,7 +41,11 @@ final class GroupRecordSamples {
         new GroupRecord.OffsetCommitted(
             "g",
             new PartitionId(TOPIC, 3),
-            new OffsetCommitValue(new TopicName("t"), 1L << 40, -1, "mine: ü", 17, 4)),
+            new OffsetCommitValue(new TopicName("t"), 1L << 40, -1, "mine: ü", 17, 4, 0)),
+        new GroupRecord.OffsetCommitted(
+            "g",
+            new PartitionId(TOPIC, 3),
+            new OffsetCommitValue(new TopicName("t"), 1, -1, "", 17, 4, 6)),
         new GroupRecord.ClassicGroupStored(
             "g",
             new GroupRecord.ClassicGroupValue(

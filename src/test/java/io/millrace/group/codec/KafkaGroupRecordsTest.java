@@ -41,7 +41,7 @@ class KafkaGroupRecordsTest {
     return new GroupRecord.OffsetCommitted(
         "g",
         TOPIC.partitionId(3),
-        new OffsetCommitValue(TOPIC.name(), 1L << 40, -1, metadata, 17, 4));
+        new OffsetCommitValue(TOPIC.name(), 1L << 40, -1, metadata, 17, 4, 0));
   }
 
   @Test

@@ -112,7 +112,7 @@ class CompactedRecordsTest {
     return new OffsetCommitted(
         group,
         new PartitionId(new TopicId(1, 2), 3),
-        new OffsetCommitValue(new TopicName("flights"), offset, -1, "", 1, 1));
+        new OffsetCommitValue(new TopicName("flights"), offset, -1, "", 1, 1, 0));
   }
 
   private static GroupRecord deleted(String group) {

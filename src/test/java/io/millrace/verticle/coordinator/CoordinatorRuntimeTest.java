@@ -343,7 +343,7 @@ class CoordinatorRuntimeTest extends ScriptedCoordinators {
     return new GroupRecord.OffsetCommitted(
         group,
         FLIGHTS.partitionId(1),
-        new OffsetCommitValue(new TopicName("flights"), offset, -1, "", 1_700_000_000_000L, 1));
+        new OffsetCommitValue(new TopicName("flights"), offset, -1, "", 1_700_000_000_000L, 1, 0));
   }
 
   private long send(GroupRequest<?> request) {

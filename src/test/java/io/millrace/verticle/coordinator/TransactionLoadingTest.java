@@ -119,7 +119,7 @@ class TransactionLoadingTest {
       OffsetCommitValue committed =
           mayDelete && random.nextInt(4) == 0
               ? null
-              : new OffsetCommitValue(TOPIC.name(), value + i, -1, "", 1, 1);
+              : new OffsetCommitValue(TOPIC.name(), value + i, -1, "", 1, 1, 0);
       records.add(
           new OffsetCommitted("g", TOPIC.partitionId(random.nextInt(PARTITIONS)), committed));
     }

@@ -7,6 +7,7 @@ import io.millrace.endpoint.session.read.StartResolver;
 import io.millrace.endpoint.session.read.StartSpec;
 import io.millrace.endpoint.session.read.StreamCursor;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
@@ -30,7 +31,8 @@ import java.util.stream.Collectors;
 /**
  * The lookup of the positions at which a member starts to read its partitions: the group's
  * committed offset; without one, the start of the subscription; in partitions that were created
- * after the subscription, their beginning, so that no record is missed.
+ * after the subscription or after the group's first commit in their topic, their beginning, so that
+ * no record is missed.
  *
  * <p>Threading: its session's.
  */
@@ -83,10 +85,45 @@ final class GroupStartResolver {
     return groups
         .ask(request, loop.requestDeadline())
         .answer()
-        .compose(fetched -> resolve(cursors, fetched));
+        .compose(fetched -> findAdded(fetched).compose(added -> resolve(cursors, fetched, added)));
   }
 
-  private Future<Found> resolve(List<StreamCursor> cursors, OffsetsFetched fetched) {
+  /**
+   * The partitions without an offset that are newer than the group. A missing offset alone does not
+   * show that: another member of a new group may have committed first.
+   */
+  private Future<Set<TopicPartition>> findAdded(OffsetsFetched fetched) {
+    List<TopicPartition> open =
+        fetched.offsets().stream()
+            .filter(each -> each.offset() < 0)
+            .map(CommittedOffset::partition)
+            .filter(this::maySkipRecords)
+            .toList();
+    if (open.isEmpty() || !loop.image().supports(Feature.ADDED_PARTITIONS)) {
+      return Future.succeededFuture(Set.of());
+    }
+    return groups
+        .ask(new GroupRequest.FindAddedPartitions(group, open), loop.requestDeadline())
+        .answer()
+        .map(
+            added -> {
+              added.error().requireNone();
+              return Set.copyOf(added.partitions());
+            });
+  }
+
+  /** False if the subscription starts at the first record, or at an offset of its own choice. */
+  private boolean maySkipRecords(TopicPartition partition) {
+    return start instanceof StartSpec.Offsets named
+        ? !named
+            .byTopic()
+            .getOrDefault(partition.topic().value(), Map.of())
+            .containsKey(partition.partition())
+        : !(start instanceof StartSpec.Earliest || start instanceof StartSpec.Resume);
+  }
+
+  private Future<Found> resolve(
+      List<StreamCursor> cursors, OffsetsFetched fetched, Set<TopicPartition> added) {
     fetched.error().requireNone();
     Map<PartitionId, ResumeToken.Position> committed = new HashMap<>();
     List<StreamCursor> resumed = new ArrayList<>();
@@ -104,7 +141,9 @@ final class GroupStartResolver {
             partition, new ResumeToken.Position(partition, found.offset(), found.leaderEpoch()));
       }
       // Resuming without a position reads a partition from its beginning.
-      boolean isNew = partition.partition() >= knownPartitions.getOrDefault(partition.topicId(), 0);
+      boolean isNew =
+          added.contains(cursor.name())
+              || partition.partition() >= knownPartitions.getOrDefault(partition.topicId(), 0);
       (found.offset() >= 0 || isNew ? resumed : asked).add(cursor);
     }
     StartResolver resolver = new StartResolver(stream);
@@ -115,13 +154,13 @@ final class GroupStartResolver {
         .compose(done -> resolver.resolve(start, asked))
         .onSuccess(positions::putAll)
         .compose(done -> inKnownTopics(start instanceof StartSpec.Latest ? asked : List.of()))
-        .compose(added -> resolver.resolve(new StartSpec.Earliest(), added))
+        .compose(skipping -> resolver.resolve(new StartSpec.Earliest(), skipping))
         .map(skippedFrom -> new Found(positions, committed, skippedFrom));
   }
 
   /**
-   * The cursors in whose topic the group has an offset for partition 0, as when partitions were
-   * added while it was stopped.
+   * The cursors in whose topic the group has an offset for partition 0, as when a member has
+   * stopped before its first commit.
    */
   private Future<List<StreamCursor>> inKnownTopics(List<StreamCursor> cursors) {
     if (cursors.isEmpty()) {
