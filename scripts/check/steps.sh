@@ -36,6 +36,7 @@ release() {
   long_run 47-manual 20
   long_run 49-websocket-libraries 15
   long_run 91-vertx 10
+  long_run 91-vertx-versions 10
   long_run 51-log-shippers 5
   long_run 93-dashboard 5
   long_run 89-chart 10
