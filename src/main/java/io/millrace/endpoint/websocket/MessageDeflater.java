@@ -3,8 +3,10 @@ package io.millrace.endpoint.websocket;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.zip.Deflater;
 
 /**
@@ -26,8 +28,9 @@ final class MessageDeflater {
   static final int MAX_STORED_BYTES = 0xFFFF;
 
   /** Without server_max_window_bits, since the JDK cannot compress with a smaller window. */
-  private static final Set<String> PARAMETERS =
-      Set.of("server_no_context_takeover", "client_no_context_takeover", "client_max_window_bits");
+  private static final Pattern PARAMETER =
+      Pattern.compile(
+          "(?:server|client)_no_context_takeover|client_max_window_bits(?:\\s*=\\s*(\"?)(?:[89]|1[0-5])\\1)?");
 
   private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
 
@@ -35,14 +38,20 @@ final class MessageDeflater {
   static boolean isOffered(List<String> headers) {
     return headers.stream()
         .flatMap(header -> Arrays.stream(header.split(",")))
-        .map(offer -> offer.split(";", -1))
-        .anyMatch(
-            offer ->
-                offer[0].strip().equals("permessage-deflate")
-                    && Arrays.stream(offer)
-                        .skip(1)
-                        .allMatch(
-                            parameter -> PARAMETERS.contains(parameter.split("=", 2)[0].strip())));
+        .anyMatch(MessageDeflater::isAcceptable);
+  }
+
+  /** An offer with an unknown, invalid or repeated parameter must be declined (section 7). */
+  private static boolean isAcceptable(String offer) {
+    String[] parts = offer.split(";", -1);
+    Set<String> names = new HashSet<>();
+    for (int i = 1; i < parts.length; i++) {
+      if (!PARAMETER.matcher(parts[i].strip()).matches()
+          || !names.add(parts[i].split("=", 2)[0].strip())) {
+        return false;
+      }
+    }
+    return parts[0].strip().equals("permessage-deflate");
   }
 
   /** Appends the compressed form of a message, or of its last part; consumes nothing. */
