@@ -98,7 +98,10 @@ final class Beacons {
     String ticket = isFromPage(request) ? takeTicket(BodyReader.bytes(context)) : "";
     boolean checksTickets = logins.hasUsers() || logins.acceptsTokens();
     Runnable originCheck = context.get(ORIGIN_CHECK);
-    if (originCheck != null && (!checksTickets || (ticket.isEmpty() && !hasBearer(request)))) {
+    // A proxy for single sign-on adds its user's token to the requests of foreign pages too.
+    boolean hasOwnCredential =
+        !ticket.isEmpty() || (hasBearer(request) && ClientLogins.identity(context).scope() != null);
+    if (originCheck != null && !(checksTickets && hasOwnCredential)) {
       originCheck.run();
     }
     if (!ticket.isEmpty() && checksTickets) {
