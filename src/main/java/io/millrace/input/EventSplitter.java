@@ -1,5 +1,6 @@
 package io.millrace.input;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +27,18 @@ public final class EventSplitter {
   private static final int ENCODING_BYTES = 4;
 
   private final byte[] body;
-  private final int start;
+  private final JsonFactory json = Json.forOneRequest();
+  private final @Nullable Consumer<StreamException> onSkipped;
   private final EventFormat format;
   private final @Nullable KeyField keyField;
   private final int maxEvents;
   private final List<Event> events = new ArrayList<>();
+
+  /** Where the text begins that is being read: the body, or one of its lines. */
+  private int start;
+
+  private int linesBefore;
+  private int skipped;
 
   /** Of the JSON value that is being read; 0 between values. */
   private int line;
@@ -37,12 +46,19 @@ public final class EventSplitter {
   /**
    * One event.
    *
+   * @param index its position in the body, from 0
    * @param line where it begins, from 1
    */
-  public record Event(int line, @Nullable ByteBuffer key, ByteBuffer value) {}
+  public record Event(int index, int line, @Nullable ByteBuffer key, ByteBuffer value) {}
 
-  private EventSplitter(byte[] body, EventFormat format, @Nullable String keyField, int maxEvents) {
+  private EventSplitter(
+      byte[] body,
+      EventFormat format,
+      @Nullable String keyField,
+      int maxEvents,
+      @Nullable Consumer<StreamException> onSkipped) {
     this.body = body;
+    this.onSkipped = onSkipped;
     this.start = firstBytes(body, 0).startsWith("efbbbf") ? MARK_BYTES : 0;
     this.format = format;
     this.keyField = keyField == null ? null : new KeyField(keyField);
@@ -58,12 +74,27 @@ public final class EventSplitter {
    */
   public static List<Event> split(
       byte[] body, EventFormat format, @Nullable String keyField, int maxEvents) {
-    EventSplitter splitter = new EventSplitter(body, format, keyField, maxEvents);
+    return split(body, format, keyField, maxEvents, null);
+  }
+
+  /**
+   * The valid events of a body. A JSON document with wrong syntax still fails, since its later
+   * events cannot be found.
+   *
+   * @param onSkipped gets the refusal of each other event; null to throw it
+   */
+  public static List<Event> split(
+      byte[] body,
+      EventFormat format,
+      @Nullable String keyField,
+      int maxEvents,
+      @Nullable Consumer<StreamException> onSkipped) {
+    EventSplitter splitter = new EventSplitter(body, format, keyField, maxEvents, onSkipped);
     splitter.requireText();
-    if (format == EventFormat.LINES && keyField == null) {
+    if (splitter.isPlainText() || (onSkipped != null && format != EventFormat.JSON)) {
       splitter.readLines();
     } else {
-      splitter.readJson();
+      splitter.readJson(body.length);
     }
     return splitter.events;
   }
@@ -90,6 +121,10 @@ public final class EventSplitter {
     }
   }
 
+  private boolean isPlainText() {
+    return format == EventFormat.LINES && keyField == null;
+  }
+
   private void readLines() {
     int from = start;
     for (int number = 1; from < body.length; number++) {
@@ -98,16 +133,47 @@ public final class EventSplitter {
         end++;
       }
       int valueEnd = end > from && body[end - 1] == '\r' ? end - 1 : end;
-      if (valueEnd > from) {
+      if (!isPlainText()) {
+        readJsonLine(number, from, valueEnd);
+      } else if (valueEnd > from) {
         add(number, null, from, valueEnd);
       }
       from = end + 1;
     }
   }
 
-  private void readJson() {
-    requireJsonStart();
-    try (JsonParser parser = Json.forOneRequest().createParser(body, start, body.length - start)) {
+  /** Reads a line with a parser of its own, since none can continue after an error. */
+  private void readJsonLine(int number, int from, int endExclusive) {
+    start = from;
+    while (start < endExclusive
+        && (body[start] == ' ' || body[start] == '\t' || body[start] == '\r')) {
+      start++;
+    }
+    if (start == endExclusive) {
+      return;
+    }
+    linesBefore = number - 1;
+    line = 1;
+    int earlierEvents = events.size();
+    try {
+      readJson(endExclusive);
+    } catch (StreamException refusal) {
+      events.subList(earlierEvents, events.size()).clear();
+      skip(refusal);
+    }
+  }
+
+  private void skip(StreamException refusal) {
+    if (onSkipped == null || refusal.code() != ErrorCode.INVALID_RECORD) {
+      throw refusal;
+    }
+    skipped++;
+    onSkipped.accept(refusal);
+  }
+
+  private void readJson(int endExclusive) {
+    requireJsonStart(endExclusive);
+    try (JsonParser parser = json.createParser(body, start, endExclusive - start)) {
       if (format == EventFormat.JSON) {
         readDocument(parser);
       } else {
@@ -124,8 +190,8 @@ public final class EventSplitter {
   }
 
   /** The parser would guess another encoding from such bytes, and then report no byte offsets. */
-  private void requireJsonStart() {
-    for (int at = start; at < Math.min(body.length, start + ENCODING_BYTES); at++) {
+  private void requireJsonStart(int endExclusive) {
+    for (int at = start; at < Math.min(endExclusive, start + ENCODING_BYTES); at++) {
       if (body[at] == 0 || (at == start && body[at] < 0)) {
         throw invalid(1, "is not JSON in UTF-8");
       }
@@ -136,7 +202,7 @@ public final class EventSplitter {
     boolean isArray = parser.nextToken() == JsonToken.START_ARRAY;
     if (isArray) {
       while (parser.nextToken() != JsonToken.END_ARRAY) {
-        readValue(parser);
+        readOrSkip(parser);
       }
       parser.nextToken();
     }
@@ -147,7 +213,16 @@ public final class EventSplitter {
             (isArray ? "follows the array of events" : "is not a JSON object")
                 + "; if each line is one event, send them as application/x-ndjson");
       }
+      readOrSkip(parser);
+    }
+  }
+
+  private void readOrSkip(JsonParser parser) throws IOException {
+    try {
       readValue(parser);
+    } catch (StreamException refusal) {
+      skip(refusal);
+      parser.skipChildren();
     }
   }
 
@@ -203,11 +278,17 @@ public final class EventSplitter {
           ErrorCode.MESSAGE_TOO_LARGE,
           "the body has more than " + maxEvents + " events; send fewer in each request");
     }
-    events.add(new Event(number, key, ByteBuffer.wrap(body, from, endExclusive - from).slice()));
+    events.add(
+        new Event(
+            events.size() + skipped,
+            linesBefore + number,
+            key,
+            ByteBuffer.wrap(body, from, endExclusive - from).slice()));
   }
 
   private StreamException invalid(int number, String predicate) {
     return new StreamException(
-        ErrorCode.INVALID_RECORD, format.place(events.size(), number) + " " + predicate);
+        ErrorCode.INVALID_RECORD,
+        format.place(events.size() + skipped, linesBefore + number) + " " + predicate);
   }
 }

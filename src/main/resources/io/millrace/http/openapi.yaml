@@ -257,6 +257,10 @@ paths:
           description: The field of each JSON object that becomes its key. Write a.b for a nested field.
           schema: {type: string}
         - {name: key, in: query, description: 'The key of all events, in UTF-8.', schema: {type: string}}
+        - name: onInvalid
+          in: query
+          description: With skip, invalid events are dropped and counted, and the others are stored.
+          schema: {type: string, enum: [fail, skip], default: fail}
         - {name: partition, in: query, description: The partition of all events., schema: {type: integer, minimum: 0}}
         - name: encode
           in: query
@@ -2760,6 +2764,8 @@ components:
         results: {type: array, items: {$ref: '#/components/schemas/WrittenRange'}}
         idempotencyChecked: {type: boolean, description: Only with Idempotency-Key. False if the topic has no message.id.window.ms.}
         duplicate: {type: boolean, description: Only if the key was checked. Whether earlier requests had stored all records.}
+        rejected: {type: integer, description: Only with onInvalid=skip. The number of dropped events.}
+        rejectedReason: {type: string, description: The line and the error of one dropped event.}
     WrittenRange:
       type: object
       required: [partition, baseOffset, count, logAppendTimeMs, indexes]

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -60,8 +61,20 @@ final class EventBodyFuzzTest {
   }
 
   private static List<EventSplitter.Event> split(byte[] body, EventFormat format, String keyField) {
+    List<EventSplitter.Event> events = split(body, format, keyField, null);
+    List<EventSplitter.Event> valid = split(body, format, keyField, skipped -> {});
+    if (!events.isEmpty()) {
+      assertThat(valid)
+          .map(EventSplitter.Event::value)
+          .isEqualTo(events.stream().map(EventSplitter.Event::value).toList());
+    }
+    return valid;
+  }
+
+  private static List<EventSplitter.Event> split(
+      byte[] body, EventFormat format, String keyField, Consumer<StreamException> onSkipped) {
     try {
-      return EventSplitter.split(body, format, keyField, 100);
+      return EventSplitter.split(body, format, keyField, 100, onSkipped);
     } catch (StreamException refused) {
       return List.of();
     }

@@ -7,6 +7,7 @@ import io.millrace.model.ErrorCode;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,5 +122,34 @@ class EventSplitterTest {
     assertThat(split(EventFormat.LINES, null, "a~".repeat(10))).hasSize(10);
     assertThatThrownBy(() -> split(EventFormat.LINES, null, "a~".repeat(11)))
         .hasMessageContaining("more than 10 events");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          NDJSON | {'k':1}~{'k':~ ~{}~{'k':2}            | line 2, line 4
+          LINES  | ü~{'k':1}~{'k':3} x~{'k':2}~{'k':'    | line 1, line 3, line 5
+          NDJSON | {'k':1}~{'k':3} {'k':4}~[]~{'k':2}    | line 2, line 3
+          JSON   | [[{'k':3}],{'k':1},~'x',{},{'k':2}]   | event 1, event 3, event 4
+          JSON   | {'k':1}{'a':{}}{'k':2}                | event 2
+          """)
+  void shouldSkipOnlyTheInvalidEvents(EventFormat format, String body, String places) {
+    // given
+    byte[] bytes = body.replace('\'', '"').replace('~', '\n').getBytes(StandardCharsets.UTF_8);
+    List<String> skipped = new ArrayList<>();
+
+    // when
+    var events =
+        EventSplitter.split(bytes, format, "k", 10, refusal -> skipped.add(refusal.getMessage()));
+
+    // then
+    assertThat(events).map(event -> text(event.value())).containsExactly("{'k':1}", "{'k':2}");
+    assertThat(skipped)
+        .zipSatisfy(
+            List.of(places.split(", ")),
+            (message, place) -> assertThat(message).startsWith(place + " "));
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.endpoint.http;
 import static io.millrace.model.access.Operation.WRITE;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
+import io.millrace.diagnosis.Refusals;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientLogins;
@@ -20,6 +21,7 @@ final class EventRoutes implements HttpRoutes {
   private final BodyReader reader;
   private final BodyReader readerBeforeLogin;
   private final Beacons beacons;
+  private final Refusals refusals;
   private final EventWrites writes;
 
   EventRoutes(SessionLoop loop, RequestBodies bodies, ClientLogins logins, SettingValues settings) {
@@ -28,6 +30,7 @@ final class EventRoutes implements HttpRoutes {
     this.reader = new BodyReader(bodies, limit);
     this.readerBeforeLogin =
         new BodyReader(bodies, beforeLogin.bytes() < limit.bytes() ? beforeLogin : limit);
+    this.refusals = logins.journal().refusals();
     this.beacons =
         new Beacons(
             logins,
@@ -55,11 +58,21 @@ final class EventRoutes implements HttpRoutes {
         .at("/v1/topics/:topic/events")
         .first(HttpMethod.POST, this::readBody)
         .on(HttpMethod.POST, Needs.to(WRITE, TOPIC), beacons::authenticate, writes::handle)
-        .taking("format", "keyField", "key", "partition", "encode", "schemaId", "acks", "timeoutMs")
+        .taking(
+            "format",
+            "keyField",
+            "key",
+            "partition",
+            "encode",
+            "schemaId",
+            "acks",
+            "timeoutMs",
+            "onInvalid")
         .end();
   }
 
   private void readBody(RoutingContext context) {
+    RejectedEvents.watch(context, refusals);
     EventBodies.requireSupported(context.request());
     (beacons.isUnproven(context) ? readerBeforeLogin : reader).handle(context);
   }

@@ -4,6 +4,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.write.RecordEncoder;
 import io.millrace.endpoint.session.write.RecordRules;
+import io.millrace.endpoint.session.write.WrittenKeys;
 import io.millrace.input.EventFormat;
 import io.millrace.input.EventSplitter;
 import io.millrace.input.EventSplitter.Event;
@@ -23,10 +24,13 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ObjIntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,9 +98,10 @@ final class EventWrites {
           split(
               content.bytes().array(),
               options,
-              RecordRules.maxValueBytes(loop, access, topic, options.key()));
+              RecordRules.maxValueBytes(loop, access, topic, options.key()),
+              RejectedEvents.of(context));
       if (events.isEmpty()) {
-        JsonReply.send(context, 200, new JsonObject().put("results", List.of()));
+        answerEmpty(context);
       } else {
         write(context, access, topic, options, events, content.frame());
         unchargedBytes.set(0);
@@ -109,7 +114,13 @@ final class EventWrites {
     }
   }
 
-  private List<Event> split(byte[] body, Options options, int maxValueBytes) {
+  private static void answerEmpty(RoutingContext context) {
+    JsonReply.send(
+        context, 200, RejectedEvents.describe(context, new JsonObject().put("results", List.of())));
+  }
+
+  private List<Event> split(
+      byte[] body, Options options, int maxValueBytes, RejectedEvents rejected) {
     int maxEvents = bodies.maxEvents();
     return loop.services()
         .decodeMemory()
@@ -117,13 +128,18 @@ final class EventWrites {
             body.length,
             () -> {
               List<Event> events =
-                  EventSplitter.split(body, options.format(), options.keyField(), maxEvents);
+                  EventSplitter.split(
+                      body,
+                      options.format(),
+                      options.keyField(),
+                      maxEvents,
+                      rejected.skips() ? rejected::add : null);
               if (events.size() != 1 || options.format() != EventFormat.JSON || options.encodes()) {
                 return events;
               }
               Event only = events.get(0);
               return OtlpRequest.divide(only.value(), maxValueBytes).stream()
-                  .map(part -> new Event(only.line(), only.key(), part))
+                  .map(part -> new Event(only.index(), only.line(), only.key(), part))
                   .toList();
             });
   }
@@ -144,38 +160,67 @@ final class EventWrites {
       ByteBuffer key = options.key() == null ? event.key() : options.key().duplicate();
       plain.add(new PlainRecord(key, event.value(), List.of(), null, options.partition()));
     }
+    BitSet skipped = new BitSet();
+    ObjIntConsumer<StreamException> onInvalid =
+        (refusal, index) -> {
+          if (!skipped.get(index)) {
+            RejectedEvents.of(context).add(namingLine(refusal, options.format(), events));
+            skipped.set(index);
+          }
+        };
     Future<List<PlainRecord>> encoded =
         options.encodes()
-            ? new RecordEncoder(loop, access, topic)
+            ? new RecordEncoder(loop, access, topic, onInvalid)
                 .encode(plain, options.schemaId(), options.timeoutMs())
             : Future.succeededFuture(plain);
     frame.retain();
     encoded
         .map(
             records -> {
-              RecordRules.require(loop, access, topic, records);
-              ProduceRecords message =
-                  new ProduceRecords(
-                      0L, topic.name().value(), records, options.acks(), options.timeoutMs());
-              writes.writeRecords(context, access, topic, message, frame);
-              return message;
+              WrittenKeys.requireTopic(access, topic.name().value(), records);
+              RecordRules.check(loop, access, topic, records, onInvalid);
+              List<PlainRecord> valid = without(skipped, records);
+              if (valid.isEmpty()) {
+                access.quotas().use(QuotaKey.PRODUCER_BYTE_RATE, frame.readableBytes());
+                answerEmpty(context);
+              } else {
+                RejectedEvents.of(context).onPassedOn();
+                ProduceRecords message =
+                    new ProduceRecords(
+                        0L, topic.name().value(), valid, options.acks(), options.timeoutMs());
+                writes.writeRecords(context, access, topic, message, frame);
+              }
+              return valid;
             })
         .onFailure(
             cause -> {
               access.quotas().use(QuotaKey.PRODUCER_BYTE_RATE, frame.readableBytes());
-              context.fail(namingLine(cause, options.format(), events));
+              context.fail(
+                  cause instanceof StreamException refusal
+                      ? namingLine(refusal, options.format(), events)
+                      : cause);
             })
         .onComplete(passedOn -> frame.release());
   }
 
+  private static List<PlainRecord> without(BitSet skipped, List<PlainRecord> records) {
+    return skipped.isEmpty()
+        ? records
+        : IntStream.range(0, records.size())
+            .filter(index -> !skipped.get(index))
+            .mapToObj(records::get)
+            .toList();
+  }
+
   /** The sender knows lines, and not the positions of records. */
-  private static Throwable namingLine(Throwable cause, EventFormat format, List<Event> events) {
-    Matcher record = RECORD.matcher(String.valueOf(cause.getMessage()));
-    if (!(cause instanceof StreamException refusal) || !record.lookingAt()) {
-      return cause;
+  private static StreamException namingLine(
+      StreamException refusal, EventFormat format, List<Event> events) {
+    Matcher record = RECORD.matcher(String.valueOf(refusal.getMessage()));
+    if (!record.lookingAt()) {
+      return refusal;
     }
-    int index = Integer.parseInt(record.group(1));
-    String place = format.place(index, events.get(index).line());
+    Event event = events.get(Integer.parseInt(record.group(1)));
+    String place = format.place(event.index(), event.line());
     return new StreamException(refusal.code(), record.replaceFirst(place), refusal);
   }
 }

@@ -140,10 +140,11 @@ final class RecordWrites {
   }
 
   private static void accept(RoutingContext context) {
-    JsonReply.send(
-        context,
-        202,
-        IdempotencyKeys.describe(context, new JsonObject().put("results", List.of())));
+    JsonReply.send(context, 202, describe(context, new JsonObject().put("results", List.of())));
+  }
+
+  private static JsonObject describe(RoutingContext context, JsonObject reply) {
+    return RejectedEvents.describe(context, IdempotencyKeys.describe(context, reply));
   }
 
   /** Refuses a key, partition or condition in a place where this write does not look for it. */
@@ -232,7 +233,7 @@ final class RecordWrites {
   /** A conflict is a reply in the stream protocol, and here an error with the reply's members. */
   private static void answer(RoutingContext context, JsonObject reply) {
     if (!reply.containsKey("actualOffset")) {
-      JsonReply.send(context, 200, IdempotencyKeys.describe(context, reply));
+      JsonReply.send(context, 200, describe(context, reply));
       return;
     }
     JsonObject body = HttpErrors.body(new StreamException(ErrorCode.APPEND_CONDITION_FAILED));

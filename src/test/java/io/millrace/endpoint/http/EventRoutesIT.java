@@ -4,7 +4,9 @@ import static io.millrace.input.GzipTest.gzip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.access.login.TestIssuer;
 import io.millrace.bus.MemoryBudget;
+import io.millrace.diagnosis.Refusals;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
@@ -12,6 +14,7 @@ import io.millrace.testing.Await;
 import io.millrace.testing.BrowserPage;
 import io.millrace.testing.FreePorts;
 import io.millrace.testing.Http;
+import io.millrace.testing.LogLines;
 import io.millrace.testing.SettingPairs;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonObject;
@@ -217,6 +220,74 @@ class EventRoutesIT {
 
     // then
     assertThat(stored(topic)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', 1, 413, line 1 needs",
+    "?keyField=id, 1, 400, line 1 is not JSON",
+    "'', 17, 413, http.events.max.bytes"
+  })
+  void shouldReportARefusedBatch(String query, int mebibytes, int status, String cause)
+      throws IOException {
+    // given
+    String topic = topic("");
+    try (LogLines log = new LogLines(Refusals.class)) {
+      // when
+      assertAnswer(
+          post(admin, topic, query, TEXT, gzip("x".repeat(mebibytes << 20))), status, cause);
+
+      // then
+      assertThat(log.all()).anySatisfy(line -> assertThat(line).contains(topic, cause));
+      assertThat(admin.why("topic " + topic).encode()).contains("rejects records", cause);
+    }
+  }
+
+  @Test
+  void shouldStoreTheOtherEventsAndCountTheSkippedOnes() throws IOException {
+    // given
+    String topic = topic("'cleanup.policy':'compact','max.message.bytes':'2000'");
+    String query = "?keyField=id&onInvalid=skip";
+    String body =
+        json("{'id':1}\n{\n{}\n{'id':null}\n{'id':'%s'}\n{'id':2}").formatted("x".repeat(2_000));
+
+    // when
+    assertAnswer(
+        post(admin, topic, query, NDJSON, utf8("{\n".repeat(10_001) + body)),
+        400,
+        "more than 10000 invalid");
+    assertAnswer(post(admin, topic, query, "application/json", utf8(body)), 400, "not JSON");
+    assertAnswer(post(admin, topic, "?onInvalid=drop", NDJSON, utf8(body)), 400, "fail or skip");
+    assertAnswer(post(admin, topic, "?onInvalid=skip", TEXT, utf8("a")), 200, json("'rejected':1"));
+    assertAnswer(
+        post(admin, topic, query, NDJSON, utf8(body)),
+        200,
+        json("'rejected':4,'rejectedReason':'line 2 is not JSON"));
+
+    // then
+    assertThat(stored(topic)).containsExactly(json("1={'id':1}"), json("2={'id':2}"));
+    assertThat(admin.why("topic " + topic).encode()).contains("Skipped 4 of");
+  }
+
+  @Test
+  void shouldSkipEventsThatTheSchemaRejectsButNoneThatTheTicketForbids() throws IOException {
+    // given
+    String topic = topic("");
+    String schema = json("{'type':'record','name':'V','fields':[{'name':'id','type':'int'}]}");
+    admin.post("/registry/subjects/" + topic + "-value/versions", JsonObject.of("schema", schema));
+    Http page = ANONYMOUS.as("Bearer " + ticket(topic, ",'writeKeyPrefixes':['1']"));
+    String query = "?keyField=id&onInvalid=skip";
+    byte[] body = utf8(json("{'id':1}\n{'id':'x'}\n{'id':2}"));
+
+    // when
+    assertAnswer(post(page, topic, query, NDJSON, body), 403, "line 2");
+    assertAnswer(
+        post(admin, topic, query + "&encode=schema", NDJSON, body),
+        200,
+        json("'rejected':1,'rejectedReason':'line 2: "));
+
+    // then
+    assertThat(stored(topic)).map(record -> record.charAt(0)).containsExactly('1', '2');
   }
 
   @Test
@@ -462,6 +533,31 @@ class EventRoutesIT {
 
     // then
     assertThat(stored(topic)).containsExactly("null=a", "null=b");
+  }
+
+  @Test
+  void shouldNotLetATokenThatAProxyMayHaveAddedReplaceTheOrigin(@TempDir Path keys)
+      throws IOException {
+    TestIssuer issuer = new TestIssuer("k");
+    try (HttpFixture node = HttpFixture.ready(issuer.settings(keys))) {
+      // given
+      String token = issuer.token("ann", 600_000);
+      Http proxy = Http.at(node.port()).as("Bearer " + token);
+      Await.until(() -> proxy.post("/v1/topics/t", "{}"));
+
+      // when
+      assertAnswer(
+          post(proxy, "t", "", TEXT, utf8("foreign")).header("Origin", "null"),
+          403,
+          "ORIGIN_NOT_ALLOWED");
+      assertAccepted(post(proxy, "t", "", TEXT, utf8(token + "\nown")).header("Origin", "null"));
+      assertAccepted(
+          post(proxy, "t", "", TEXT, utf8("named")).header("Origin", "http://localhost"));
+
+      // then
+      assertThat(proxy.tree("/v1/topics/t/records").findValuesAsText("value"))
+          .containsExactly("own", "named");
+    }
   }
 
   @Test

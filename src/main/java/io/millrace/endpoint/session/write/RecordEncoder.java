@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,11 +62,31 @@ public final class RecordEncoder {
   private final ClientAccess access;
   private final TopicImage topic;
   private final String name;
+  private final ObjIntConsumer<StreamException> onInvalid;
 
   /**
    * @param access of a client whose right to the topic has been checked
    */
   public RecordEncoder(SessionLoop loop, ClientAccess access, TopicImage topic) {
+    this(
+        loop,
+        access,
+        topic,
+        (refusal, index) -> {
+          throw refusal;
+        });
+  }
+
+  /**
+   * @param onInvalid gets the refusal and the index of each invalid record. If it returns, the
+   *     encoding continues, and the caller must drop that index from the result.
+   */
+  public RecordEncoder(
+      SessionLoop loop,
+      ClientAccess access,
+      TopicImage topic,
+      ObjIntConsumer<StreamException> onInvalid) {
+    this.onInvalid = onInvalid;
     this.loop = loop;
     this.schemas = loop.schemas();
     this.access = access;
@@ -170,12 +191,17 @@ public final class RecordEncoder {
   private List<PlainRecord> withStoredKeys(List<Encoded> all, Stored stored) {
     List<PlainRecord> records = all.stream().map(one -> one.withKeyAmong(stored)).toList();
     Set<ByteBuffer> earlier = new HashSet<>();
+    boolean isAuthorized = false;
     for (int index = 0; index < all.size(); index++) {
       String miss = miss(all.get(index), stored, !earlier.add(records.get(index).getKey()));
       if (miss != null) {
         // The forms of a key are only for those who may write it.
-        WrittenKeys.requireTopic(access, name, records);
-        throw new StreamException(ErrorCode.INVALID_RECORD, "record " + index + ": " + miss);
+        if (!isAuthorized) {
+          WrittenKeys.requireTopic(access, name, records);
+          isAuthorized = true;
+        }
+        onInvalid.accept(
+            new StreamException(ErrorCode.INVALID_RECORD, "record " + index + ": " + miss), index);
       }
     }
     return records;
@@ -275,7 +301,13 @@ public final class RecordEncoder {
           }
           all.add(one);
         } catch (StreamException e) {
-          throw new StreamException(e.code(), "record " + all.size() + ": " + e.getMessage(), e);
+          StreamException refusal =
+              new StreamException(e.code(), "record " + all.size() + ": " + e.getMessage(), e);
+          if (e.code() != ErrorCode.INVALID_RECORD) {
+            throw refusal;
+          }
+          onInvalid.accept(refusal, all.size());
+          all.add(new Encoded(record, key == null ? KeyForms.NONE : KeyForms.only(key), value));
         }
       }
       return all.size() == records.size();

@@ -13,6 +13,7 @@ import io.millrace.record.BatchHeader;
 import io.millrace.record.RecordBatchBuilder;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,13 +49,16 @@ public final class RecordRules {
   }
 
   /**
-   * Checks that the client may write each record, and that the topic takes it.
+   * Checks that the topic takes each record.
    *
-   * @throws StreamException that names the first other record
+   * @param onInvalid gets the refusal and the index of each other record
    */
-  public static void require(
-      SessionLoop loop, ClientAccess access, TopicImage topic, List<PlainRecord> records) {
-    WrittenKeys.requireTopic(access, topic.name().value(), records);
+  public static void check(
+      SessionLoop loop,
+      ClientAccess access,
+      TopicImage topic,
+      List<PlainRecord> records,
+      ObjIntConsumer<StreamException> onInvalid) {
     SettingValues settings = loop.settings().ofTopic(topic);
     boolean needsKeys = settings.get(TopicSettings.CLEANUP_POLICY).contains(CleanupPolicy.COMPACT);
     int maxBytes = settings.get(TopicSettings.MAX_MESSAGE_BYTES);
@@ -66,14 +70,18 @@ public final class RecordRules {
               + RecordBatchBuilder.recordSizeUpperBoundBytes(
                   record.getKey(), record.getValue(), PlainBatch.headers(record));
       if (sizeBytes > maxBytes) {
-        throw new StreamException(
-            ErrorCode.MESSAGE_TOO_LARGE,
-            "record %s needs up to %s bytes, and the topic's max.message.bytes is %s"
-                .formatted(index, sizeBytes, maxBytes));
+        onInvalid.accept(
+            new StreamException(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "record %s needs up to %s bytes, and the topic's max.message.bytes is %s"
+                    .formatted(index, sizeBytes, maxBytes)),
+            index);
       } else if (needsKeys && record.getKey() == null) {
-        throw new StreamException(
-            ErrorCode.INVALID_RECORD,
-            "record %s has no key, which a compacted topic needs".formatted(index));
+        onInvalid.accept(
+            new StreamException(
+                ErrorCode.INVALID_RECORD,
+                "record %s has no key, which a compacted topic needs".formatted(index)),
+            index);
       }
     }
   }
