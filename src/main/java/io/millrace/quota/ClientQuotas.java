@@ -21,14 +21,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop.
  */
 public final class ClientQuotas {
-  /** The reason for which a write is refused while the client {@link #isOverdrawn}. */
+  /** The reason for which a write is refused while the node {@link #refusesWrites}. */
   public static final String OVERDRAWN =
       "the client has used up its quota producer_byte_rate; nothing was written";
 
-  /** Clients give up on a request after this time, so a longer pause cannot slow them. */
-  private static final long OVERDRAWN_NANOS = TimeUnit.SECONDS.toNanos(30);
+  /**
+   * The debt up to which a writer's pauses stay short. librdkafka keeps sending to a muted
+   * connection, and resends what has had no response for a minute, which can store it twice.
+   */
+  private static final long OVERDRAWN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Nobody repeats a write without acks, so it is refused much later. */
+  /** Each new connection can write once before it is muted, so pauses alone set no limit. */
   private static final long FAR_OVERDRAWN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private static final int LOW_BYTES_PER_SECOND = 1 << 20;
@@ -76,7 +79,8 @@ public final class ClientQuotas {
     LimitUse shared = limit(key);
     LimitUse own = limitOfSubject(key);
     return own == null
-            || (shared != null && shared.pauseMs(node.nowNanos()) > own.pauseMs(node.nowNanos()))
+            || (shared != null
+                && shared.owedNanos(node.nowNanos()) > own.owedNanos(node.nowNanos()))
         ? shared
         : own;
   }
@@ -117,8 +121,16 @@ public final class ClientQuotas {
 
   /** Counts use: bytes or partitions. */
   public void use(QuotaKey key, double amount) {
-    add(limit(key), amount);
-    add(limitOfSubject(key), amount);
+    LimitUse shared = limit(key);
+    LimitUse own = limitOfSubject(key);
+    add(own, amount);
+    if (shared == null || own == null) {
+      add(shared, amount);
+    } else if (amount > 0) {
+      double share = own.takeShare(amount, node.nowNanos());
+      add(shared, share);
+      shared.addExcess(amount - share, node.nowNanos());
+    }
   }
 
   private void add(@Nullable LimitUse limit, double amount) {
@@ -155,18 +167,40 @@ public final class ClientQuotas {
   }
 
   /**
-   * Whether the client has written so far beyond its quota that pauses do not hold it to it. Each
-   * pause is short, and a new connection has none.
+   * How long a connection is muted after a write, in milliseconds. Beyond the usual pause, that is
+   * until the client owes only a minute. A refusal instead would let later writes overtake this
+   * one.
    */
-  public boolean isOverdrawn() {
-    return anyWriteLimit(limit -> limit.owedNanos(node.nowNanos()) > OVERDRAWN_NANOS);
+  public int pauseAfterWriteMs() {
+    LimitUse limit = strictest(QuotaKey.PRODUCER_BYTE_RATE);
+    int overdrawnMs = (int) TimeUnit.NANOSECONDS.toMillis(owedForWritesNanos() - OVERDRAWN_NANOS);
+    if (limit == null || overdrawnMs <= LimitUse.MAX_PAUSE_MS) {
+      return pauseMs(QuotaKey.REQUEST_PERCENTAGE, QuotaKey.PRODUCER_BYTE_RATE);
+    }
+    node.paused(limit, overdrawnMs);
+    return overdrawnMs;
   }
 
-  /** Whether a write, with or without acks, must be refused now. */
-  public boolean refusesWrite(boolean isSilent) {
-    return isSilent
-        ? anyWriteLimit(limit -> limit.owedNanos(node.nowNanos()) > FAR_OVERDRAWN_NANOS)
-        : isOverdrawn();
+  /**
+   * The rest of a pause. A long one becomes short if its quota has changed or its client has left.
+   */
+  public long remainingPauseNanos(long plannedNanos, boolean isConnected) {
+    return isConnected && owedForWritesNanos() > OVERDRAWN_NANOS
+        ? plannedNanos
+        : Math.min(plannedNanos, TimeUnit.MILLISECONDS.toNanos(LimitUse.MAX_PAUSE_MS));
+  }
+
+  /**
+   * Whether writes must be refused. If the client would resend one, its connection must take no
+   * later one.
+   */
+  public boolean refusesWrites() {
+    return owedForWritesNanos() > FAR_OVERDRAWN_NANOS;
+  }
+
+  private long owedForWritesNanos() {
+    LimitUse limit = strictest(QuotaKey.PRODUCER_BYTE_RATE);
+    return limit == null ? 0 : limit.owedNanos(node.nowNanos());
   }
 
   /** Whether requests in flight could write minutes' worth of the quota before they are counted. */

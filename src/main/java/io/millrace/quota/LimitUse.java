@@ -21,11 +21,18 @@ final class LimitUse {
 
   private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  private static final int MAX_PAUSE_MS = 10_000;
+  /** A subject's burst, and as much again for the request that ends it. */
+  private static final long SHARE_NANOS = 2 * BURST_NANOS;
+
+  private static final long MAX_EXCESS_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  static final int MAX_PAUSE_MS = 10_000;
   private static final int MAX_SHORT_PAUSE_MS = 1_000;
 
   private final RateLimit limit;
   private final AtomicLong usedUntilNanos;
+  private long shareUntilNanos;
+  private long excessUntilNanos;
   private long pauses;
   private long firstPauseNanos;
   private long lastPauseNanos;
@@ -33,6 +40,8 @@ final class LimitUse {
   LimitUse(RateLimit limit, long nowNanos) {
     this.limit = limit;
     this.usedUntilNanos = new AtomicLong(nowNanos - BURST_NANOS);
+    this.shareUntilNanos = nowNanos;
+    this.excessUntilNanos = nowNanos;
   }
 
   RateLimit limit() {
@@ -41,8 +50,7 @@ final class LimitUse {
 
   /** Counts use, in the unit of the limit times seconds. */
   void add(double amount, long nowNanos) {
-    long costNanos =
-        Math.min(2 * MAX_OWED_NANOS, (long) (amount / limit.rate() * TimeUnit.SECONDS.toNanos(1)));
+    long costNanos = costNanos(amount);
     long before;
     long after;
     do {
@@ -50,6 +58,33 @@ final class LimitUse {
       long owedNanos = Math.max(-BURST_NANOS, before - nowNanos);
       after = nowNanos + Math.min(MAX_OWED_NANOS, owedNanos + costNanos);
     } while (!usedUntilNanos.compareAndSet(before, after));
+  }
+
+  private long costNanos(double amount) {
+    return Math.min(
+        2 * MAX_OWED_NANOS, (long) (amount / limit.rate() * TimeUnit.SECONDS.toNanos(1)));
+  }
+
+  /** The part of a subject's use that its own rate covers. The rest is its excess. */
+  synchronized double takeShare(double amount, long nowNanos) {
+    long takenNanos = Math.max(0, shareUntilNanos - nowNanos);
+    double share = Math.min(amount, limit.rate() * Math.max(0, SHARE_NANOS - takenNanos) / 1e9);
+    shareUntilNanos = nowNanos + takenNanos + costNanos(share);
+    return share;
+  }
+
+  /**
+   * Counts the excess of an issuer's subject apart, so that it pauses no other subject. That
+   * account has the same rate and a limit, or an issuer could escape its quota by inventing
+   * subjects.
+   */
+  synchronized void addExcess(double amount, long nowNanos) {
+    long owedNanos = Math.max(0, excessUntilNanos - nowNanos);
+    if (owedNanos > MAX_EXCESS_NANOS) {
+      add(amount, nowNanos);
+    } else {
+      excessUntilNanos = nowNanos + Math.min(MAX_OWED_NANOS, owedNanos + costNanos(amount));
+    }
   }
 
   /** How long clients must pause before they use more; the rest stays owed. */
@@ -92,7 +127,7 @@ final class LimitUse {
   }
 
   /** Whether the whole burst is free, so that this is as good as a new one. */
-  boolean isFree(long nowNanos) {
-    return usedUntilNanos.get() - nowNanos <= -BURST_NANOS;
+  synchronized boolean isFree(long nowNanos) {
+    return usedUntilNanos.get() - nowNanos <= -BURST_NANOS && excessUntilNanos - nowNanos <= 0;
   }
 }

@@ -8,13 +8,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.access.Principal;
+import io.millrace.model.access.TicketHolder;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.testing.MonotonicTime;
 import io.millrace.testing.TestQuotas;
+import java.util.Collections;
+import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ClientQuotasTest {
   private static final Principal ANN = new Principal("ann");
@@ -170,5 +176,62 @@ class ClientQuotasTest {
 
     // then
     assertThat(node.pauses()).isEmpty();
+  }
+
+  @Test
+  void shouldHoldWritersToTheirRateByPausesAlone() {
+    // given
+    limitUsers(PRODUCER_BYTE_RATE, 250_000);
+    ClientQuotas client = node.of(ANN);
+    PriorityQueue<Long> resumeMs = new PriorityQueue<>(Collections.nCopies(12, 0L));
+    long writtenBytes = 0;
+
+    // when: twelve connections write for an hour
+    for (long nowMs = 0; nowMs < 3_600_000; writtenBytes += 1_000_000) {
+      pass(resumeMs.element() - nowMs);
+      nowMs = resumeMs.remove();
+      assertThat(client.refusesWrites()).isFalse();
+      client.use(PRODUCER_BYTE_RATE, 1_000_000);
+      resumeMs.add(nowMs + client.pauseAfterWriteMs());
+    }
+
+    // then
+    assertThat(writtenBytes / 3_600).isBetween(250_000L, 260_000L);
+  }
+
+  private ClientQuotas visitor(String subject) {
+    ClientQuotas client = node.of(ANN);
+    client.setHolder(new TicketHolder(subject, 10_000, 10_000));
+    return client;
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PRODUCER_BYTE_RATE", "CONSUMER_BYTE_RATE"})
+  void shouldPauseOnlyTheSubjectThatGoesFarBeyondItsRate(QuotaKey key) {
+    // given
+    limitUsers(key, 100_000);
+
+    // when
+    visitor("greedy").use(key, 15_000_000);
+
+    // then
+    assertThat(visitor("other").isExceeded(key)).isFalse();
+    pass(1_400_000);
+    assertThat(visitor("greedy").isExceeded(key)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"11, 100000", "3, 50000000"})
+  void shouldHoldManySubjectsToTheirIssuersQuota(int subjects, int bytesEach) {
+    // given
+    limitUsers(PRODUCER_BYTE_RATE, 100_000);
+
+    // when
+    for (int i = 0; i < subjects; i++) {
+      visitor("visitor-" + i).use(PRODUCER_BYTE_RATE, bytesEach);
+    }
+
+    // then
+    assertThat(visitor("next").isExceeded(PRODUCER_BYTE_RATE)).isTrue();
   }
 }

@@ -43,6 +43,11 @@ public final class OwnedBuffer {
     expansionBytes = bytes;
   }
 
+  /** Another reference to the same bytes; only for a sender that has not passed this one on. */
+  public OwnedBuffer duplicate() {
+    return new OwnedBuffer(buffer.retainedDuplicate());
+  }
+
   public int sizeBytes() {
     return sizeBytes;
   }

@@ -132,6 +132,11 @@ public final class KafkaConnection implements FrameHandler {
     return access.quotas();
   }
 
+  /** See {@link RequestThrottle#refusesWrite}. */
+  public boolean refusesWrite(boolean isSilent) {
+    return throttle.refusesWrite(isSilent);
+  }
+
   RequestThrottle throttle() {
     return throttle;
   }
@@ -508,10 +513,18 @@ public final class KafkaConnection implements FrameHandler {
     }
     if (throttle.isPaused()) {
       heardNanos = nowNanos;
-      if (throttle.tryResume(nowNanos)) {
+      if (!throttle.tryResume(nowNanos)) {
+        return;
+      }
+      if (!throttle.hasRefused()) {
         startReady();
         updateReading();
+        return;
       }
+    }
+    if (throttle.hasRefused() && phase == Phase.OPEN) {
+      onLimit(ClientQuotas.OVERDRAWN);
+      end();
       return;
     }
     // Nothing but the log-in extends the time for it.

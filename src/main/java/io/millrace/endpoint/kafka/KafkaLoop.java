@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
  * All Kafka connections of one listener on one event loop, and what they share.
@@ -49,6 +50,7 @@ import java.util.function.Function;
 public final class KafkaLoop {
   private final KafkaServices services;
   private final KafkaListener listener;
+  private final LongFunction<Future<?>> later;
   private final ListenerView view;
   private final NodeSettings settings;
   private final KafkaLimits limits;
@@ -68,10 +70,15 @@ public final class KafkaLoop {
   private final Set<KafkaConnection> connections = new LinkedHashSet<>();
 
   /**
+   * @param later returns a future that completes after this many milliseconds
    * @param handlers creates the handlers, once the rest of the loop is ready
    */
   public KafkaLoop(
-      KafkaServices services, KafkaListener listener, Function<KafkaLoop, SupportedApis> handlers) {
+      KafkaServices services,
+      KafkaListener listener,
+      LongFunction<Future<?>> later,
+      Function<KafkaLoop, SupportedApis> handlers) {
+    this.later = later;
     this.services = services;
     this.listener = listener;
     this.view =
@@ -291,6 +298,10 @@ public final class KafkaLoop {
 
   public long wallClockMs() {
     return services.listener().time().wallClockMs();
+  }
+
+  public Future<?> later(long delayMs) {
+    return later.apply(delayMs);
   }
 
   public long nowNanos() {

@@ -26,8 +26,10 @@ final class RequestThrottle {
   private boolean isPaused;
   private long pausedUntilNanos;
 
-  /** Whether the pause lasts while the client is overdrawn: a refusal would lose its records. */
-  private boolean awaitsQuota;
+  /**
+   * Whether a write was refused that the client will resend. The connection ends after the pause.
+   */
+  private boolean hasRefused;
 
   RequestThrottle(KafkaConnection connection) {
     this.connection = connection;
@@ -62,8 +64,7 @@ final class RequestThrottle {
     }
     int pauseMs = quotas.pauseAfterChangesMs();
     if (call.head().api() == ApiMessageType.PRODUCE) {
-      awaitsQuota = answer == null;
-      pauseMs = quotas.pauseMs(REQUEST_PERCENTAGE, PRODUCER_BYTE_RATE);
+      pauseMs = hasRefused ? quotas.pauseMs(PRODUCER_BYTE_RATE) : quotas.pauseAfterWriteMs();
     } else if (answer instanceof FetchResponseData || answer instanceof ShareFetchResponseData) {
       quotas.use(CONSUMER_BYTE_RATE, (double) recordBytes(answer));
       pauseMs = quotas.pauseMs(REQUEST_PERCENTAGE, CONSUMER_BYTE_RATE);
@@ -94,21 +95,31 @@ final class RequestThrottle {
     }
   }
 
+  /**
+   * Decides whether a write is refused. After one with acks, all are, so that none overtakes it.
+   */
+  boolean refusesWrite(boolean isSilent) {
+    boolean refuses = hasRefused || connection.quotas().refusesWrites();
+    hasRefused |= refuses && !isSilent;
+    return refuses;
+  }
+
+  boolean hasRefused() {
+    return hasRefused;
+  }
+
   boolean isPaused() {
     return isPaused;
   }
 
   /** Ends the pause if its time is over; true if it does. */
   boolean tryResume(long nowNanos) {
-    boolean isOver = isPaused && nowNanos - pausedUntilNanos >= 0;
-    if (isOver
-        && awaitsQuota
-        && !connection.isDisconnected()
-        && connection.quotas().isOverdrawn()) {
-      int pauseMs = connection.quotas().pauseMs(PRODUCER_BYTE_RATE);
-      pausedUntilNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(pauseMs);
-      return false;
-    }
+    long leftNanos =
+        connection
+            .quotas()
+            .remainingPauseNanos(pausedUntilNanos - nowNanos, !connection.isDisconnected());
+    pausedUntilNanos = nowNanos + leftNanos;
+    boolean isOver = isPaused && leftNanos <= 0;
     isPaused &= !isOver;
     return isOver;
   }

@@ -39,8 +39,11 @@ public final class SessionThrottle {
   private boolean isPaused;
   private long pausedUntilNanos;
 
-  /** Whether the pause lasts while the client is overdrawn, since no refusal would slow it. */
-  private boolean awaitsQuota;
+  /**
+   * Whether a write was refused that the client will resend. The session takes no later one, and
+   * ends after the pause.
+   */
+  private boolean hasRefused;
 
   private boolean isReceiving = true;
 
@@ -53,17 +56,17 @@ public final class SessionThrottle {
     inflationBytes += addedBytes > FREE_INFLATION_BYTES ? addedBytes : 0;
   }
 
-  /** Has the session handle a message, and counts it. An overdrawn client's write is refused. */
+  /** Has the session handle a message, and counts it. */
   void admit(SpecificRecord message, ByteBuf frame) {
     long inflatedBytes = inflationBytes;
     inflationBytes = 0;
-    if (session.quotas().isUnlimited()) {
+    if (session.quotas().isUnlimited() && !hasRefused) {
       session.handle(message, frame);
       return;
     }
     boolean isWrite = hasRecords(message) || message instanceof SetPresence;
-    boolean isSilent = Request.silentTopic(message) != null;
-    if (hasRecords(message) && session.quotas().refusesWrite(isSilent)) {
+    if (hasRecords(message) && (hasRefused || session.quotas().refusesWrites())) {
+      hasRefused |= Request.silentTopic(message) == null;
       refuse(message, ClientQuotas.OVERDRAWN);
     } else {
       session.handle(message, frame);
@@ -71,11 +74,7 @@ public final class SessionThrottle {
           isWrite ? Math.max(frame.readableBytes(), WrittenBytes.of(message)) : inflatedBytes;
       session.quotas().use(PRODUCER_BYTE_RATE, (double) bytes);
     }
-    if (isWrite || inflatedBytes > 0) {
-      pause(isSilent || inflatedBytes > 0, REQUEST_PERCENTAGE, PRODUCER_BYTE_RATE);
-    } else {
-      pause(false, REQUEST_PERCENTAGE);
-    }
+    pause(isWrite || inflatedBytes > 0);
   }
 
   void refuse(SpecificRecord message, String reason) {
@@ -103,18 +102,25 @@ public final class SessionThrottle {
   }
 
   /** Counts the bytes by which a partition has expanded a compressed batch. */
-  public void onExpanded(long addedBytes, boolean isSilent) {
+  public void onExpanded(long addedBytes) {
     if (addedBytes > 0) {
       session.quotas().use(PRODUCER_BYTE_RATE, (double) addedBytes);
-      pause(isSilent, PRODUCER_BYTE_RATE);
+      pause(true);
     }
   }
 
-  private void pause(boolean whileOverdrawn, QuotaKey... keys) {
+  private int pauseMs(boolean hasWritten) {
+    ClientQuotas quotas = session.quotas();
+    if (hasRefused) {
+      return Math.max(1, quotas.pauseMs(PRODUCER_BYTE_RATE));
+    }
+    return hasWritten ? quotas.pauseAfterWriteMs() : quotas.pauseMs(REQUEST_PERCENTAGE);
+  }
+
+  private void pause(boolean hasWritten) {
     // A single request cannot pause; the next one is refused.
-    int pauseMs = session.transport().isLasting() ? session.quotas().pauseMs(keys) : 0;
+    int pauseMs = session.transport().isLasting() ? pauseMs(hasWritten) : 0;
     if (pauseMs > 0) {
-      awaitsQuota |= whileOverdrawn;
       pausedUntilNanos = session.loop().inMs(pauseMs);
       if (!isPaused) {
         isPaused = true;
@@ -126,14 +132,16 @@ public final class SessionThrottle {
 
   private void continuePause() {
     SessionLoop loop = session.loop();
-    long leftMs = TimeUnit.NANOSECONDS.toMillis(pausedUntilNanos - loop.nowNanos());
-    if (leftMs <= 0 && awaitsQuota && !session.isClosed() && session.quotas().isOverdrawn()) {
-      leftMs = session.quotas().pauseMs(PRODUCER_BYTE_RATE);
-      pausedUntilNanos = loop.inMs(leftMs);
-    }
+    long nowNanos = loop.nowNanos();
+    long leftNanos =
+        session.quotas().remainingPauseNanos(pausedUntilNanos - nowNanos, !session.isClosed());
+    pausedUntilNanos = nowNanos + leftNanos;
+    long leftMs = TimeUnit.NANOSECONDS.toMillis(leftNanos);
     if (leftMs <= 0) {
       isPaused = false;
-      awaitsQuota = false;
+      if (hasRefused) {
+        session.goaway(ClientQuotas.OVERDRAWN);
+      }
       session.setPaused(false);
       return;
     }

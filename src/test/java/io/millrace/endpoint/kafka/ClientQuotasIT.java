@@ -160,7 +160,7 @@ final class ClientQuotasIT {
   @CsvSource({"compression.type, uncompressed", "cleanup.policy, compact"})
   void shouldCountAnExpandedBatchAndThenRefuseANewConnection(String setting, String name) {
     // given
-    alter(new ClientQuotaEntity(Map.of(CLIENT_ID, name)), new Op("producer_byte_rate", 1_000.0));
+    alter(new ClientQuotaEntity(Map.of(CLIENT_ID, name)), new Op("producer_byte_rate", 500.0));
     KafkaBroker.await(
         admin
             .createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(Map.of(setting, name))))

@@ -54,7 +54,10 @@ final class KafkaFixture extends EndpointFixture {
   /** The handlers of all supported APIs. */
   Collection<ApiHandler<?>> apis() {
     return new KafkaLoop(
-            services, KafkaListeners.first(services.listener().settings()), ApiHandlers::of)
+            services,
+            KafkaListeners.first(services.listener().settings()),
+            Future::succeededFuture,
+            ApiHandlers::of)
         .apis()
         .all();
   }

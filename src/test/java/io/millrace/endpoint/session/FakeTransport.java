@@ -32,7 +32,7 @@ public final class FakeTransport implements SessionTransport {
   public Pace pace = Pace.UNLIMITED;
   boolean lasting = true;
   boolean overfull;
-  boolean reading = true;
+  public boolean reading = true;
   int pings;
   public CloseCode closedWith;
 

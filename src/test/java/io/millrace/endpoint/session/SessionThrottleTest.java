@@ -49,41 +49,63 @@ final class SessionThrottleTest {
     assertThat(fixture.transport.closedWith).isNull();
   }
 
-  @Test
-  void shouldRefuseWritesWithoutCountingThemWhileTheClientIsOverdrawn() {
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 0})
+  void shouldMuteAWriterUntilItOwesAMinuteAndRefuseNothing(int acks) {
     // given
-    fixture.quotas.set(new Quota(QuotaEntity.ofClientId("test"), PRODUCER_BYTE_RATE, 100));
-    fixture.send(write(-1));
-    fixture.broker.answerProduces();
-    passPause();
+    limitWrites(50);
 
     // when
-    fixture.send(write(-1));
+    fixture.send(write(acks));
+    fixture.broker.answerProduces();
 
     // then
-    assertThat(fixture.transport.take().toString()).contains(ClientQuotas.OVERDRAWN);
-    assertThat(fixture.broker.produces).hasSize(1);
-    passPause();
-    fixture.send(write(-1));
+    fixture.pass(39_000);
+    assertThat(fixture.transport.reading).isFalse();
+    fixture.pass(3_000);
+    assertThat(fixture.transport.reading).isTrue();
+    fixture.send(write(acks));
     assertThat(fixture.broker.produces).hasSize(2);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldPauseWhileOverdrawnAfterInflatingOrWithoutAcks(boolean inflates) {
+  @Test
+  void shouldEndALongPauseAfterInflatingWhenTheQuotaIsRaised() {
     // given
-    fixture.quotas.set(new Quota(QuotaEntity.ofClientId("test"), PRODUCER_BYTE_RATE, 100));
+    limitWrites(10);
+    fixture.session.throttle().onInflated(5_500);
+    fixture.send(SessionFixture.subscribe(1, "t", "earliest"));
+    fixture.pass(60_000);
+    assertThat(fixture.transport.reading).isFalse();
 
     // when
-    fixture.session.throttle().onInflated(inflates ? 5_500 : 0);
-    fixture.send(inflates ? SessionFixture.subscribe(1, "t", "earliest") : write(0));
-    fixture.broker.answerProduces();
+    limitWrites(1_000_000);
+    fixture.pass(1_000);
+    passPause();
 
     // then
-    passPause();
-    assertThat(fixture.transport.reading).isFalse();
-    passPause();
     assertThat(fixture.transport.reading).isTrue();
+  }
+
+  @Test
+  void shouldTakeNoWriteBehindARefusedOne() {
+    // given
+    limitWrites(1);
+    fixture.session.quotas().use(PRODUCER_BYTE_RATE, 10 + 601);
+    fixture.send(write(-1));
+
+    // when
+    fixture.pass(2_000);
+    fixture.send(write(-1));
+    passPause();
+
+    // then
+    assertThat(fixture.transport.take().toString()).contains(ClientQuotas.OVERDRAWN);
+    assertThat(fixture.broker.produces).isEmpty();
+    assertThat(fixture.transport.closedWith).isEqualTo(CloseCode.GOING_AWAY);
+  }
+
+  private void limitWrites(int rate) {
+    fixture.quotas.set(new Quota(QuotaEntity.ofClientId("test"), PRODUCER_BYTE_RATE, rate));
   }
 
   @ParameterizedTest
@@ -105,7 +127,6 @@ final class SessionThrottleTest {
     fixture.pass(1);
   }
 
-  /** A write of 55 seconds' worth. */
   private static ProduceRecords write(int acks) {
     return new ProduceRecords(
         1L, "t", List.of(SessionFixture.plain(null, "v".repeat(5_500))), acks, 0);

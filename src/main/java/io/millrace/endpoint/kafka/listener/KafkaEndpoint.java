@@ -46,7 +46,7 @@ public final class KafkaEndpoint extends FrameListener {
 
   @Override
   protected void open() {
-    KafkaLoop opened = new KafkaLoop(services, listener, ApiHandlers::of);
+    KafkaLoop opened = new KafkaLoop(services, listener, vertx::timer, ApiHandlers::of);
     Readers.Source source =
         partitions -> {
           CompletableFuture<List<Readers.Reading>> found = new CompletableFuture<>();

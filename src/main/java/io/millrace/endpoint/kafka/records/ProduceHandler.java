@@ -4,9 +4,10 @@ import static io.millrace.model.access.Operation.WRITE;
 import static io.millrace.model.access.ResourceType.TOPIC;
 import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
+import io.millrace.bus.client.OrderedProduce;
 import io.millrace.bus.request.OwnedBuffer;
+import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
-import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.Brokers;
@@ -30,6 +31,7 @@ import io.millrace.record.CompressionType;
 import io.netty.buffer.ByteBuf;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -92,7 +94,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     }
     ProduceResponseBuilder answer =
         new ProduceResponseBuilder(call, request.acks() == 0, unacknowledged);
-    Errors whole = refusal(request, call.access());
+    Errors whole = refusal(request, call);
     ClientQuotas quotas = call.access().quotas();
     if (whole != OVERDRAWN) {
       quotas.use(QuotaKey.PRODUCER_BYTE_RATE, call.sizeBytes());
@@ -100,6 +102,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     Optional<ProducerTransaction> transaction = transaction(request, call.version());
     Iterator<RecordRange> ranges = call.recordRanges().iterator();
     TopicLookup topics = new TopicLookup(call.access(), WRITE, call.version() >= TOPIC_ID_VERSION);
+    boolean isResentHere = false;
     for (TopicProduceData asked : request.topicData()) {
       TopicImage topic = topics.find(asked.name(), asked.topicId());
       Errors missing = topic == null ? topics.error(asked.name(), asked.topicId()) : Errors.NONE;
@@ -119,6 +122,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
           error = unlessLed(topic.partitionId(data.index()), call);
         }
         if (error == Errors.NONE && topic != null && range != null) {
+          isResentHere |= couldBeOvertaken(call, topic, data.index(), range);
           answer.expect(
               slot,
               topic.partitionId(data.index()),
@@ -131,9 +135,11 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
         }
       }
     }
-    send(request, answer);
+    send(request, answer, isResentHere);
     for (ProduceRequest.Entry entry : answer.entries()) {
-      if (loop.partitions().isCrowded(entry.partition()) || quotas.hasLowWriteRate()) {
+      if (isResentHere
+          || loop.partitions().isCrowded(entry.partition())
+          || quotas.hasLowWriteRate()) {
         call.connection().pauseUntilAnswered(call);
         break;
       }
@@ -157,7 +163,15 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
         loop.nowNanos());
   }
 
-  private void send(ProduceRequestData request, ProduceResponseBuilder answer) {
+  private boolean couldBeOvertaken(
+      KafkaCall call, TopicImage topic, int partition, RecordRange range) {
+    return BatchHeader.producerId(KafkaCall.bytes(call.frame()), range.offset()) < 0
+        && OrderedProduce.mayBeThrottled(
+            loop.partitions(), topic.partitionId(partition), topic.settings());
+  }
+
+  private void send(
+      ProduceRequestData request, ProduceResponseBuilder answer, boolean isResentHere) {
     if (answer.entries().isEmpty()) {
       answer.send();
       return;
@@ -170,10 +184,15 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
           case NONE -> SILENT_TIMEOUT_MS;
         };
     long deadlineNanos = loop.inMs(timeoutMs);
-    loop.partitions()
-        .produce(
-            new ProduceRequest(answer.entries(), acks, loop.image().version(), deadlineNanos),
-            reply -> answer.fill(reply, loop.nowNanos() - deadlineNanos >= 0));
+    ProduceRequest produce =
+        new ProduceRequest(answer.entries(), acks, loop.image().version(), deadlineNanos);
+    Consumer<ProduceReply> whenDone =
+        reply -> answer.fill(reply, loop.nowNanos() - deadlineNanos >= 0);
+    if (isResentHere) {
+      new OrderedProduce(loop.partitions(), produce).send(loop::nowNanos, loop::later, whenDone);
+    } else {
+      loop.partitions().produce(produce, whenDone);
+    }
   }
 
   private static OwnedBuffer batch(ByteBuf frame, RecordRange range) {
@@ -182,14 +201,14 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
   }
 
   /** The error if the whole request is refused, otherwise NONE. */
-  private Errors refusal(ProduceRequestData request, ClientAccess access) {
+  private Errors refusal(ProduceRequestData request, KafkaCall call) {
     if (request.acks() < -1 || request.acks() > 1) {
       return Errors.INVALID_REQUIRED_ACKS;
-    } else if (access.quotas().refusesWrite(request.acks() == 0)) {
+    } else if (call.connection().refusesWrite(request.acks() == 0)) {
       return OVERDRAWN;
     } else if (request.transactionalId() == null) {
       return Errors.NONE;
-    } else if (!access.allows(WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
+    } else if (!call.access().allows(WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
       return Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     } else if (!loop.image().supports(Feature.TRANSACTIONS)) {
       return Errors.INVALID_REQUEST;

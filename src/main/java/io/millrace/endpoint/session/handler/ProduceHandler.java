@@ -1,6 +1,8 @@
 package io.millrace.endpoint.session.handler;
 
+import io.millrace.bus.client.OrderedProduce;
 import io.millrace.bus.request.OwnedBuffer;
+import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Topics;
@@ -28,11 +30,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
- * Appends a batch as the client built it. The server never resends one that may have reached the
- * partition: the client decides whether that is safe. The answers for one partition are sent in the
- * order of its requests.
+ * Appends a batch as the client built it. The server never resends one that may have been written:
+ * the client decides whether that is safe. The answers for one partition are sent in the order of
+ * its requests.
  */
 final class ProduceHandler implements MessageHandler<Produce> {
   private static final long RESEND_MS = 2;
@@ -58,7 +61,11 @@ final class ProduceHandler implements MessageHandler<Produce> {
     session.routing.onProduce(message.getTopic(), partition);
     long deadline = Request.deadline(loop, message.getTimeoutMs());
     Request request = Request.begin(session, message, frame.readableBytes());
-    new Write(session, message, frame.retain(), partition, acks, deadline, request).send();
+    boolean isResentHere =
+        producerId < 0
+            && OrderedProduce.mayBeThrottled(loop.partitions(), partition, topic.settings());
+    new Write(session, message, frame.retain(), partition, acks, deadline, isResentHere, request)
+        .send();
   }
 
   /**
@@ -73,6 +80,7 @@ final class ProduceHandler implements MessageHandler<Produce> {
       PartitionId partition,
       Acks acks,
       long deadlineNanos,
+      boolean isResentHere,
       Request request) {
     void send() {
       SessionLoop loop = session.loop();
@@ -85,9 +93,17 @@ final class ProduceHandler implements MessageHandler<Produce> {
               acks,
               loop.image().version(),
               deadlineNanos);
-      boolean isAwaited = isCompressed(message.getBatch()) && session.throttle().hasLowWriteRate();
+      boolean isAwaited =
+          isResentHere
+              || (isCompressed(message.getBatch()) && session.throttle().hasLowWriteRate());
       Promise<BatchResult> replied = Promise.promise();
-      loop.partitions().produce(produce, reply -> replied.complete(reply.results().get(0)));
+      Consumer<ProduceReply> whenDone = reply -> replied.complete(reply.results().get(0));
+      if (isResentHere) {
+        new OrderedProduce(loop.partitions(), produce)
+            .send(loop::nowNanos, loop.services().later(), whenDone);
+      } else {
+        loop.partitions().produce(produce, whenDone);
+      }
       Future<BatchResult> result = replied.future();
       if (result.isComplete() && waitsForLeader(result.result())) {
         session.pauseUntil(loop.services().later().apply(RESEND_MS).andThen(due -> send()));
@@ -96,7 +112,7 @@ final class ProduceHandler implements MessageHandler<Produce> {
       result.onSuccess(
           done -> {
             frame.release();
-            session.throttle().onExpanded(batch.expansionBytes(), acks == Acks.NONE);
+            session.throttle().onExpanded(batch.expansionBytes());
             answer(request, message, acks, done);
           });
       if (!result.isComplete() && (isAwaited || loop.partitions().isCrowded(partition))) {

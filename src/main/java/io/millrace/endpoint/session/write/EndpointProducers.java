@@ -76,6 +76,15 @@ public final class EndpointProducers {
     node.reserve(sizeBytes);
   }
 
+  /** As {@link #reserve}; false if too much waits already. */
+  boolean tryReserve(long sizeBytes) {
+    return node.tryReserve(sizeBytes);
+  }
+
+  boolean hasRoom(long sizeBytes) {
+    return node.hasRoom(sizeBytes);
+  }
+
   /** Whether records without acks may be queued. They leave half of the space to other writers. */
   boolean hasRoomWithoutAcks(long sizeBytes) {
     return node.hasRoomWithoutAcks(sizeBytes);

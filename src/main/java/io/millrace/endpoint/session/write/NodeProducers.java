@@ -64,18 +64,33 @@ public final class NodeProducers {
 
   /** See {@link EndpointProducers#reserve}. */
   void reserve(long sizeBytes) {
+    if (!tryReserve(sizeBytes)) {
+      throw new StreamException(
+          ErrorCode.THROTTLED,
+          waitingBytes.get()
+              + " bytes of records wait to be written, the limit is "
+              + limitBytes
+              + " (stream.batch.buffer.bytes); send the records again later");
+    }
+  }
+
+  boolean tryReserve(long sizeBytes) {
     long before;
     do {
       before = waitingBytes.get();
-      if (before > 0 && before + sizeBytes > limitBytes) {
-        throw new StreamException(
-            ErrorCode.THROTTLED,
-            before
-                + " bytes of records wait to be written, the limit is "
-                + limitBytes
-                + " (stream.batch.buffer.bytes); send the records again later");
+      if (!fits(before, sizeBytes)) {
+        return false;
       }
     } while (!waitingBytes.compareAndSet(before, before + sizeBytes));
+    return true;
+  }
+
+  boolean hasRoom(long sizeBytes) {
+    return fits(waitingBytes.get(), sizeBytes);
+  }
+
+  private boolean fits(long usedBytes, long sizeBytes) {
+    return usedBytes == 0 || usedBytes + sizeBytes <= limitBytes;
   }
 
   /** See {@link EndpointProducers#hasRoomWithoutAcks}. */

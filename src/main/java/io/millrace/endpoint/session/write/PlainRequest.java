@@ -74,8 +74,8 @@ public final class PlainRequest {
     session.requireNotDraining();
     long costBytes = costBytes(size, message.getRecords().size());
     boolean isCrowded = acks == Acks.NONE && !producers.hasRoomWithoutAcks(costBytes);
+    EndpointProducers shared = producers; // A wait must not hold on to the decoded records.
     if (isCrowded && session.transport().isLasting()) {
-      EndpointProducers shared = producers; // The wait must not hold on to the decoded records.
       session.postpone(frame, () -> shared.hasRoomWithoutAcks(costBytes));
       return;
     }
@@ -85,7 +85,13 @@ public final class PlainRequest {
             new PlainPart(
                 partition, acks, deadline, part -> partDone(part, request[0], frame, size));
     parts = split(producers, topic, message.getRecords(), newPart);
-    producers.reserve(costBytes);
+    if (messageId != null || !session.transport().isLasting()) {
+      producers.reserve(costBytes);
+    } else if (!producers.tryReserve(costBytes)) {
+      // After a refusal, the connection's next request could overtake this one.
+      session.postpone(frame, () -> shared.hasRoom(costBytes));
+      return;
+    }
     request[0] = Request.begin(session, message, size);
     frame.retain();
     if (isCrowded || (acks == Acks.NONE && hasBacklog())) {

@@ -46,13 +46,14 @@ final class NodeProducersTest {
 
     // when
     send(second, "y".repeat(600));
-    first.broker.answerProduces();
+    second.pass(100);
 
     // then
-    assertThat(second.transport.take())
-        .singleElement()
-        .asString()
-        .contains("stream.batch.buffer.bytes");
+    assertThat(second.broker.produces).isEmpty();
+    first.broker.answerProduces();
+    second.pass(100);
+    second.broker.answerProduces();
+    assertThat(second.broker.produces).isNotEmpty();
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.AutoClose;
@@ -60,6 +61,39 @@ final class ProduceTest {
     // then
     error(take().get(0), ErrorCode.NOT_LEADER_OR_FOLLOWER, "refused");
     assertThat(broker.produces).hasSize(1);
+  }
+
+  @Test
+  void shouldReadNothingUntilAThrottledBatchWithoutSequenceIsTaken() {
+    // given
+    broker.topic("typed", 1, Map.of("confluent.value.schema.validation", "true"));
+    broker.refusals.add(ErrorCode.THROTTLED);
+
+    // when
+    fixture.send(new Produce(1L, "typed", 0, -1, 0, batch("a")));
+    broker.answerProduces();
+
+    // then
+    assertThat(fixture.transport.reading).isFalse();
+    fixture.pass(100);
+    broker.answerProduces();
+    assertThat(take()).singleElement().isInstanceOf(Produced.class);
+    assertThat(fixture.transport.reading).isTrue();
+  }
+
+  @Test
+  void shouldStopResendingBeforeTheClientGivesUp() {
+    // given
+    broker.topic("typed", 1, Map.of("confluent.value.schema.validation", "true"));
+    broker.refusals.add(ErrorCode.THROTTLED);
+    fixture.send(new Produce(1L, "typed", 0, -1, 0, batch("a")));
+
+    // when
+    fixture.pass(20_000);
+    broker.answerProduces();
+
+    // then
+    error(take().get(0), ErrorCode.THROTTLED, "refused");
   }
 
   @Test
@@ -247,7 +281,7 @@ final class ProduceTest {
   }
 
   @Test
-  void shouldThrottleWhenTooMuchWaits() {
+  void shouldStopReadingWhileTooMuchWaits() {
     try (SessionFixture small =
         SessionFixture.greeted(WireFormat.AVRO, "stream.batch.buffer.bytes", "1024")) {
       // given
@@ -258,7 +292,12 @@ final class ProduceTest {
       small.send(plain(2, "y".repeat(900)));
 
       // then
-      error(small.transport.take().get(0), ErrorCode.THROTTLED, "stream.batch.buffer.bytes");
+      assertThat(small.transport.reading).isFalse();
+      small.broker.answerProduces();
+      small.pass(100);
+      small.broker.answerProduces();
+      assertThat(small.transport.take()).hasSize(2).hasOnlyElementsOfType(Produced.class);
+      assertThat(small.transport.reading).isTrue();
     }
   }
 
