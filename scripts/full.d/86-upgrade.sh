@@ -16,27 +16,12 @@ BASE_PORT=${BASE_PORT:-25000}
 # shellcheck source=scripts/lib/local-run.sh
 source scripts/lib/local-run.sh
 source scripts/lib/queue-run.sh
+source scripts/lib/released.sh
 
 readonly TOPIC=upgrade
 # The name of the topic with the state of queues, which releases without queues let a user take.
 readonly TAKEN=__share_group_state
 current=$PWD/target/millrace.jar
-
-# build_release: the jar of the release, from its commit. It is kept for later runs, and for 89-controllers.sh.
-build_release() {
-  local sources=$PWD/target/released-$RELEASE
-  RELEASED_JAR=$sources/target/millrace.jar
-  [[ ! -f $sources/target/original-millrace.jar ]] || return 0 # It appears when the libraries have been added.
-  git cat-file -e "$RELEASE^{commit}" 2>/dev/null || {
-    echo "not run: the upgrade from $RELEASE (needs that commit, or RELEASED_JAR)"
-    run_held=yes
-    exit 0
-  }
-  mkdir -p "$sources"
-  git -c core.autocrlf=false archive "$RELEASE" | tar x -C "$sources"
-  # shellcheck disable=SC2086
-  mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} --quiet -f "$sources/pom.xml" package -Pquick -DskipTests -Dspotless.check.skip=true
-}
 
 # run_as JAR I: starts node I, after a clean stop if it runs, and waits until everything is whole.
 run_as() {
@@ -124,7 +109,7 @@ if [[ ${1:-} == listeners ]]; then
   exit
 fi
 compile_queue_programs
-[[ -n ${RELEASED_JAR:-} ]] || build_release
+require_release "the upgrade from $RELEASE"
 for i in 1 2 3; do MILLRACE_JAR=$RELEASED_JAR start_node "$i" 3; done
 for i in 1 2 3; do await_node "$i" 90; done
 TOPICS=("$TOPIC")
