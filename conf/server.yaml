@@ -714,7 +714,7 @@
 # Size at which a batch of single records is written without waiting longer. [int, bytes, 0 to 16777216]
 #stream.batch.bytes: 16384
 
-# Memory for single records waiting to be written on this node; more fail with THROTTLED. 0 for 1/8 of the heap, at least 32 MiB. [int, bytes, 0 to 2147483647]
+# Memory for single records waiting to be written on this node; more wait or fail with THROTTLED. 0 for 1/8 of the heap, at least 32 MiB. [int, bytes, 0 to 2147483647]
 #stream.batch.buffer.bytes: 0
 
 # Encoded records that one shared reader keeps for its subscribers; a subscriber further behind reads from the log. [int, bytes, 65536 to 2147483647]

@@ -80,8 +80,8 @@ public final class StreamSettings {
   public static final Setting<Integer> STREAM_BATCH_BUFFER_BYTES =
       Setting.integer("stream.batch.buffer.bytes", 0, 0, Integer.MAX_VALUE)
           .doc(
-              "Memory for single records waiting to be written on this node; more fail with"
-                  + " THROTTLED. 0 for 1/8 of the heap, at least 32 MiB.");
+              "Memory for single records waiting to be written on this node; more wait or fail"
+                  + " with THROTTLED. 0 for 1/8 of the heap, at least 32 MiB.");
   public static final Setting<Integer> STREAM_TAIL_BUFFER_BYTES =
       Setting.integer("stream.tail.buffer.bytes", 4_194_304, 65_536, Integer.MAX_VALUE)
           .doc(
