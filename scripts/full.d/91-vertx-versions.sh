@@ -32,7 +32,7 @@ POM
 # send_and_process TOPIC
 # shellcheck disable=SC2154
 send_and_process() {
-  curl -fsS -X POST "http://$http/v1/topics/$1"
+  curl -fsS -H 'Content-Type: application/json' -d '{}' "http://$http/v1/topics/$1"
   "${bin}java" -XX:TieredStopAtLevel=1 -cp "$work/client:$work/lib/*:target/test-classes" io.millrace.client.VertxVersionCheck \
     "$work/client/io/millrace/client" "$1" "localhost:${tcp##*:}" "localhost:${http##*:}"
 }
