@@ -245,8 +245,11 @@
 # Maximum size of unsent responses per connection. At the limit, record delivery pauses; at twice the limit, reading requests does. [long, bytes, 1024 or more]
 #connection.outstanding.bytes: 4194304
 
-# Maximum number of connections waiting to be accepted. [int, 1 to 65535]
-#socket.listen.backlog.size: 1024
+# Heap for connections and their subscriptions; newcomers beyond it get THROTTLED. 0 for the free part of 2/3 of the heap. [long, bytes, 0 or more]
+#socket.memory.bytes: 0
+
+# Maximum number of connections waiting to be accepted; Linux caps it at net.core.somaxconn. [int, 1 to 65535]
+#socket.listen.backlog.size: 16384
 
 # SO_SNDBUF of accepted sockets; -1 for the system's default. [int, bytes, -1 to 1073741824]
 #socket.send.buffer.bytes: -1

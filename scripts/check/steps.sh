@@ -35,6 +35,7 @@ release() {
   client kafka-tools
   long_run 59-erasure-copies 10
   long_run 47-manual 20
+  long_run 49-crowd 10
   long_run 49-websocket-libraries 15
   long_run 91-vertx 10
   long_run 91-vertx-versions 10

@@ -81,6 +81,9 @@ public record Problem(
     UPLOADS_LATE("a node's uploads are lagging", "nodes' uploads are lagging"),
     BACKUP_OLD("the backup is out of date", "nodes report an out-of-date backup"),
     STATE_NEAR_BUDGET("state is near its memory limit", "nodes' state is near its memory limit"),
+    SOCKETS_NEAR_BUDGET(
+        "sockets are near their memory limit", "nodes' sockets are near their memory limit"),
+    SUBSCRIPTIONS_WAIT("subscriptions wait for a busy node", "nodes keep subscriptions waiting"),
     ERASURE_BLOCKED("an erasure cannot read a batch", "erasures cannot read batches"),
     KEY_INDEX_FULL("a key index is out of memory", "key indexes are out of memory"),
     KEY_INDEX_INCOMPLETE("a key index cannot read a batch", "key indexes cannot read batches"),

@@ -37,6 +37,7 @@ public final class ConnectionLimits {
   private final Supplier<SettingValues> settings;
   private final OpenFiles files;
   private final IntSupplier replicas;
+  private final SocketMemory memory;
   private SettingValues applied;
   private final Map<String, Integer> overrides = new HashMap<>();
   private final Map<String, Integer> openByAddress = new HashMap<>();
@@ -57,6 +58,22 @@ public final class ConnectionLimits {
    * @param replicas returns the number of this node's replicas, whose logs need files
    */
   public ConnectionLimits(Supplier<SettingValues> settings, OpenFiles files, IntSupplier replicas) {
+    this(
+        settings,
+        files,
+        replicas,
+        new SocketMemory(settings.get(), Runtime.getRuntime().maxMemory(), () -> 0));
+  }
+
+  /**
+   * @param memory the budget that each connection counts toward
+   */
+  public ConnectionLimits(
+      Supplier<SettingValues> settings,
+      OpenFiles files,
+      IntSupplier replicas,
+      SocketMemory memory) {
+    this.memory = memory;
     this.replicas = replicas;
     this.settings = settings;
     this.files = files;
@@ -110,6 +127,10 @@ public final class ConnectionLimits {
           "half of " + totalLimit);
     }
     requireRoom(peer, isExempt);
+    if (!memory.hasRoomFor(SocketMemory.Use.CONNECTION)) {
+      throw memory.refusal();
+    }
+    memory.add(SocketMemory.CONNECTION_BYTES);
     open++;
     files.addConnections(1);
     unknown++;
@@ -189,6 +210,10 @@ public final class ConnectionLimits {
         code, what + ", the limit is " + limit + " (" + setting + "); close some and try again");
   }
 
+  public SocketMemory memory() {
+    return memory;
+  }
+
   /** The number of connections that are open now. */
   public synchronized int openNow() {
     return open;
@@ -199,6 +224,7 @@ public final class ConnectionLimits {
       exemptByAddress.computeIfPresent(peer, (address, count) -> count == 1 ? null : count - 1);
     }
     open--;
+    memory.add(-SocketMemory.CONNECTION_BYTES);
     files.addConnections(-1);
     unknown -= isKnown ? 0 : 1;
     openByAddress.computeIfPresent(peer, (address, count) -> count == 1 ? null : count - 1);

@@ -54,7 +54,7 @@ public abstract class FrameListener extends ListenerVerticle {
     this.listener = listener;
     this.services = services;
     this.unread = new UnreadRequests(services);
-    this.options = configured(listener, socket, new NetServerOptions());
+    this.options = configured(listener, socket, services.limits().memory(), new NetServerOptions());
     this.incomingRequests =
         new IncomingRequests(services.memory().incoming(), services.settings(), services.time());
     this.refused =
@@ -122,6 +122,7 @@ public abstract class FrameListener extends ListenerVerticle {
     }
     ChannelHandlerContext channel = ((NetSocketInternal) connection).channelHandlerContext();
     TcpKeepAlive.configure(channel.channel());
+    AcceptPace.applyTo(channel.channel());
     FrameSocket socket =
         new FrameSocket(
             channel,

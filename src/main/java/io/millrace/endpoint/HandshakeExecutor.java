@@ -1,5 +1,6 @@
 package io.millrace.endpoint;
 
+import io.millrace.model.TimeSource;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.AbstractEventExecutor;
 import io.netty.util.concurrent.Future;
@@ -20,6 +21,8 @@ final class HandshakeExecutor extends AbstractEventExecutor {
   private final Executor line;
   private BooleanSupplier isOver = () -> false;
   private boolean hasHadTurn;
+  private volatile boolean isWaiting;
+  private volatile long turnNanos = TimeSource.SYSTEM.monotonicNanos();
 
   HandshakeExecutor(Executor line) {
     this.line = line;
@@ -34,12 +37,20 @@ final class HandshakeExecutor extends AbstractEventExecutor {
   @Override
   public void execute(Runnable task) {
     hasHadTurn = true;
+    isWaiting = true;
     line.execute(
         () -> {
+          turnNanos = TimeSource.SYSTEM.monotonicNanos();
+          isWaiting = false;
           if (!isOver.getAsBoolean()) {
             task.run();
           }
         });
+  }
+
+  /** The time since its turn, or since it connected if it has asked for none; 0 while it waits. */
+  long nanosSinceTurn() {
+    return isWaiting ? 0 : TimeSource.SYSTEM.monotonicNanos() - turnNanos;
   }
 
   /** A resumed session may have its first task after the handshake. */

@@ -29,10 +29,20 @@ import javax.net.ssl.SSLException;
  * has one task at a time, and reads its sockets before the next. A connection has at most one
  * waiting task.
  *
+ * <p>Turns alternate between the oldest task and the newest. So a health check need not wait for a
+ * crowd that came before it, and some handshakes finish even if the queue is longer than clients
+ * wait.
+ *
  * <p>Threading: thread-safe; each line belongs to its event loop.
  */
 final class HandshakeTurns {
   private final Map<EventExecutor, Line> lines = new ConcurrentHashMap<>();
+
+  private final SocketMemory memory;
+
+  HandshakeTurns(SocketMemory memory) {
+    this.memory = memory;
+  }
 
   /** Makes the engine that the options have chosen take turns. */
   void applyTo(NetServerOptions options) {
@@ -50,6 +60,8 @@ final class HandshakeTurns {
     private final EventExecutor loop;
     private final Executor workers;
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    private boolean isBusy;
+    private boolean takesNewest;
 
     Line(EventExecutor loop, Executor workers) {
       this.loop = loop;
@@ -59,8 +71,8 @@ final class HandshakeTurns {
     @Override
     public void execute(Runnable task) {
       tasks.add(task);
-      if (tasks.size() == 1) {
-        start(task);
+      if (!isBusy) {
+        next();
       }
     }
 
@@ -77,9 +89,10 @@ final class HandshakeTurns {
     }
 
     private void next() {
-      tasks.remove();
-      if (!tasks.isEmpty()) {
-        start(tasks.element());
+      isBusy = !tasks.isEmpty();
+      if (isBusy) {
+        takesNewest = !takesNewest;
+        start(takesNewest ? tasks.removeLast() : tasks.removeFirst());
       }
     }
   }
@@ -121,20 +134,21 @@ final class HandshakeTurns {
     @Override
     protected SslHandler newHandler(
         ByteBufAllocator allocator, boolean startTls, Executor workers) {
-      HandshakeExecutor tasks = inTurn(workers);
-      return tasks.serve(super.newHandler(allocator, startTls, tasks));
+      return inTurn(super.newHandler(allocator, startTls, workers), startTls, workers);
     }
 
     @Override
     protected SslHandler newHandler(
         ByteBufAllocator allocator, String host, int port, boolean startTls, Executor workers) {
-      HandshakeExecutor tasks = inTurn(workers);
-      return tasks.serve(super.newHandler(allocator, host, port, startTls, tasks));
+      return inTurn(super.newHandler(allocator, host, port, startTls, workers), startTls, workers);
     }
 
-    private HandshakeExecutor inTurn(Executor workers) {
-      return new HandshakeExecutor(
-          task -> of(ThreadExecutorMap.currentExecutor(), workers).execute(task));
+    /** Takes the engine of the usual handler, since Netty sets that up for whole buffers. */
+    private SslHandler inTurn(SslHandler usual, boolean startTls, Executor workers) {
+      HandshakeExecutor tasks =
+          new HandshakeExecutor(
+              task -> of(ThreadExecutorMap.currentExecutor(), workers).execute(task));
+      return tasks.serve(new QueuedTlsHandler(usual.engine(), startTls, tasks, memory));
     }
   }
 }

@@ -31,7 +31,7 @@ public abstract class ListenerVerticle extends VerticleBase {
    *     not allow to listen
    */
   protected static <O extends NetServerOptions> O configured(
-      Listener listener, SettingValues settings, O options) {
+      Listener listener, SettingValues settings, SocketMemory memory, O options) {
     options
         .setAcceptBacklog(settings.get(ListenerSettings.SOCKET_LISTEN_BACKLOG_SIZE))
         .setTcpNoDelay(true);
@@ -47,7 +47,7 @@ public abstract class ListenerVerticle extends VerticleBase {
     BindPolicy.check(settings, listener.host(), listener.tlsEnable());
     ListenerTls.apply(settings, listener.tlsEnable(), options);
     if (options.isSsl()) {
-      new HandshakeTurns().applyTo(options);
+      new HandshakeTurns(memory).applyTo(options);
     }
     return options;
   }

@@ -1,5 +1,6 @@
 package io.millrace.filter;
 
+import io.millrace.model.SmallSets;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.record.RecordReader;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ public final class FilterIndex<T> {
     private final Query query;
     private final T owner;
     private final List<Term> terms;
-    private final Map<Shelf, Long> missedBefore = new HashMap<>(2);
+    private Map<Shelf, Long> missedBefore = new HashMap<>(2);
     private long lastRecord;
     private long evaluated;
     private long missed;
@@ -124,7 +125,9 @@ public final class FilterIndex<T> {
     }
     for (Term term : entry.terms) {
       Shelf shelf = shelves.computeIfAbsent(term.field(), Shelf::new);
-      shelf.placeOf(term).computeIfAbsent(term.literal(), first -> new HashSet<>(2)).add(entry);
+      shelf
+          .placeOf(term)
+          .merge(term.literal(), Set.of(entry), (all, one) -> SmallSets.with(all, entry));
       shelf.count(term, 1);
       if (!query.hidesRecords()) {
         entry.missedBefore.put(shelf, shelf.missed);
@@ -132,6 +135,7 @@ public final class FilterIndex<T> {
         shelf.guarded.add(entry);
       }
     }
+    entry.missedBefore = Map.copyOf(entry.missedBefore); // It takes a fifth of the memory.
     countFields(query, 1);
     return entry;
   }
@@ -150,8 +154,8 @@ public final class FilterIndex<T> {
       Shelf shelf = Objects.requireNonNull(shelves.get(term.field()));
       shelf
           .placeOf(term)
-          .computeIfPresent(
-              term.literal(), (literal, all) -> all.remove(entry) && all.isEmpty() ? null : all);
+          .computeIfPresent(term.literal(), (literal, all) -> SmallSets.without(all, entry));
+      shelf.placeOf(term).remove(term.literal(), Set.of());
       shelf.count(term, -1);
       shelf.guarded.remove(entry);
       if (shelf.equal.isEmpty() && shelf.prefixed.isEmpty()) {

@@ -26,6 +26,10 @@ final class Projection {
     this.tree = new JsonPaths(paths);
   }
 
+  int size() {
+    return paths.size();
+  }
+
   /**
    * Parses paths that commas separate. As in conditions, they may begin with {@code value.}.
    *

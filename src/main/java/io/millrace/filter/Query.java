@@ -225,6 +225,10 @@ public final class Query {
     return asked.fields().anyMatch(field::equals);
   }
 
+  int selectedPaths() {
+    return select == null ? 0 : select.size();
+  }
+
   boolean selects() {
     return select != null;
   }

@@ -6,12 +6,14 @@ import io.millrace.bus.report.ClientReport;
 import io.millrace.bus.report.ConnectionReport;
 import io.millrace.bus.report.ReadinessReport;
 import io.millrace.diagnosis.Readers;
+import io.millrace.diagnosis.SocketLoad;
 import io.millrace.endpoint.ConnectionLimits;
 import io.millrace.endpoint.ConnectionMemory;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.RequestMeters;
+import io.millrace.endpoint.SocketMemory;
 import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.endpoint.http.HttpEndpoint;
 import io.millrace.endpoint.http.HttpServices;
@@ -25,7 +27,9 @@ import io.millrace.endpoint.schema.SchemaLookups;
 import io.millrace.endpoint.schema.SchemaRoutes;
 import io.millrace.endpoint.schema.SchemaServices;
 import io.millrace.endpoint.session.ClientBalancer;
+import io.millrace.endpoint.session.CrowdLimits;
 import io.millrace.endpoint.session.DecodeMemory;
+import io.millrace.endpoint.session.LoopScheduler;
 import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.NodeSessions;
 import io.millrace.endpoint.session.RecordSchemas;
@@ -44,6 +48,7 @@ import io.millrace.group.codec.KafkaGroupRecords;
 import io.millrace.link.MirrorTopics;
 import io.millrace.model.Lease;
 import io.millrace.model.OpenFiles;
+import io.millrace.model.StateMemory;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.KafkaListener;
 import io.millrace.model.config.SchemaSettings;
@@ -68,6 +73,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +105,7 @@ final class Endpoints {
   private final MemberClaims claims = new MemberClaims();
   private final NodeSessions nodeSessions = new NodeSessions();
   private final ClientBalancer balancer = new ClientBalancer(nodeSessions);
+  private final Map<Thread, LoopScheduler> schedulers = new ConcurrentHashMap<>();
   private final TableMemory tableMemory;
   private final NodeProducers producers;
   private final NodePresence presence;
@@ -110,6 +117,7 @@ final class Endpoints {
   Endpoints(
       SettingValues settings,
       NodeState state,
+      StateMemory stateMemory,
       VertxStep loops,
       MetadataLogStep identity,
       MetadataStep metadata,
@@ -134,13 +142,18 @@ final class Endpoints {
     this.sourceAcls = sourceAcls;
     this.restores = restores;
     this.ownListeners = ownListeners;
+    this.tableMemory = new TableMemory(settings);
     this.connections =
         new ConnectionLimits(
             NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker,
             OpenFiles.ofProcess(),
-            new ReplicaCount(identity::self, metadata.latest()::get));
+            new ReplicaCount(identity::self, metadata.latest()::get),
+            new SocketMemory(
+                settings,
+                Runtime.getRuntime().maxMemory(),
+                () -> stateMemory.usedBytes() + tableMemory.usedBytes()));
     this.memory = ConnectionMemory.of(settings);
-    this.tableMemory = new TableMemory(settings);
+
     this.presence = new NodePresence(settings, UUID.randomUUID().toString());
     this.producers = new NodeProducers(settings);
     this.fetchSessions = new FetchSessionSlots(settings);
@@ -159,6 +172,13 @@ final class Endpoints {
   void measure() {
     memory.measure(loops.metrics());
     tableMemory.measure(loops.metrics());
+    connections.memory().measure(loops.metrics());
+    loops
+        .metrics()
+        .gauge(
+            "millrace.subscriptions.waiting",
+            "Subscriptions that wait for their turn to start or to read.",
+            nodeSessions::waitingSubscriptions);
     recordSchemas.measure(loops.metrics());
     Lease lease = metadata.replication().lease();
     var unused =
@@ -169,6 +189,18 @@ final class Endpoints {
                 "Time since this node's controller lease expired. Without a lease it serves no"
                     + " partitions, and its cluster metrics are stale.",
                 () -> lease.lapsedMs() / 1_000.0);
+  }
+
+  SocketLoad socketLoad() {
+    SocketMemory sockets = connections.memory();
+    return new SocketLoad(
+        identity.self(),
+        connections.openNow(),
+        sockets.usedBytes(),
+        sockets.limitBytes(),
+        sockets.isNearLimit(),
+        nodeSessions.waitingSubscriptions(),
+        nodeSessions.overloadedMs());
   }
 
   TcpEndpoint tcp() {
@@ -285,6 +317,7 @@ final class Endpoints {
   /** The dependencies of the sessions on the present event loop. */
   private SessionServices sessionServices() {
     EventLoopClients.OfContext own = clients.ofContext();
+    LoopTasks tasks = LoopTasks.of(loops.vertx().getOrCreateContext());
     return new SessionServices(
         settings,
         own.clients(),
@@ -306,7 +339,11 @@ final class Endpoints {
         ownListeners,
         version(),
         delayMs -> loops.vertx().timer(delayMs).map(delayMs),
-        LoopTasks.of(loops.vertx().getOrCreateContext()));
+        tasks,
+        schedulers.computeIfAbsent(
+            Thread.currentThread(), first -> new LoopScheduler(tasks, TimeSource.SYSTEM)),
+        CrowdLimits.DEFAULT,
+        connections.memory());
   }
 
   /** The dependencies of the schema registry's routes on the present event loop. */

@@ -172,6 +172,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         new Endpoints(
             settings,
             state,
+            memory,
             loops,
             metadataLog,
             metadata,
@@ -474,6 +475,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(new ListenerProblems(metadataLog.self()));
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));
     sources.add(new StateNearBudget(memory, metadataLog::self));
+    sources.add(image -> endpoints.socketLoad().problems());
     sources.add(
         new ErasureProblems(metadataLog.self(), data.partitions().erasures()::unreadBatches));
     sources.add(new KeyIndexProblems(metadataLog.self(), keys::statuses, keys.limitBytes()));

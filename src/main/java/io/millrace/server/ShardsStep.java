@@ -178,6 +178,7 @@ final class ShardsStep implements StartStep {
   @Override
   public void start() throws Exception {
     CollectorCheck.warning().ifPresent(LOG::warn);
+    MemoryCheck.warning().ifPresent(LOG::warn);
     OpenFiles.ofProcess().warning().ifPresent(LOG::warn);
     bus = loops.bus();
     DirectoryLogs inDirectory =

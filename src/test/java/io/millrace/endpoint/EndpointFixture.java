@@ -13,7 +13,9 @@ import io.millrace.bus.presence.NodePresence;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientLogins;
+import io.millrace.endpoint.session.CrowdLimits;
 import io.millrace.endpoint.session.DecodeMemory;
+import io.millrace.endpoint.session.LoopScheduler;
 import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionLoop;
@@ -114,6 +116,7 @@ public abstract class EndpointFixture implements AutoCloseable {
   }
 
   private SessionServices sessionServices() {
+    LoopTasks tasks = LoopTasks.of(vertx.getOrCreateContext());
     return new SessionServices(
         settings,
         TestClients.of(
@@ -148,8 +151,11 @@ public abstract class EndpointFixture implements AutoCloseable {
         () -> 0,
         List::of,
         "test",
-        null,
-        LoopTasks.of(vertx.getOrCreateContext()));
+        delayMs -> vertx.timer(delayMs).map(delayMs),
+        tasks,
+        new LoopScheduler(tasks, time),
+        CrowdLimits.DEFAULT,
+        limits.memory());
   }
 
   protected final void deploy(ListenerVerticle endpoint) {
@@ -176,6 +182,7 @@ public abstract class EndpointFixture implements AutoCloseable {
   public void close() {
     await(stop());
     until(() -> limits.openNow() == 0);
+    until(() -> limits.memory().usedBytes() == 0);
     until(() -> memory.reservedBytes() == 0);
     until(() -> outgoing.waitingBytes() == 0);
     await(vertx.close());

@@ -2,6 +2,7 @@ package io.millrace.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.config.BrokerSettings;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.ClientAuth;
@@ -11,17 +12,23 @@ import java.io.File;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Test;
 
 class HandshakeTurnsTest {
+  private final SocketMemory memory =
+      new SocketMemory(BrokerSettings.of(Map.of()), 1 << 30, () -> 0);
+
   @Test
   void shouldStartTheNextTaskOnlyAfterATurnOfTheLoop() {
     // given
     EmbeddedChannel channel = new EmbeddedChannel();
     ArrayDeque<Runnable> workers = new ArrayDeque<>();
-    Executor line = new HandshakeTurns().of(channel.eventLoop(), workers::add);
+    Executor line = new HandshakeTurns(memory).of(channel.eventLoop(), workers::add);
     List<String> done = new ArrayList<>();
     line.execute(() -> done.add("first"));
     line.execute(() -> done.add("second"));
@@ -72,6 +79,28 @@ class HandshakeTurnsTest {
     assertThat(handler.handshakeFuture().isSuccess()).isTrue();
     client.finishAndReleaseAll();
     server.finishAndReleaseAll();
+  }
+
+  @Test
+  void shouldNotCountTheWaitForItsTurnTowardTheTimeout() throws Exception {
+    // given
+    HandshakeExecutor tasks = new HandshakeExecutor(new ArrayDeque<Runnable>()::add);
+    SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+    engine.setUseClientMode(false);
+    SslHandler handler = tasks.serve(new QueuedTlsHandler(engine, false, tasks, memory));
+    handler.setHandshakeTimeout(1, TimeUnit.MILLISECONDS);
+    tasks.execute(() -> {});
+    EmbeddedChannel server = new EmbeddedChannel(handler);
+
+    // when
+    server.advanceTimeBy(1, TimeUnit.MINUTES);
+    server.runPendingTasks();
+
+    // then
+    assertThat(server.isOpen()).isTrue();
+    assertThat(memory.usedBytes()).isPositive();
+    server.finishAndReleaseAll();
+    assertThat(memory.usedBytes()).isZero();
   }
 
   private static void pass(EmbeddedChannel from, EmbeddedChannel to) {

@@ -9,11 +9,16 @@ import io.vertx.core.json.JsonObject;
  *
  * @param http those over WebSocket and server-sent events
  * @param following those that have reached another node, which takes clients
+ * @param isFull whether the node lacks the memory for more
  */
-public record ClientReport(int tcp, int http, int following) {
+public record ClientReport(int tcp, int http, int following, boolean isFull) {
   public static final String NAME = "clients";
   public static final ClientReport NONE = new ClientReport(0, 0, 0);
   private static final long WAIT_MS = 1_000;
+
+  public ClientReport(int tcp, int http, int following) {
+    this(tcp, http, following, false);
+  }
 
   /** Asks all nodes for a fresh report. */
   public static Future<Reports<ClientReport>> ask(NodeReportClient nodes) {
@@ -25,7 +30,8 @@ public record ClientReport(int tcp, int http, int following) {
             new ClientReport(
                 json.getInteger("tcp", 0),
                 json.getInteger("http", 0),
-                json.getInteger("following", 0)));
+                json.getInteger("following", 0),
+                json.getBoolean("full", false)));
   }
 
   public int connected() {
@@ -33,14 +39,17 @@ public record ClientReport(int tcp, int http, int following) {
   }
 
   public ClientReport plus(ClientReport other) {
-    return new ClientReport(tcp + other.tcp, http + other.http, following + other.following);
+    return new ClientReport(
+        tcp + other.tcp, http + other.http, following + other.following, isFull || other.isFull);
   }
 
   public ClientReport minus(ClientReport other) {
-    return new ClientReport(tcp - other.tcp, http - other.http, following - other.following);
+    return new ClientReport(
+        tcp - other.tcp, http - other.http, following - other.following, isFull);
   }
 
   public JsonObject toJson() {
-    return JsonObject.of("tcp", tcp, "http", http, "following", following);
+    JsonObject json = JsonObject.of("tcp", tcp, "http", http, "following", following);
+    return isFull ? json.put("full", true) : json;
   }
 }

@@ -196,4 +196,9 @@ public final class AccessControl {
                 : Optional.empty();
     return name.flatMap(image::user).filter(User::admin).isPresent();
   }
+
+  /** An object that stays the same while users and permissions do. */
+  public static Object versionIn(ClusterImage image) {
+    return image.access();
+  }
 }

@@ -1,10 +1,12 @@
 package io.millrace.endpoint.http;
 
 import io.millrace.diagnosis.Refusals;
+import io.millrace.endpoint.AcceptPace;
 import io.millrace.endpoint.ConnectionLimits;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.OutboundLimit;
 import io.millrace.endpoint.OutgoingMemory;
+import io.millrace.endpoint.StreamOpenings;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
@@ -20,7 +22,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.impl.ConnectionBase;
@@ -91,6 +92,7 @@ final class HttpConnections implements AutoCloseable {
     private final long loginDeadlineNanos;
     private final boolean isProxied;
     private boolean isUsed;
+    private boolean isQueued;
     private boolean loggedIn;
     private long deadlineNanos;
     private boolean waitedFor = true;
@@ -115,6 +117,7 @@ final class HttpConnections implements AutoCloseable {
 
   /** Registers a new connection, or refuses it if there are too many. */
   void add(HttpConnection connection) {
+    AcceptPace.applyTo(channel(connection));
     ConnectionLimits.Slot slot;
     String address = connection.remoteAddress().hostAddress();
     boolean isProxied = proxies.contains(address);
@@ -156,7 +159,7 @@ final class HttpConnections implements AutoCloseable {
   private boolean admit(HttpServerRequest request, Entry entry) {
     String client = proxies.peerOf(request).address();
     try {
-      if (!entry.isUsed || isUpgrade(request)) {
+      if (!entry.isUsed || StreamOpenings.wantsWebSocket(request)) {
         requireQuota(client);
       }
       entry.isUsed = true;
@@ -197,7 +200,7 @@ final class HttpConnections implements AutoCloseable {
     if (entry.isProxied && !admit(request, entry)) {
       return false;
     }
-    entry.response = isUpgrade(request) ? null : request.response();
+    entry.response = StreamOpenings.wantsWebSocket(request) ? null : request.response();
     entry.written = null;
     if (request.isEnded()) {
       entry.waitedFor = false;
@@ -207,10 +210,6 @@ final class HttpConnections implements AutoCloseable {
     entry.waitedFor = true;
     request.end().onComplete(ended -> entry.waitedFor = false);
     return true;
-  }
-
-  private static boolean isUpgrade(HttpServerRequest request) {
-    return request.headers().contains(HttpHeaders.UPGRADE, "websocket", true);
   }
 
   /**
@@ -268,6 +267,15 @@ final class HttpConnections implements AutoCloseable {
     }
   }
 
+  /** Sets whether a request waits in the node's own queue. Its deadline starts again after that. */
+  void setQueued(HttpConnection connection, boolean isQueued) {
+    Entry entry = entries.get(channel(connection));
+    if (entry != null) {
+      entry.isQueued = isQueued;
+      entry.deadlineNanos = time.monotonicNanos() + requestTimeoutNanos;
+    }
+  }
+
   /** Closes connections whose deadline has passed. */
   void sweep() {
     long now = time.monotonicNanos();
@@ -277,7 +285,7 @@ final class HttpConnections implements AutoCloseable {
     entries.forEach(
         (channel, entry) -> {
           HttpConnection connection = entry.connection;
-          if (connection == null) {
+          if (connection == null || entry.isQueued) {
             return;
           } else if (entry.response == null && !entry.waitedFor && isUpgraded(channel)) {
             entry.connection = null;

@@ -11,9 +11,12 @@ import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.ListenerVerticle;
 import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.SocketMemory;
+import io.millrace.endpoint.StreamOpenings;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
+import io.millrace.endpoint.session.Turns;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
@@ -70,7 +73,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     this.services = services;
     this.listener = services.listener();
     this.settings = listener.settings();
-    this.options = optionsOf(services.kind(), settings);
+    this.options = optionsOf(services.kind(), settings, listener.limits().memory());
     this.proxies = new TrustedProxies(settings);
     this.policy =
         new OriginPolicy(
@@ -79,9 +82,10 @@ public final class HttpEndpoint extends ListenerVerticle {
             AllowedNames.origins(settings, ListenerSettings.HTTP_ALLOWED_ORIGINS));
   }
 
-  private static HttpServerOptions optionsOf(Listener kind, SettingValues settings) {
+  private static HttpServerOptions optionsOf(
+      Listener kind, SettingValues settings, SocketMemory memory) {
     int maxFrameBytes = settings.get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES);
-    HttpServerOptions options = configured(kind, settings, new HttpServerOptions());
+    HttpServerOptions options = configured(kind, settings, memory, new HttpServerOptions());
     return options
         .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
         .setIdleTimeout(
@@ -126,10 +130,42 @@ public final class HttpEndpoint extends ListenerVerticle {
         .requestHandler(
             request -> {
               if (book.onRequest(request)) {
-                router.handle(request);
+                admit(request, book, loop, router);
               }
             })
         .listen(address(services.kind(), settings));
+  }
+
+  /**
+   * Routes a request at once, unless it opens a stream. Those wait for their turn, while the node
+   * has memory for that.
+   */
+  private void admit(
+      HttpServerRequest request, HttpConnections book, SessionLoop loop, Router router) {
+    SocketMemory memory = listener.limits().memory();
+    if (!StreamOpenings.opensStream(request) || !memory.hasRoomFor(SocketMemory.Use.PAGE)) {
+      router.handle(request);
+      return;
+    }
+    int sizeBytes = StreamOpenings.heapBytes(request);
+    memory.add(sizeBytes);
+    request.pause();
+    book.setQueued(request.connection(), true);
+    Turns queue =
+        request.uri().contains("/v1/topics/") ? loop.queues().arrivals : loop.queues().upgrades;
+    queue.hold(
+        turn -> {
+          memory.add(-sizeBytes);
+          if (request.response().closed()) {
+            turn.complete();
+          } else {
+            book.setQueued(request.connection(), false);
+            // The request's end, at which Vert.x upgrades it, arrives in a later task. A route
+            // can pause it again.
+            request.end().onComplete(ended -> turn.complete());
+            router.handle(request.resume());
+          }
+        });
   }
 
   private void makeRoutes(SessionServices shared, SessionLoop loop, RequestBodies bodies) {

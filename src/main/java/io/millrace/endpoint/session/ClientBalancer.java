@@ -44,11 +44,12 @@ public final class ClientBalancer {
   public CompletionStage<ClientReport> report() {
     return onEachLoop(
             loop ->
-                loop
-                    .connections()
-                    .map(session -> session.routing.count())
-                    .reduce(ClientReport::plus)
-                    .stream())
+                Stream.of(
+                    loop.connections()
+                        .map(session -> session.routing.count())
+                        .reduce(
+                            new ClientReport(0, 0, 0, loop.services().socketMemory().isNearLimit()),
+                            ClientReport::plus)))
         .thenApply(parts -> parts.stream().reduce(ClientReport.NONE, ClientReport::plus));
   }
 
@@ -95,12 +96,16 @@ public final class ClientBalancer {
 
   private static ClientSurplus surplus(
       SessionLoop loop, Reports<ClientReport> reports, BrokerListener listener) {
+    int self = loop.services().nodeId().getAsInt();
     Map<Integer, Integer> counts = new HashMap<>();
     Set<Integer> open = new HashSet<>();
     reports
         .byNode()
         .forEach(
             (node, report) -> {
+              if (report.isFull() && node.value() != self) {
+                return; // It keeps the clients that it has, and the other nodes share the rest.
+              }
               counts.put(
                   node.value(), listener == BrokerListener.TCP ? report.tcp() : report.http());
               if (loop.image()
@@ -111,7 +116,7 @@ public final class ClientBalancer {
                 open.add(node.value());
               }
             });
-    return ClientSurplus.of(loop.services().nodeId().getAsInt(), counts, open);
+    return ClientSurplus.of(self, counts, open);
   }
 
   private static void ask(Stream<Candidate> candidates, ClientSurplus surplus) {

@@ -1,5 +1,7 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.model.ErrorCode;
+
 /**
  * The reasons why the server closes a connection: the WebSocket close code, and part of the last
  * {@code error} message over TCP. The numbers never change.
@@ -30,6 +32,16 @@ public enum CloseCode {
   CloseCode(int code, String advice) {
     this.code = code;
     this.advice = advice;
+  }
+
+  /** The code for a connection that ends after a message with this error. */
+  static CloseCode after(ErrorCode error) {
+    return switch (error) {
+      case UNKNOWN_MESSAGE -> UNKNOWN_MESSAGE;
+      case FRAME_TOO_LARGE -> FRAME_TOO_LARGE;
+      case LIMIT_EXCEEDED, THROTTLED -> LIMIT_EXCEEDED;
+      default -> MALFORMED;
+    };
   }
 
   /** 4000 to 4099. */

@@ -13,6 +13,7 @@ import io.millrace.model.StreamException;
 public final class Credit {
   private long records;
   private long bytes;
+  private long mostRecords;
 
   /**
    * @throws StreamException INVALID_REQUEST if a grant is negative
@@ -29,6 +30,7 @@ public final class Credit {
     }
     records = saturatedSum(records, moreRecords);
     bytes = saturatedSum(bytes, moreBytes);
+    mostRecords = Math.max(mostRecords, records);
   }
 
   public static long saturatedSum(long credit, long more) {
@@ -44,6 +46,11 @@ public final class Credit {
   /** Whether there is any credit left. */
   public boolean isOpen() {
     return records > 0 && bytes > 0;
+  }
+
+  /** Whether the client has returned all the credit of records that was used. */
+  public boolean isWhole() {
+    return records == mostRecords;
   }
 
   /** Whether this much may be sent without debt. */

@@ -12,14 +12,6 @@ final class IsolationDetector {
   /** Added to {@code broker.session.timeout.ms}, after which a lease expires. */
   static final int TIMEOUT_MS = 2_000;
 
-  /**
-   * Added for each thousand clients. A crowd can itself delay the heartbeats, and its reconnections
-   * would then overload the other nodes too.
-   */
-  private static final int CROWD_TIMEOUT_MS = 3_000;
-
-  private static final int MAX_TIMEOUT_MS = 30_000;
-
   private final Lease lease;
   private boolean missing;
   private boolean noticed;
@@ -30,7 +22,7 @@ final class IsolationDetector {
   }
 
   /** Whether the node has become isolated; true once, until the node has had a lease again. */
-  boolean hasBecomeIsolated(long nowNanos, int clients) {
+  boolean hasBecomeIsolated(long nowNanos) {
     if (lease.isValid()) {
       missing = false;
       noticed = false;
@@ -40,8 +32,8 @@ final class IsolationDetector {
       missing = true;
       missingSinceNanos = nowNanos;
     }
-    int timeoutMs = Math.min(MAX_TIMEOUT_MS, TIMEOUT_MS + clients / 1_000 * CROWD_TIMEOUT_MS);
-    boolean isOver = nowNanos - missingSinceNanos >= TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+
+    boolean isOver = nowNanos - missingSinceNanos >= TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
     boolean isNews = isOver && !noticed;
     noticed |= isOver;
     return isNews;

@@ -2,6 +2,7 @@ package io.millrace.endpoint.session;
 
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +13,9 @@ import java.util.concurrent.TimeUnit;
  * <p>Threading: one event loop.
  */
 public interface LoopTasks {
+  /** Runs the task at once, in the context of this listener. */
+  void now(Runnable task);
+
   /** Runs the task after those that wait. A chain of such tasks keeps the loop from its sockets. */
   void later(Runnable task);
 
@@ -26,7 +30,13 @@ public interface LoopTasks {
 
   /** The tasks of the loop that has this context. */
   static LoopTasks of(Context context) {
+    ContextInternal own = (ContextInternal) context;
     return new LoopTasks() {
+      @Override
+      public void now(Runnable task) {
+        own.dispatch(task);
+      }
+
       @Override
       public void later(Runnable task) {
         context.runOnContext(now -> task.run());
@@ -35,10 +45,11 @@ public interface LoopTasks {
       @Override
       public void afterReading(long delayNanos, Runnable task) {
         // Netty runs tasks, and those that they add, before it reads again; timers wait for that.
-        context
-            .owner()
-            .timer(Math.max(1, delayNanos), TimeUnit.NANOSECONDS)
-            .onSuccess(due -> task.run());
+        // A timer of Vert.x would end with its verticle, while other listeners still need the
+        // scheduler.
+        var unused =
+            own.nettyEventLoop()
+                .schedule(() -> now(task), Math.max(1, delayNanos), TimeUnit.NANOSECONDS);
       }
 
       @Override

@@ -38,6 +38,16 @@ public final class NodeSessions {
     loops.add(loop);
   }
 
+  /** The subscriptions that wait for their turn to start or to read. */
+  public int waitingSubscriptions() {
+    return loops.stream().mapToInt(loop -> loop.queues().waiting()).sum();
+  }
+
+  /** The longest time for which some have been waiting on one loop without a break. */
+  public long overloadedMs() {
+    return loops.stream().mapToLong(loop -> loop.queues().overloadedMs()).max().orElse(0);
+  }
+
   /** The connections whose user, subject, client id or address contains a text. */
   public CompletionStage<ConnectionReport> list(@Nullable String issuer, String search) {
     return onEachLoop(loop -> list(loop, issuer, search)).thenApply(ConnectionReport::merge);

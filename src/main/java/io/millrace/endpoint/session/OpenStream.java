@@ -24,6 +24,9 @@ public interface OpenStream {
    */
   Future<Void> start(Future<Void> after);
 
+  /** An estimate of the heap that it takes now. */
+  long heapBytes();
+
   /** Whether it is a member of a group. */
   boolean isMember();
 

@@ -19,7 +19,7 @@ import java.util.Optional;
  * <p>Threading: its loop's event loop.
  */
 public final class Scans {
-  private static final int MAX_RUNNING = 2;
+  public static final int MAX_RUNNING = 2;
   private static final int MAX_SEARCH_READS = 16;
   private static final int MAX_HISTORY_PAGES = 32;
 
@@ -39,7 +39,7 @@ public final class Scans {
 
   /** Whether scans have to wait, so that streams had better share the work. */
   public boolean isCrowded() {
-    return workers.hasWaiting();
+    return workers.waiting() > 0;
   }
 
   /** The turns of searches to fetch and scan, which bound the blocks in memory. */

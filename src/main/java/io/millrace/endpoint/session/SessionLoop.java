@@ -9,6 +9,7 @@ import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.AdminServices;
+import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
@@ -54,6 +55,7 @@ public final class SessionLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SessionLoop.class);
   public static final int TICK_MS = 100;
   private static final long POSTPONE_MS = 5;
+  private static final long MAX_SWEEP_MS = 1_000;
 
   /** A larger scratch buffer is not kept. */
   private static final int KEPT_SCRATCH_BYTES = 1 << 20;
@@ -71,13 +73,20 @@ public final class SessionLoop implements AutoCloseable {
   /** The session of each restore that is not answered yet. */
   private final List<StreamSession> restoring = new ArrayList<>();
 
-  private final SweepRounds sweepRounds;
+  /** The sessions whose streams have yet to follow the newest image. */
+  private final Set<StreamSession> outdated = new LinkedHashSet<>();
+
+  private final Rounds<StreamSession> sweeps;
+  private final LoopQueues queues;
+  private final SharedOffsets sharedOffsets = new SharedOffsets(this);
   private final IsolationDetector isolation;
   private final AccessControl access;
   private final AdminServices admin;
   private final MetadataClient.Subscription imageSubscription;
   private final long decompressionBudgetBytes;
+  private boolean isStopping;
   private byte[] scratch = {};
+  private Object appliedAccess = new Object();
 
   /**
    * @param handlers makes the handlers of this loop's messages; called once
@@ -98,7 +107,17 @@ public final class SessionLoop implements AutoCloseable {
             () -> new NodeId(services.nodeId().getAsInt()),
             services.clients()::image);
     this.limits = SessionLimits.of(services.settings());
-    this.sweepRounds = new SweepRounds(sessions, limits);
+    this.queues = new LoopQueues(this);
+    // A ping that is a round late must leave time for its answer.
+    long spareMs =
+        TimeUnit.NANOSECONDS.toMillis(limits.pingTimeoutNanos() - limits.pingIntervalNanos());
+    this.sweeps =
+        new Rounds<>(
+            this,
+            Priority.LIVE,
+            0,
+            Math.min(MAX_SWEEP_MS, spareMs / 3),
+            session -> session.sweep(nowNanos()));
     this.access =
         new AccessControl(
             services.settings(),
@@ -149,6 +168,7 @@ public final class SessionLoop implements AutoCloseable {
       SessionTransport transport, WireFormat format, ClientAccess access, String peer) {
     StreamSession session = new StreamSession(this, transport, format, access, peer);
     sessions.add(session);
+    sweeps.add(session);
     return session;
   }
 
@@ -159,12 +179,13 @@ public final class SessionLoop implements AutoCloseable {
    */
   public void tick() {
     long now = nowNanos();
+    queues.tick(now);
     timers.tick(now);
     messages.onTick(now);
-    if (isolation.hasBecomeIsolated(now, sessions.size()) && !sessions.isEmpty()) {
+    if (isolation.hasBecomeIsolated(now) && !sessions.isEmpty()) {
       sendAway();
     }
-    sweepRounds.tick(now);
+    sweeps.tick();
   }
 
   private void sendAway() {
@@ -195,9 +216,14 @@ public final class SessionLoop implements AutoCloseable {
    * when its pending requests are answered.
    */
   public void goaway(String cause) {
+    isStopping = true;
     for (StreamSession session : List.copyOf(sessions)) {
       session.goaway(cause);
     }
+  }
+
+  public boolean isStopping() {
+    return isStopping;
   }
 
   /** The sessions that are more than one HTTP request, the oldest first. */
@@ -210,15 +236,75 @@ public final class SessionLoop implements AutoCloseable {
     return sessions.size();
   }
 
+  /** A change of permissions applies at once. Streams follow any other change in their turn. */
   private void onImage(ClusterImage image) {
     messages.onImage(image);
+    boolean isUrgent = AccessControl.versionIn(image) != appliedAccess;
+    appliedAccess = AccessControl.versionIn(image);
     for (StreamSession session : List.copyOf(sessions)) {
       session.onImage();
+      if (isUrgent) {
+        session.streams().onImage();
+      }
     }
+    if (!isUrgent) {
+      boolean isScheduled = !outdated.isEmpty();
+      if (outdated.addAll(sessions) && !isScheduled) {
+        repeat(Priority.LIVE, this::updateNext);
+      }
+    }
+  }
+
+  private boolean updateNext() {
+    if (!outdated.isEmpty()) {
+      StreamSession next = outdated.iterator().next();
+      outdated.remove(next);
+      next.streams().onImage();
+    }
+    return !outdated.isEmpty();
   }
 
   void remove(StreamSession session) {
     sessions.remove(session);
+    sweeps.remove(session);
+  }
+
+  /** Runs a task within the loop's time budget, which below overload is at once. */
+  public void schedule(Priority priority, Runnable task) {
+    scheduler().run(priority, () -> tasks().now(task));
+  }
+
+  /**
+   * Repeats a short step within that budget until it returns false. A step that throws does not end
+   * it.
+   */
+  public void repeat(Priority priority, BooleanSupplier step) {
+    schedule(
+        priority,
+        () -> {
+          boolean hasMore = true;
+          try {
+            do {
+              hasMore = step.getAsBoolean();
+            } while (hasMore && scheduler().hasTime());
+          } finally {
+            if (hasMore) {
+              repeat(priority, step);
+            }
+          }
+        });
+  }
+
+  public LoopScheduler scheduler() {
+    return services.scheduler();
+  }
+
+  public LoopQueues queues() {
+    return queues;
+  }
+
+  public SharedOffsets sharedOffsets() {
+    return sharedOffsets;
   }
 
   public SessionServices services() {

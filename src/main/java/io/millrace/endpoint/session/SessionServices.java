@@ -4,6 +4,7 @@ import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.RestoreClient;
+import io.millrace.endpoint.SocketMemory;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.admin.LinkAdmin;
@@ -43,6 +44,8 @@ import java.util.function.Supplier;
  * @param serverVersion the release, for display
  * @param later returns a future that completes after this many milliseconds, finer than the tick
  * @param tasks this loop's
+ * @param scheduler this loop's
+ * @param socketMemory shared by all listeners of the node
  */
 public record SessionServices(
     SettingValues settings,
@@ -64,7 +67,10 @@ public record SessionServices(
     Supplier<List<BrokerEndpoint>> ownListeners,
     String serverVersion,
     LongFunction<Future<Long>> later,
-    LoopTasks tasks) {
+    LoopTasks tasks,
+    LoopScheduler scheduler,
+    CrowdLimits crowdLimits,
+    SocketMemory socketMemory) {
   /**
    * The host and port of a broker's listeners, by their names. A single node registers none, and
    * tells only those of its Kafka and HTTP listeners.

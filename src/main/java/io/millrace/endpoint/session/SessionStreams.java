@@ -1,6 +1,9 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.endpoint.SocketMemory;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.OffsetResult;
+import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Unsubscribed;
@@ -28,6 +31,9 @@ public final class SessionStreams {
   private final Map<Integer, Future<Void>> ending = new HashMap<>();
   private int first;
   private boolean keepsLocks;
+  private int starting;
+  private long countedBytes;
+  private @Nullable Future<Map<PartitionId, OffsetResult>> knownEnds;
 
   /** The id of the next stream, if the client has asked for its records by their schema. */
   private @Nullable Integer nextDecoded;
@@ -54,14 +60,95 @@ public final class SessionStreams {
       int id, SpecificRecord subscribe, boolean isMember, Supplier<OpenStream> create) {
     boolean decodes = takeDecoded(id);
     requireRoom(id, isMember);
+    if (!hasMemory()) {
+      refuse(subscribe, isMember);
+      return;
+    }
     OpenStream stream = create.get();
     open.put(id, stream);
+    recount();
     if (decodes) {
       decoded.add(id);
     }
+    starting++;
     stream
         .start(ending.getOrDefault(id, Future.succeededFuture()))
+        .onComplete(done -> starting--)
         .onFailure(cause -> onStartFailed(id, subscribe, stream, cause));
+  }
+
+  private SocketMemory memory() {
+    return session.loop().services().socketMemory();
+  }
+
+  private boolean hasMemory() {
+    return memory().hasRoomFor(SocketMemory.Use.SUBSCRIPTION) || !session.transport().isLasting();
+  }
+
+  /**
+   * Sends the client to another node, unless it has other streams here and can repeat this one.
+   * Members do not repeat theirs.
+   */
+  private void refuse(SpecificRecord subscribe, boolean isMember) {
+    if (open.isEmpty() || isMember) {
+      refuseAsFull();
+    } else {
+      session.fail(subscribe, memory().refusal());
+    }
+  }
+
+  /**
+   * Ends the connection, once its requests are answered, because the node has no memory for its
+   * streams.
+   */
+  public void refuseAsFull() {
+    StreamException refusal = memory().refusal();
+    String reason = String.valueOf(refusal.getMessage());
+    session.loop().services().journal().refusals().onConnection(session.peer(), reason);
+    session.sendError(null, null, refusal.code(), reason);
+    if (session.hasRequests()) {
+      session.goaway(reason);
+    } else {
+      session.close(CloseCode.LIMIT_EXCEEDED, reason);
+    }
+  }
+
+  /** Counts the heap of its streams again; returns whether that has grown. */
+  boolean recount() {
+    long before = countedBytes;
+    countedBytes = open.isEmpty() ? 0 : session.transport().heapBytes();
+    for (OpenStream stream : open.values()) {
+      countedBytes += stream.heapBytes();
+    }
+    if (countedBytes != before) {
+      memory().add(countedBytes - before);
+    }
+    return countedBytes > before;
+  }
+
+  /**
+   * Keeps a write from overtaking the lookup of the end, for a client that subscribes and then
+   * writes without waiting.
+   */
+  void beforeRequest() {
+    if (starting > 0) {
+      session.loop().sharedOffsets().hurry();
+    }
+  }
+
+  /**
+   * Sets the ends of the partitions as they were before the client heard that its connection is
+   * open.
+   */
+  public void setKnownEnds(Future<Map<PartitionId, OffsetResult>> ends) {
+    knownEnds = ends;
+  }
+
+  /** Returns those ends once, and otherwise none. */
+  public Future<Map<PartitionId, OffsetResult>> takeKnownEnds() {
+    var ends = knownEnds;
+    knownEnds = null;
+    return ends == null ? Future.succeededFuture(Map.of()) : ends;
   }
 
   /**
@@ -216,15 +303,24 @@ public final class SessionStreams {
     streams.forEach(OpenStream::pump);
   }
 
+  /**
+   * New partitions can take more memory than the node has. The client then continues on another
+   * node.
+   */
   void onImage() {
+    recount();
     for (OpenStream stream : List.copyOf(open.values())) {
       stream.onImage();
+    }
+    if (recount() && !hasMemory()) {
+      refuseAsFull();
     }
   }
 
   void close() {
     List<OpenStream> closing = List.copyOf(open.values());
     open.clear();
+    recount();
     closing.forEach(stream -> stream.close(false));
   }
 }

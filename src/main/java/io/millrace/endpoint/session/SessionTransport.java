@@ -84,6 +84,11 @@ public interface SessionTransport {
   /** The client has logged in, or need not. */
   default void setKnown() {}
 
+  /** An estimate of the heap that it takes beyond that of any connection. */
+  default int heapBytes() {
+    return 0;
+  }
+
   /** Whether the connection uses TLS. */
   default boolean isTls() {
     return false;

@@ -137,14 +137,7 @@ public final class StreamSession implements FrameHandler {
       return;
     }
     sendError(null, null, e.code(), String.valueOf(e.getMessage()));
-    close(
-        switch (e.code()) {
-          case UNKNOWN_MESSAGE -> CloseCode.UNKNOWN_MESSAGE;
-          case FRAME_TOO_LARGE -> CloseCode.FRAME_TOO_LARGE;
-          case LIMIT_EXCEEDED, THROTTLED -> CloseCode.LIMIT_EXCEEDED;
-          default -> CloseCode.MALFORMED;
-        },
-        String.valueOf(e.getMessage()));
+    close(CloseCode.after(e.code()), String.valueOf(e.getMessage()));
   }
 
   private void dispatch(SpecificRecord message, ByteBuf frame) {
@@ -243,6 +236,10 @@ public final class StreamSession implements FrameHandler {
   /** Closes the connection: the client has not proved who it is. */
   public void refuse(StreamException e) {
     login.refuse(e.code(), String.valueOf(e.getMessage()));
+  }
+
+  boolean hasRequests() {
+    return backpressure.requests() > 0;
   }
 
   public SessionLogin login() {
@@ -454,6 +451,7 @@ public final class StreamSession implements FrameHandler {
   /** Registers a request; each one ends with {@link #requestEnded}. */
   void requestBegan(int sizeBytes, boolean isSilent) {
     requireNotDraining();
+    streams.beforeRequest();
     backpressure.began(sizeBytes, isSilent);
   }
 
@@ -482,7 +480,7 @@ public final class StreamSession implements FrameHandler {
     backpressure.setPaused(paused && !takesLateWrites);
   }
 
-  boolean isClosed() {
+  public boolean isClosed() {
     return phase == Phase.CLOSED;
   }
 
@@ -501,6 +499,7 @@ public final class StreamSession implements FrameHandler {
       return;
     }
     routing.sweep();
+    streams.recount();
     switch (liveness.check(
         nowNanos, backpressure.isServerBusy(), backpressure.isUnread(), loop.openSessions())) {
       case FINE -> {}
@@ -531,7 +530,6 @@ public final class StreamSession implements FrameHandler {
 
   void onImage() {
     if (!isRefused()) {
-      streams.onImage();
       routing.onImage();
     }
   }

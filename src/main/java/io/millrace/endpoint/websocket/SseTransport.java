@@ -33,6 +33,7 @@ final class SseTransport implements SessionTransport {
 
   private final HttpServerResponse response;
   private final Context context;
+  private final int heapBytes;
   private final TrafficMeters meters;
   private final OutboundLimit outbound;
   private @Nullable StreamSession session;
@@ -43,7 +44,12 @@ final class SseTransport implements SessionTransport {
   private boolean closed;
 
   SseTransport(
-      HttpServerResponse response, Context context, TrafficMeters meters, OutboundLimit outbound) {
+      HttpServerResponse response,
+      Context context,
+      TrafficMeters meters,
+      OutboundLimit outbound,
+      int heapBytes) {
+    this.heapBytes = heapBytes;
     this.response = response;
     this.context = context;
     this.meters = meters;
@@ -56,6 +62,11 @@ final class SseTransport implements SessionTransport {
     session = carried;
     response.closeHandler(gone -> onGone());
     scheduleFlush();
+  }
+
+  @Override
+  public int heapBytes() {
+    return heapBytes;
   }
 
   @Override

@@ -1,5 +1,9 @@
 package io.millrace.endpoint.websocket;
 
+import static io.millrace.endpoint.StreamOpenings.EVENT_STREAM;
+import static io.millrace.endpoint.StreamOpenings.heapBytes;
+import static io.millrace.endpoint.StreamOpenings.wantsEvents;
+import static io.millrace.endpoint.StreamOpenings.wantsWebSocket;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
@@ -12,6 +16,7 @@ import io.millrace.endpoint.IncomingRequests;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.OutboundLimit;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.SocketMemory;
 import io.millrace.endpoint.UnreadRequests;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
@@ -23,11 +28,15 @@ import io.millrace.endpoint.session.UrlOptions;
 import io.millrace.endpoint.session.read.StartSpec;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
+import io.millrace.model.OffsetResult;
+import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.StreamSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.netty.channel.Channel;
@@ -46,9 +55,11 @@ import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,8 +78,12 @@ public final class StreamRoutes implements HttpRoutes {
   private static final String VERSION_HEADER = "Sec-WebSocket-Version";
   private static final String PROTOCOL_HEADER = "Sec-WebSocket-Protocol";
   private static final String EXTENSIONS_HEADER = "Sec-WebSocket-Extensions";
-  private static final String EVENT_STREAM = "text/event-stream";
+
   private static final int UPGRADE_REQUIRED = 426;
+  private static final Set<String> STARTS_AT_END = Set.of("latest", "last");
+
+  /** The heap of a request's state in the router, which an event stream keeps. */
+  private static final int ROUTED_BYTES = 2_000;
 
   private final Vertx vertx;
   private final SessionLoop sessions;
@@ -134,7 +149,7 @@ public final class StreamRoutes implements HttpRoutes {
               "this resource is a WebSocket endpoint; connect with ws:// or wss://"));
       return;
     }
-    if (!refuseLogin(context, access)) {
+    if (!refuseLogin(context, access) && !refuseAsFull(context, access)) {
       upgrade(context, access, (session, transport) -> {});
     }
   }
@@ -148,6 +163,26 @@ public final class StreamRoutes implements HttpRoutes {
     return refusal != null;
   }
 
+  /**
+   * Opens the stream only to end it. A page cannot see the status of a WebSocket's response, and
+   * EventSource gives up after any status but 200.
+   */
+  private boolean refuseAsFull(RoutingContext context, ClientAccess access) {
+    if (sessions.services().socketMemory().hasRoomFor(SocketMemory.Use.PAGE)) {
+      return false;
+    }
+    if (wantsWebSocket(context.request())) {
+      upgrade(context, access, (session, transport) -> session.streams().refuseAsFull());
+    } else {
+      context
+          .response()
+          .putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE)
+          .endHandler(ended -> context.request().connection().close());
+      sendEvents(context, access).streams().refuseAsFull();
+    }
+    return true;
+  }
+
   private void onTopic(RoutingContext context, ClientAccess access) {
     HttpServerRequest request = context.request();
     boolean socket = wantsWebSocket(request);
@@ -155,7 +190,7 @@ public final class StreamRoutes implements HttpRoutes {
       context.next();
       return;
     }
-    if (socket && refuseLogin(context, access)) {
+    if ((socket && refuseLogin(context, access)) || refuseAsFull(context, access)) {
       return;
     }
     TopicName name = new TopicName(context.pathParam("topic"));
@@ -170,33 +205,88 @@ public final class StreamRoutes implements HttpRoutes {
             socket ? format(request) : WireFormat.JSON,
             socket,
             sessions.limits().messageMaxBytes());
-    if (socket) {
-      Subscribe subscribe = subscribe(context, name, null, partitions);
-      upgrade(
-          context,
-          access,
-          (session, transport) -> {
-            transport.followPongs(session);
-            session.subscribeByUrl(subscribe, query, features, options);
-          });
-      return;
-    }
-    if (topic == null) {
+    if (!socket && topic == null) {
       reading.require(READ, TOPIC, name.value());
       // Answered with an HTTP status: a browser would reconnect after an error that is sent as an
       // event.
       throw new StreamException(
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic '" + name + "'");
     }
-    Subscribe subscribe = subscribe(context, name, request.getHeader("Last-Event-ID"), partitions);
-    if (query != null) {
+    Subscribe subscribe =
+        subscribe(context, name, socket ? null : request.getHeader("Last-Event-ID"), partitions);
+    if (!socket && query != null) {
       // It refuses the fields that a ticket hides.
       var unused = query.within(access.identity().scopeFor(name.value()));
     }
-    if (subscribe.getStart().equals(StartSpec.TABLE)) {
+    if (!socket && topic != null && subscribe.getStart().equals(StartSpec.TABLE)) {
       KeyClient.requireIndex(topic);
     }
-    sendEvents(context, access).subscribeByUrl(subscribe, query, features, options);
+    Future<Map<PartitionId, OffsetResult>> ends = ends(topic, subscribe, features);
+    openAfter(
+        ends,
+        context,
+        access,
+        session -> {
+          session.streams().setKnownEnds(ends);
+          session.subscribeByUrl(subscribe, query, features, options);
+        });
+  }
+
+  /**
+   * Finds the ends from which a subscription begins, if it does. That comes before the response, so
+   * that a page misses nothing that is written after it has opened.
+   */
+  private Future<Map<PartitionId, OffsetResult>> ends(
+      @Nullable TopicImage topic, Subscribe subscribe, List<String> features) {
+    if (topic == null || !STARTS_AT_END.contains(subscribe.getStart())) {
+      return Future.succeededFuture(Map.of());
+    }
+    Isolation isolation =
+        features.contains(Features.UNCOMMITTED) ? Isolation.UNCOMMITTED : Isolation.COMMITTED;
+    List<Integer> chosen = subscribe.getPartitions();
+    return sessions
+        .sharedOffsets()
+        .requireEnds(
+            IntStream.range(0, topic.partitions().size())
+                .filter(partition -> chosen.isEmpty() || chosen.contains(partition))
+                .mapToObj(topic::partitionId)
+                .toList(),
+            isolation);
+  }
+
+  private void openAfter(
+      Future<?> lookup,
+      RoutingContext context,
+      ClientAccess access,
+      Consumer<StreamSession> subscribe) {
+    HttpServerRequest request = context.request().pause();
+    SocketMemory heap = sessions.services().socketMemory();
+    int waitingBytes = heapBytes(request);
+    heap.add(waitingBytes);
+    lookup
+        .otherwiseEmpty()
+        .map(
+            done -> {
+              heap.add(-waitingBytes);
+              if (context.response().closed() || sessions.isStopping()) {
+                request.connection().close();
+                return false;
+              }
+              if (wantsWebSocket(request)) {
+                upgrade(
+                    context,
+                    access,
+                    (session, transport) -> {
+                      transport.followPongs(session);
+                      subscribe.accept(session);
+                    });
+              } else {
+                subscribe.accept(sendEvents(context, access));
+              }
+              request.resume();
+              return true;
+            })
+        .onFailure(context::fail);
   }
 
   /** Answers 426 and names the protocol to upgrade to (RFC 9110, section 15.5.22). */
@@ -216,15 +306,6 @@ public final class StreamRoutes implements HttpRoutes {
         .names()
         .forEach(key -> parameters.put(key, context.queryParams().getAll(key)));
     return StreamUrl.subscribe(name.value(), parameters, lastEventId, partitions);
-  }
-
-  private static boolean wantsWebSocket(HttpServerRequest request) {
-    return request.headers().contains(HttpHeaders.UPGRADE, "websocket", true);
-  }
-
-  private static boolean wantsEvents(HttpServerRequest request) {
-    String accept = request.getHeader(HttpHeaders.ACCEPT);
-    return accept != null && accept.toLowerCase(Locale.ROOT).contains(EVENT_STREAM);
   }
 
   /**
@@ -341,7 +422,8 @@ public final class StreamRoutes implements HttpRoutes {
             response,
             vertx.getOrCreateContext(),
             eventMeters,
-            outbound(channel(context.request())));
+            outbound(channel(context.request())),
+            heapBytes(context.request()) + ROUTED_BYTES);
     StreamSession session = sessions.open(transport, WireFormat.JSON, access, access.address());
     transport.begin(session);
     return session;

@@ -133,9 +133,14 @@ public final class ListenerSettings {
           .doc(
               "Maximum size of unsent responses per connection. At the limit, record delivery"
                   + " pauses; at twice the limit, reading requests does.");
+  public static final Setting<Long> SOCKET_MEMORY_BYTES =
+      Setting.longInteger("socket.memory.bytes", 0, 0, Long.MAX_VALUE)
+          .doc(
+              "Heap for connections and their subscriptions; newcomers beyond it get THROTTLED. 0 for the free part of 2/3 of the heap.");
   public static final Setting<Integer> SOCKET_LISTEN_BACKLOG_SIZE =
-      Setting.integer("socket.listen.backlog.size", 1_024, 1, 65_535)
-          .doc("Maximum number of connections waiting to be accepted.");
+      Setting.integer("socket.listen.backlog.size", 16_384, 1, 65_535)
+          .doc(
+              "Maximum number of connections waiting to be accepted; Linux caps it at net.core.somaxconn.");
   public static final Setting<Integer> SOCKET_SEND_BUFFER_BYTES =
       Setting.integer("socket.send.buffer.bytes", -1, -1, 1_073_741_824)
           .doc("SO_SNDBUF of accepted sockets; -1 for the system's default.");

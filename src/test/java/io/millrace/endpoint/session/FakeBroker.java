@@ -51,6 +51,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -94,6 +96,7 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
     public void truncate(long offset) {
       batches.removeIf(batch -> BatchHeader.nextOffset(batch, 0) > offset);
       end = offset;
+      epochEnds.replaceAll((epoch, before) -> Math.min(before, offset));
       epochEnds.put(leaderEpoch, offset);
       leaderEpoch++;
     }
@@ -146,6 +149,14 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
 
   /** Whether questions for offsets wait for {@link #answerOffsets}. */
   public boolean holdsOffsets;
+
+  /** The way of the replies to reads and lookups, on which a test can delay them. */
+  public Executor replies = Runnable::run;
+
+  /** The errors of the next lookups. */
+  public final ArrayDeque<ErrorCode> lookupErrors = new ArrayDeque<>();
+
+  public int lookups;
 
   /** The log that answers reads from a follower, after {@link #follow}. */
   public final Log replica = new Log();
@@ -344,6 +355,23 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
 
   @Override
   public Waiting fetch(FetchRequest request, Consumer<FetchReply> whenDone) {
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    Consumer<FetchReply> onArrival =
+        reply -> {
+          if (isCancelled.get()) {
+            reply.results().forEach(ReadResult::releaseRecords);
+          } else {
+            whenDone.accept(reply);
+          }
+        };
+    Waiting waiting = serve(request, reply -> replies.execute(() -> onArrival.accept(reply)));
+    return () -> {
+      isCancelled.set(true);
+      waiting.cancel();
+    };
+  }
+
+  private Waiting serve(FetchRequest request, Consumer<FetchReply> whenDone) {
     fetches.incrementAndGet();
     FetchReply reply = read(request);
     boolean answered =
@@ -390,7 +418,12 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
     }
     if (entry.offset() < log.start || entry.offset() > log.end) {
       return new ReadResult(
-          ErrorCode.OFFSET_OUT_OF_RANGE, "out of range", Optional.empty(), log.end, log.start, -1);
+          ErrorCode.OFFSET_OUT_OF_RANGE,
+          "out of range",
+          Optional.empty(),
+          log.end,
+          log.start,
+          log.leaderEpoch);
     }
     long end = entry.isolation() == Isolation.COMMITTED ? Math.min(log.openFrom, log.end) : log.end;
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -455,23 +488,29 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
 
   @Override
   public Future<OffsetsReply> offsets(OffsetsRequest request) {
+    lookups++;
+    ErrorCode error = lookupErrors.poll();
     List<OffsetResult> results = new ArrayList<>();
     for (OffsetsRequest.Entry entry : request.entries()) {
       Log log = logs.computeIfAbsent(entry.partition(), missing -> new Log());
-      long offset = entry.timestampMs() == OffsetsRequest.LATEST ? log.end : log.start;
+      long visible =
+          entry.isolation() == Isolation.COMMITTED ? Math.min(log.openFrom, log.end) : log.end;
+      long offset = entry.timestampMs() == OffsetsRequest.LATEST ? visible : log.start;
       if (entry.timestampMs() > 1_000) {
         offset = -1;
       } else if (entry.timestampMs() == OffsetsRequest.END_OF_EPOCH) {
         Map.Entry<Integer, Long> end = log.epochEnds.ceilingEntry(entry.leaderEpoch());
         offset = end == null ? log.end : end.getValue();
       }
-      results.add(new OffsetResult(ErrorCode.NONE, "", offset, -1, 3, log.start, log.end));
-    }
-    if (!holdsOffsets) {
-      return Future.succeededFuture(new OffsetsReply(results));
+      results.add(
+          error != null
+              ? OffsetResult.failed(error, error.sentence())
+              : new OffsetResult(
+                  ErrorCode.NONE, "", offset, -1, log.leaderEpoch, log.start, log.end));
     }
     Promise<OffsetsReply> promise = Promise.promise();
-    heldOffsets.add(() -> promise.complete(new OffsetsReply(results)));
+    Executor way = holdsOffsets ? heldOffsets::add : replies;
+    way.execute(() -> promise.complete(new OffsetsReply(results)));
     return promise.future();
   }
 

@@ -26,6 +26,11 @@ public final class FakeTasks implements LoopTasks {
   }
 
   @Override
+  public void now(Runnable task) {
+    task.run();
+  }
+
+  @Override
   public void later(Runnable task) {
     waiting.add(task);
   }

@@ -9,6 +9,7 @@ import io.millrace.bus.client.TestClients;
 import io.millrace.bus.presence.NodePresence;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.RequestMeters;
+import io.millrace.endpoint.SocketMemory;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientAccess;
@@ -106,6 +107,17 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
 
   /** A loop of the node that has these producers. */
   public SessionFixture(WireFormat format, NodeProducers producers, String... settings) {
+    this(format, producers, CrowdLimits.DEFAULT, settings);
+  }
+
+  /** A loop on which a few readers are a crowd. */
+  public static SessionFixture crowded(WireFormat format) {
+    return new SessionFixture(
+        format, new NodeProducers(BrokerSettings.of(Map.of())), new CrowdLimits(2, 2, 3));
+  }
+
+  private SessionFixture(
+      WireFormat format, NodeProducers producers, CrowdLimits crowd, String... settings) {
     this.format = format;
     SettingValues given = BrokerSettings.of(SettingPairs.of(settings));
     this.transport = new FakeTransport(format);
@@ -152,7 +164,10 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
                 List::of,
                 "1.0",
                 this::later,
-                tasks),
+                tasks,
+                new LoopScheduler(tasks, this),
+                crowd,
+                new SocketMemory(given, 1 << 30, () -> 0)),
             new RequestMeters(Metrics.NONE, Listener.TCP),
             own -> handlers(own, producers));
     this.session = loop.open(transport, format, access(), "test");
@@ -351,6 +366,7 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
     assertThat(reads.tailerCount()).as("tailers").isZero();
     assertThat(producers.waitingBytes()).as("bytes that wait").isZero();
     assertThat(tableMemory.usedBytes()).as("bytes of tables").isZero();
+    assertThat(loop.services().socketMemory().usedBytes()).as("bytes of sockets").isZero();
     assertThat(frames).as("frames").allMatch(frame -> frame.refCnt() == 0);
   }
 }

@@ -123,15 +123,22 @@ class SessionRoutingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"moves, true, 0, 2", "moves, false, 0, 0", "nodes, true, 0, 0", "moves, true, 16, 0"})
+  @CsvSource({
+    "moves, true, 0, false, 2",
+    "moves, false, 0, false, 0",
+    "nodes, true, 0, false, 0",
+    "moves, true, 16, false, 0",
+    "moves, true, 0, true, 0"
+  })
   void shouldAskOnlyWillingClientsOfACrowdedNode(
-      String feature, String isEnabled, int onOtherNode, int hints) {
+      String feature, String isEnabled, int onOtherNode, boolean isOtherFull, int hints) {
     try (SessionFixture fixture =
         overTcp(List.of(feature), "cluster.balance.clients.enable", isEnabled)) {
       // given
       fixture.transport.take();
       fixture.reports.put(new NodeId(5), new ClientReport(20, 0, 0).toJson());
-      fixture.reports.put(new NodeId(1), new ClientReport(onOtherNode, 50, 0).toJson());
+      fixture.reports.put(
+          new NodeId(1), new ClientReport(onOtherNode, 50, 0, isOtherFull).toJson());
       NodeSessions sessions = new NodeSessions();
       sessions.add(fixture.loop);
       new ClientBalancer(sessions).add(fixture.loop);

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its session's.
  */
 public final class StreamSubscription implements OpenStream {
+  private static final int MEMBER_BYTES = 3_000;
+
   private final SessionLoop loop;
   private final ClientAccess access;
   private final SubscribedTopics topics;
@@ -231,6 +233,11 @@ public final class StreamSubscription implements OpenStream {
   @Override
   public void pump() {
     stream.pump();
+  }
+
+  @Override
+  public long heapBytes() {
+    return stream.heapBytes() + (group == null ? 0 : MEMBER_BYTES);
   }
 
   @Override

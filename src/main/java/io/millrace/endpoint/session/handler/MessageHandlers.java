@@ -415,6 +415,7 @@ public final class MessageHandlers implements MessageDispatcher {
   @Override
   public void onImage(ClusterImage image) {
     producers.onImage(image);
+    reads.retryLeaders();
   }
 
   @Override

@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its session's.
  */
 public final class QueueStream implements OpenStream {
+  private static final int HEAP_BYTES = 4_000;
+
   /** How often a busy worker asks whether another has taken the last attempt that is next. */
   private static final int LAST_ATTEMPT_POLL_MS = 250;
 
@@ -119,6 +121,11 @@ public final class QueueStream implements OpenStream {
                   .toList()));
       pump();
     }
+  }
+
+  @Override
+  public long heapBytes() {
+    return HEAP_BYTES;
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
 import io.millrace.filter.RecordFields;
 import io.millrace.filter.RowChanges;
+import io.millrace.model.SmallSets;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
@@ -15,12 +16,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -41,6 +41,12 @@ final class Audiences {
   /** The live views that get a row in this round, and so are not yet among its holders. */
   private final Map<String, Set<Audience>> comingRows = new HashMap<>();
 
+  /**
+   * The members of the first matched audience that have not had its matches; empty before the first
+   * has.
+   */
+  private List<Follower> unserved = List.of();
+
   private int tables;
 
   /**
@@ -55,7 +61,7 @@ final class Audiences {
     final boolean isOfViews;
     private final Query query;
     private final FilterIndex<Audience>.Entry entry;
-    private final Set<Follower> members = new LinkedHashSet<>(2);
+    private Set<Follower> members = Set.of();
     private List<RecordFields> matches = List.of();
 
     /** Of live views: the records among the matches that only may remove a row. */
@@ -70,8 +76,8 @@ final class Audiences {
       this.entry = index.add(query, this);
     }
 
-    List<Follower> members() {
-      return List.copyOf(members);
+    int size() {
+      return members.size();
     }
 
     /** The offset of its last match. */
@@ -167,7 +173,7 @@ final class Audiences {
         (isView ? viewsByQuery : byQuery)
             .computeIfAbsent(filter.query(), query -> new Audience(query, isView));
     Follower follower = new Follower(filter, cursor, audience);
-    audience.members.add(follower);
+    audience.members = SmallSets.with(audience.members, follower);
     followers.put(cursor, follower);
     tables += follower.isOfTable ? 1 : 0;
   }
@@ -176,7 +182,8 @@ final class Audiences {
     Follower follower = Objects.requireNonNull(followers.remove(cursor));
     tables -= follower.isOfTable ? 1 : 0;
     Audience audience = follower.audience;
-    if (audience.members.remove(follower) && audience.members.isEmpty()) {
+    audience.members = SmallSets.without(audience.members, follower);
+    if (audience.members.isEmpty()) {
       (audience.isOfViews ? viewsByQuery : byQuery).remove(audience.query);
       index.remove(audience.entry);
     }
@@ -230,18 +237,28 @@ final class Audiences {
     }
   }
 
-  /** Hands out the matches of the next audience; false if none has any. */
-  boolean handOutNext(Consumer<Audience> deliver) {
-    Audience next = matched.poll();
-    if (next != null) {
-      deliver.accept(next);
+  /**
+   * Hands out the matches of the next audience to at most so many of its members; false if none has
+   * any.
+   */
+  boolean handOutNext(int maxMembers, BiConsumer<Audience, List<Follower>> deliver) {
+    Audience next = matched.peek();
+    if (next == null) {
+      return false;
+    }
+    List<Follower> members = unserved.isEmpty() ? List.copyOf(next.members) : unserved;
+    boolean isLast = members.size() <= maxMembers;
+    unserved = isLast ? List.of() : members.subList(maxMembers, members.size());
+    deliver.accept(next, isLast ? members : members.subList(0, maxMembers));
+    if (isLast) {
+      matched.remove();
       next.matches = List.of();
       if (next.isOfViews) {
         next.removals.clear();
         comingRows.clear(); // Nothing is matched before all have had their matches.
       }
     }
-    return next != null;
+    return true;
   }
 
   /** See {@link FilterIndex#steps}. */

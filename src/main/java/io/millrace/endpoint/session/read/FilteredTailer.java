@@ -1,6 +1,6 @@
 package io.millrace.endpoint.session.read;
 
-import io.millrace.bus.request.OffsetsRequest;
+import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
@@ -13,13 +13,13 @@ import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.millrace.record.StoredRecords;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Invariants: {@code position <= scanned}. Each follower has got all its matches below the
  * larger of its own position and {@code position}; none joins below {@code scanned}.
  *
- * <p>Threading: its loop's event loop, in the turns that {@link FilteredTailers} gives it.
+ * <p>Threading: its loop's event loop, in tasks of its scheduler.
  */
 final class FilteredTailer {
   private static final Logger LOG = LoggerFactory.getLogger(FilteredTailer.class);
@@ -45,21 +45,11 @@ final class FilteredTailer {
 
   private static final int RETRY_MS = 100;
 
-  /** From so many followers on, the tailer finds a new leader for all of them. */
-  static final int FAILOVER_CROWD = 50;
-
-  /** After so many, each stream retries alone, and tells its client. */
-  static final int MAX_RETRIES = 50;
-
-  /** From so many followers on, the reads at the end of the log keep a distance. */
-  static final int CROWD = 1_000;
-
-  private static final long CROWD_READ_NANOS = 2_000_000;
-
   private final SessionLoop loop;
   private final FilteredTailers tailers;
   private final FilteredTailers.Key key;
-  private final TailFetch fetch;
+  private final TailFailover fetch;
+  private final ReadSpacing spacing;
   private final Audiences audiences;
 
   /** The followers that have not reached the end as it was when they joined. */
@@ -68,7 +58,7 @@ final class FilteredTailer {
   private long position;
   private long scanned;
 
-  /** Until its first turn, it goes back as far as this for a cursor that joins. */
+  /** Until its first read, it goes back as far as this for a cursor that joins. */
   private long lowestStart;
 
   private int leaderEpoch = -1;
@@ -76,11 +66,20 @@ final class FilteredTailer {
   /** The latest epoch of a read. A cursor from before it has missed the comparison of the logs. */
   private int readEpoch = -1;
 
-  private int retries;
+  /**
+   * The latest epoch of a cursor that has joined. A late reply of an earlier leader is not for it.
+   */
+  private int joinedEpoch = -1;
+
   private @Nullable Block block;
   private long scanNanos;
-  private long readNanos;
-  private boolean isWaiting;
+
+  /** Its turn among the passes, which lasts for one block. */
+  private @Nullable Promise<Void> turn;
+
+  /** Whether it has reached the end once, and so is no pass over a backlog. */
+  private boolean isLive;
+
   private boolean isAtEnd;
   private boolean closed;
 
@@ -106,23 +105,38 @@ final class FilteredTailer {
     this.tailers = tailers;
     this.key = key;
     this.audiences = new Audiences(row -> liveViews.holdersOf(key.partition(), row));
-    this.fetch = new TailFetch(loop, key.partition(), key.isolation());
+    this.fetch =
+        new TailFailover(
+            loop, key.partition(), key.isolation(), tailers.leaderRetries, this::preceding);
     this.position = Math.min(first.position, first.endOffset);
     this.scanned = position;
-    this.readNanos = loop.nowNanos() - CROWD_READ_NANOS;
+    this.spacing = new ReadSpacing(loop.nowNanos());
     this.isAtEnd = position == first.endOffset;
-    this.lowestStart = position - tolerance(first);
+    this.lowestStart = position - backlog(first) - NEAR_OFFSETS;
   }
 
-  private static long tolerance(StreamCursor cursor) {
-    return Math.max(0, cursor.endOffset - cursor.position) + NEAR_OFFSETS;
+  private static long backlog(StreamCursor cursor) {
+    return Math.max(0, cursor.endOffset - cursor.position);
   }
 
-  /** Whether it can read for the cursor, which then waits at most about twice as long as alone. */
-  boolean suits(StreamCursor cursor) {
-    return !cursor.precedes(readEpoch)
+  /**
+   * Whether it can read for the cursor, which then waits at most about twice as long as alone.
+   *
+   * @param isGathering whether it waits for others, so that even a few offsets take long
+   */
+  boolean suits(StreamCursor cursor, boolean isGathering) {
+    return hasLogOf(cursor)
         && cursor.position >= Math.min(scanned, lowestStart)
-        && Math.min(cursor.position, cursor.endOffset) - position <= tolerance(cursor);
+        && Math.min(cursor.position, cursor.endOffset) - position
+            <= backlog(cursor) + (isGathering ? 0 : NEAR_OFFSETS);
+  }
+
+  /**
+   * Whether the cursor has missed no comparison of logs, and the block in hand is not of a leader
+   * before its own.
+   */
+  private boolean hasLogOf(StreamCursor cursor) {
+    return !cursor.precedes(readEpoch) && (block == null || cursor.leaderEpoch <= readEpoch);
   }
 
   void add(StreamFilter filter, StreamCursor cursor) {
@@ -137,6 +151,7 @@ final class FilteredTailer {
     }
     audiences.add(filter, cursor);
     cursor.tailer = this;
+    joinedEpoch = Math.max(joinedEpoch, cursor.leaderEpoch);
     if (cursor.position < cursor.endOffset) {
       arriving.add(cursor);
     }
@@ -165,44 +180,53 @@ final class FilteredTailer {
     }
   }
 
-  /** Works until it has to wait, or until this monotonic time; true if there is more to do. */
-  boolean work(long untilNanos) {
-    lowestStart = Long.MAX_VALUE;
-    for (boolean hasTime = true; hasTime && !closed && !isWaiting; ) {
-      if (!audiences.handOutNext(this::deliver)) {
-        position = scanned;
-        step(untilNanos);
+  /** Scans the present block and hands out its matches, for as long as the scheduler allows. */
+  private void work() {
+    while (!closed && step()) {
+      if (!loop.scheduler().hasTime()) {
+        goOn();
+        return;
       }
-      hasTime = loop.nowNanos() - untilNanos < 0;
     }
-    return !closed && !isWaiting;
   }
 
-  private void step(long untilNanos) {
+  /** Returns false if it has to wait. */
+  private boolean step() {
+    if (audiences.handOutNext(loop.services().crowdLimits().readersPerStep(), this::deliver)) {
+      return true;
+    }
+    position = scanned;
     Block current = block;
     if (current == null) {
       readNext();
+      return false;
     } else if (current.records.isDamaged()) {
       dismiss(follower -> true, true);
     } else if (current.records.hasMore() || current.records.nextOffset() > position) {
-      scan(current, untilNanos);
+      return scan(current);
     } else {
       block = null;
       isAtEnd = position >= current.read.lastStableOffset();
       tellArrived();
       tailers.merge(key);
     }
+    return true;
   }
 
-  /**
-   * Reads the next block. The records for a crowd often come one by one, and a read costs more than
-   * a delivery. So those of a busy partition gather for a moment, while a quiet one's go at once.
-   */
-  private void readNext() {
-    isWaiting = true;
-    boolean gathers = isAtEnd && audiences.size() >= CROWD;
-    long pauseNanos = gathers ? readNanos + CROWD_READ_NANOS - loop.nowNanos() : 0;
-    if (pauseNanos > 0) {
+  /** Reads the next block, or the first. */
+  void readNext() {
+    endTurn();
+    isLive |= isAtEnd;
+    long pauseNanos = isAtEnd ? spacing.nextPauseNanos(loop.nowNanos()) : 0;
+    if (!isLive) {
+      loop.queues()
+          .passes
+          .hold(
+              own -> {
+                turn = own;
+                read();
+              });
+    } else if (pauseNanos > 0) {
       loop.tasks().afterReading(pauseNanos, this::read);
     } else {
       read();
@@ -210,42 +234,31 @@ final class FilteredTailer {
   }
 
   private void read() {
-    if (!closed) {
-      readNanos = loop.nowNanos();
-      fetch.begin(position, Scan.BLOCK_BYTES, this::onResult);
+    lowestStart = Long.MAX_VALUE;
+    if (closed) {
+      endTurn();
+    } else {
+      fetch.read(position, Scan.BLOCK_BYTES, this::onResult);
+    }
+  }
+
+  private void endTurn() {
+    if (turn != null) {
+      turn.tryComplete();
     }
   }
 
   private void onResult(ReadResult result) {
-    if (audiences.size() >= FAILOVER_CROWD && followsNewLeader(result)) {
-      return;
-    }
-    retries = 0;
-    readEpoch = Math.max(readEpoch, result.leaderEpoch());
+    int epoch = result.leaderEpoch();
+    readEpoch = Math.max(readEpoch, epoch);
     if (result.error() != ErrorCode.NONE) {
       dismiss(follower -> true, !result.error().retriable());
-    } else if (result.leaderEpoch() != leaderEpoch) {
-      dismiss(follower -> follower.cursor.precedes(result.leaderEpoch()), false);
+    } else if (epoch != leaderEpoch || epoch < joinedEpoch) {
+      joinedEpoch = epoch;
+      dismiss(follower -> follower.cursor.isOfOtherLeader(epoch), false);
     }
     result.slice().ifPresent(slice -> take(result, slice));
     goOn();
-  }
-
-  /** Takes a crowd through a change of leader; false if the result is not about one. */
-  private boolean followsNewLeader(ReadResult result) {
-    if (ReadFailureHandler.OF_LEADER_CHANGE.contains(result.error()) && retries++ < MAX_RETRIES) {
-      loop.after(RETRY_MS, this::goOn);
-      return true;
-    } else if (result.error() != ErrorCode.NONE || result.leaderEpoch() == leaderEpoch) {
-      return false;
-    }
-    OptionalInt lastEpoch =
-        preceding(result.leaderEpoch()).stream().mapToInt(cursor -> cursor.leaderEpoch).max();
-    if (lastEpoch.isPresent()) {
-      result.releaseRecords();
-      compare(lastEpoch.getAsInt(), result.leaderEpoch());
-    }
-    return lastEpoch.isPresent();
   }
 
   /** The settled cursors whose positions the leader of this epoch may lack. */
@@ -258,31 +271,6 @@ final class FilteredTailer {
       }
     }
     return cursors;
-  }
-
-  /**
-   * Asks a new leader once for all cursors of an epoch. Those that it does not confirm ask alone.
-   */
-  private void compare(int epoch, int newEpoch) {
-    loop.offsets(
-            List.of(new OffsetsRequest.Entry(key.partition(), OffsetsRequest.END_OF_EPOCH, epoch)))
-        .map(reply -> reply.results().get(0))
-        .onComplete(
-            end -> {
-              if (closed) {
-                return;
-              }
-              boolean isKnown = end.succeeded() && end.result().error() == ErrorCode.NONE;
-              for (StreamCursor cursor : preceding(newEpoch)) {
-                if (isKnown
-                    && cursor.leaderEpoch == epoch
-                    && cursor.position <= end.result().offset()) {
-                  cursor.leaderEpoch = newEpoch;
-                }
-              }
-              dismiss(follower -> follower.cursor.precedes(newEpoch), false);
-              goOn();
-            });
   }
 
   private void take(ReadResult result, RecordSlice slice) {
@@ -303,14 +291,15 @@ final class FilteredTailer {
   }
 
   private void goOn() {
-    isWaiting = false;
-    if (!closed) {
-      tailers.giveTurn(this, isAtEnd);
-    }
+    loop.schedule(priority(), this::work);
   }
 
-  /** Matches the records of one round. */
-  private void scan(Block current, long untilNanos) {
+  private Priority priority() {
+    return isLive ? Priority.LIVE : Priority.BACKLOG;
+  }
+
+  /** Matches the records of one round; false if it has to wait for a schema. */
+  private boolean scan(Block current) {
     StoredRecords records = current.records;
     RecordSchemas.View schemas = loop.schemas().sharedView();
     ContentDecoder decoder = schemas.forFilter(key.topic(), current.schemasAreCurrent);
@@ -319,7 +308,7 @@ final class FilteredTailer {
     try {
       for (boolean hasTime = true; hasTime && isInRound(records); records.skip()) {
         audiences.match(records.current(), decoder);
-        hasTime = loop.nowNanos() - untilNanos < 0;
+        hasTime = loop.scheduler().hasTime();
       }
     } catch (UnparsedSchemaException | UnknownSchemaException | StreamException e) {
       obstacle = e;
@@ -334,6 +323,7 @@ final class FilteredTailer {
     if (obstacle != null) {
       awaitSchemas(current, obstacle);
     }
+    return obstacle == null;
   }
 
   /** Whether there is another record, near enough to the first for one batch. */
@@ -344,7 +334,7 @@ final class FilteredTailer {
   }
 
   private void awaitSchemas(Block current, RuntimeException cause) {
-    isWaiting = true;
+
     if (cause instanceof UnparsedSchemaException unparsed) {
       unparsed.whenParsed(this::goOn);
     } else if (cause instanceof UnknownSchemaException) {
@@ -362,13 +352,16 @@ final class FilteredTailer {
     }
   }
 
-  private void deliver(Audiences.Audience audience) {
+  private void deliver(Audiences.Audience audience, List<Audiences.Follower> members) {
+    if (isLive) {
+      spacing.onDelivery();
+    }
     if (audience.isOfViews) {
-      deliverChanges(audience);
+      deliverChanges(audience, members);
       return;
     }
     Map<Long, SharedRecords> byStart = new HashMap<>(2);
-    var members = audience.members();
+
     try {
       for (Audiences.Follower follower : members) {
         StreamCursor cursor = follower.cursor;
@@ -383,7 +376,7 @@ final class FilteredTailer {
                           audience.matches(from, scanned),
                           from,
                           leaderEpoch,
-                          members.size()));
+                          audience.size()));
           if (!follower.filter.offer(cursor, records)) {
             follower.filter.dismiss(cursor, true);
           }
@@ -395,8 +388,8 @@ final class FilteredTailer {
   }
 
   /** Live views with one query may have different rows, so each gets a batch of its own. */
-  private void deliverChanges(Audiences.Audience audience) {
-    for (Audiences.Follower follower : audience.members()) {
+  private void deliverChanges(Audiences.Audience audience, List<Audiences.Follower> members) {
+    for (Audiences.Follower follower : members) {
       StreamCursor cursor = follower.cursor;
       if (cursor.tailer == this && cursor.position <= audience.lastMatch()) {
         settle(cursor);
@@ -412,7 +405,7 @@ final class FilteredTailer {
     for (StreamCursor cursor : List.copyOf(arriving)) {
       if (cursor.endOffset <= position && arriving.remove(cursor)) {
         settle(cursor);
-        audiences.get(cursor).filter.onArrived();
+        loop.schedule(Priority.BACKLOG, audiences.get(cursor).filter::onArrived);
       }
     }
   }
@@ -437,7 +430,7 @@ final class FilteredTailer {
     if (other.isAtEnd
         && position == scanned
         && position >= other.scanned
-        && preceding(other.readEpoch).isEmpty()) {
+        && audiences.all().stream().allMatch(follower -> other.hasLogOf(follower.cursor))) {
       tellArrived();
       for (Audiences.Follower follower : audiences.all()) {
         remove(follower.cursor);
@@ -450,6 +443,10 @@ final class FilteredTailer {
     return key;
   }
 
+  long position() {
+    return position;
+  }
+
   int size() {
     return audiences.size();
   }
@@ -457,7 +454,8 @@ final class FilteredTailer {
   private void close() {
     closed = true;
     tailers.remove(this);
-    fetch.cancel();
+    fetch.close();
+    endTurn();
     if (block != null) {
       block.records.close();
       block = null;

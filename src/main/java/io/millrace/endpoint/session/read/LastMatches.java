@@ -49,6 +49,7 @@ final class LastMatches {
               true,
               4 * Scan.BLOCK_BYTES);
       partition.wanted = records;
+      partition.leaderEpoch = end.leaderEpoch();
       logStarts.put(partition, end.logStartOffset());
     }
   }

@@ -2,9 +2,9 @@ package io.millrace.endpoint.session.read;
 
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.endpoint.session.SessionLoop;
-import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
+import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.record.BatchHeaderIterator;
 import io.millrace.record.ReadResult;
@@ -31,7 +31,7 @@ final class LastRecords {
 
   private static final Logger LOG = LoggerFactory.getLogger(LastRecords.class);
 
-  private final StreamSession session;
+  private final Isolation isolation;
   private final SessionLoop loop;
   private final PartitionId partition;
   private final long logStartOffset;
@@ -48,23 +48,22 @@ final class LastRecords {
 
   private record Batch(long baseOffset, int records) {}
 
-  /**
-   * @param deadlineNanos monotonic; after it nothing more is read
-   */
-  LastRecords(
-      StreamSession session, PartitionId partition, long logStartOffset, long deadlineNanos) {
-    this.session = session;
-    this.loop = session.loop();
-    this.partition = partition;
-    this.logStartOffset = logStartOffset;
-    this.deadlineNanos = deadlineNanos;
+  /** All that the result depends on, so that readers with the same question can share a search. */
+  record Question(PartitionId partition, Isolation isolation, OffsetResult end, long records) {}
+
+  LastRecords(SessionLoop loop, Question question) {
+    this.loop = loop;
+    this.isolation = question.isolation();
+    this.partition = question.partition();
+    this.logStartOffset = question.end().logStartOffset();
+    this.deadlineNanos = loop.inMs(StartResolver.COUNT_TIMEOUT_MS);
+    this.missing = question.records();
+    this.rangeEnd = question.end().offset();
   }
 
   /** Finds the offset; called once. The future does not fail. */
-  Future<Long> find(long records, long endOffset) {
-    missing = records;
-    rangeEnd = endOffset;
-    beginRange(records);
+  Future<Long> find() {
+    beginRange(missing);
     return found.future();
   }
 
@@ -86,8 +85,9 @@ final class LastRecords {
       countOffsets();
       return;
     }
-    Isolation isolation = loop.readIsolation(session.isolation());
-    FetchRequest.Entry entry = new FetchRequest.Entry(partition, offset, -1, READ_BYTES, isolation);
+
+    FetchRequest.Entry entry =
+        new FetchRequest.Entry(partition, offset, -1, READ_BYTES, loop.readIsolation(isolation));
     var unused =
         loop.partitions()
             .fetch(
@@ -117,8 +117,7 @@ final class LastRecords {
 
   private boolean addBatches(ReadResult result, RecordSlice slice) {
     try {
-      BatchHeaderIterator each =
-          new BatchHeaderIterator(loop.visible(session.isolation(), result, slice));
+      BatchHeaderIterator each = new BatchHeaderIterator(loop.visible(isolation, result, slice));
       while (each.advance()) {
         long baseOffset = each.nextOffset() - each.offsetCount();
         if (baseOffset < rangeEnd) {

@@ -201,6 +201,11 @@ final class MatchSearch {
   private Future<Void> takeAll(List<SearchedPartition> partitions, List<ReadResult> results) {
     if (results.stream()
         .allMatch(result -> result.error() == ErrorCode.NONE && result.slice().isEmpty())) {
+      if (results.get(0).leaderEpoch() > partitions.get(0).leaderEpoch) {
+        return Future.failedFuture(
+            new StreamException(
+                ErrorCode.OFFSET_OUT_OF_RANGE, "the log was truncated during the search"));
+      }
       return Future.failedFuture(
           new StreamException(
               ErrorCode.OFFSET_NOT_AVAILABLE, "the leader cannot serve the records yet; retry"));

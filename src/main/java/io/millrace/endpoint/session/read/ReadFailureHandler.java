@@ -1,7 +1,10 @@
 package io.millrace.endpoint.session.read;
 
+import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.group.GroupRequest;
 import io.millrace.record.ReadResult;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -37,10 +40,8 @@ final class ReadFailureHandler {
     if (result.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
       outOfRange(result);
     } else if (result.error().retriable()) {
-      cursor.fenced =
-          result.error() == ErrorCode.FENCED_LEADER_EPOCH
-              || result.error() == ErrorCode.UNKNOWN_LEADER_EPOCH;
-      int limit = OF_LEADER_CHANGE.contains(result.error()) ? LEADER_TOLD_AFTER : TOLD_AFTER;
+      cursor.fenced = OF_LEADER_CHANGE.contains(result.error());
+      int limit = cursor.fenced ? LEADER_TOLD_AFTER : TOLD_AFTER;
       cursor.isFailureTold &= cursor.failures > 0;
       if (cursor.failures >= limit && !cursor.isFailureTold) {
         cursor.isFailureTold = true;
@@ -60,7 +61,7 @@ final class ReadFailureHandler {
       return;
     }
     if (removed) {
-      stream.onDeletedRecords(cursor, result.logStartOffset());
+      onDeletedRecords(result.logStartOffset());
     }
     switch (stream.options().whenOutOfRange()) {
       case EARLIEST -> stream.gap(cursor, result.logStartOffset(), removed ? "retention" : "reset");
@@ -87,6 +88,23 @@ final class ReadFailureHandler {
     } else {
       stream.gap(cursor, commonEndOffset, "truncation");
     }
+  }
+
+  /** Remembers, for {@code why}, that the client wanted records that had been deleted. */
+  private void onDeletedRecords(long logStartOffset) {
+    StreamSession session = stream.session();
+    GroupRequest.ClientOrigin origin = session.origin();
+    session
+        .loop()
+        .services()
+        .journal()
+        .refusals()
+        .onDeletedRecords(
+            origin.clientId(),
+            origin.clientHost(),
+            new TopicPartition(cursor.topic, cursor.partition.partition()),
+            cursor.position,
+            logStartOffset);
   }
 
   private void tell(ErrorCode error, String reason) {

@@ -8,8 +8,6 @@ import io.millrace.endpoint.session.StreamSession;
 import io.millrace.filter.Query;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
-import io.millrace.model.TopicPartition;
-import io.millrace.model.group.GroupRequest;
 import io.millrace.protocol.stream.RecordsEncoder;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.WireFormat;
@@ -38,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 public final class RecordStream {
   /** A client may grant its first credit after subscribed, so the hint waits for that. */
   private static final long CREDIT_HINT_MS = 2_000;
+
+  private static final int STREAM_BYTES = 1_200;
+  private static final int CURSOR_BYTES = 280;
 
   private final StreamSession session;
   private final SharedReads shared;
@@ -95,7 +96,7 @@ public final class RecordStream {
   public void open() {
     opened = true;
     if (filter != null || tokens.isPeriodic() || options.skipWhenSlow()) {
-      shared.progressRounds.add(this, session.loop().nowNanos());
+      shared.progressRounds.add(this);
     }
     tokens.sendSubscribed();
     if (!hadCredit && session.format() == WireFormat.JSON) {
@@ -121,7 +122,7 @@ public final class RecordStream {
     if (filter != null) {
       filter.onRound();
     }
-    if (options.skipWhenSlow() && !pace().hasRoom()) {
+    if (options.skipWhenSlow() && !mayRead()) {
       // A burst holds back a fast reader too, but not for a whole round.
       cursors
           .all()
@@ -169,6 +170,7 @@ public final class RecordStream {
     cursor.position = to.offset();
     cursor.leaderEpoch = to.leaderEpoch();
     cursor.proven = to.proven();
+    cursor.seenEndOffset = to.endOffset();
     forgetUntold(cursor);
     if (to.isTruncated()) {
       truncations.put(cursor, to.commonEndOffset());
@@ -317,6 +319,11 @@ public final class RecordStream {
         && session.throttle().isReceiving();
   }
 
+  /** Whether its next read skips to the end. */
+  boolean skips(StreamCursor cursor) {
+    return cursor.slow && options.skipWhenSlow();
+  }
+
   boolean isPaused(StreamCursor cursor) {
     return paused || cursor.paused;
   }
@@ -384,7 +391,9 @@ public final class RecordStream {
   boolean offer(StreamCursor cursor, TailBatch batch, boolean isPaced) {
     boolean fits = isReady() && credit.covers(batch.records(), batch.sizeBytes());
     if (!fits && batch.sizeBytes() > 0) {
-      cursor.slow = true;
+      // A reader with nothing outstanding is not slow, however large the burst.
+      cursor.slow |= !isReady() || !credit.isWhole();
+      cursor.heldRounds = 1;
       return false;
     }
     if (isPaced && batch.sizeBytes() > 0 && !pace().hasRoomAtEnd(batch.laterBytes())) {
@@ -418,22 +427,6 @@ public final class RecordStream {
     }
   }
 
-  /** Remembers, for {@code why}, that the client wanted records that had been deleted. */
-  void onDeletedRecords(StreamCursor cursor, long logStartOffset) {
-    GroupRequest.ClientOrigin origin = session.origin();
-    session
-        .loop()
-        .services()
-        .journal()
-        .refusals()
-        .onDeletedRecords(
-            origin.clientId(),
-            origin.clientHost(),
-            new TopicPartition(cursor.topic, cursor.partition.partition()),
-            cursor.position,
-            logStartOffset);
-  }
-
   private void tellGap(StreamCursor cursor, long toOffset, String cause) {
     session.send(
         new Gap(
@@ -454,6 +447,7 @@ public final class RecordStream {
   /** Lets the partition's tailer read for this cursor. */
   void toTailing(StreamCursor cursor) {
     cursor.state = StreamCursor.State.TAILING;
+    cursor.seenEndOffset = cursor.position;
     cursor.slow = false;
     cursor.heldRounds = 0;
   }
@@ -469,6 +463,8 @@ public final class RecordStream {
   public void toUnfenced(StreamCursor cursor) {
     cursor.fenced = false;
     if (cursor.state == StreamCursor.State.RETRYING) {
+      // This attempt is an extra one, which must not bring the error for the client nearer.
+      cursor.failures -= cursor.failures > 1 ? 1 : 0;
       toBehind(cursor);
     }
   }
@@ -542,6 +538,14 @@ public final class RecordStream {
       leaveTail(cursor);
       toEnded(cursor);
     }
+  }
+
+  /** An estimate of its heap, with its entries in tailers. */
+  public long heapBytes() {
+    int partitions = cursors.all().size();
+    return STREAM_BYTES
+        + (long) partitions * CURSOR_BYTES
+        + (filter == null ? 0 : filter.size.heapBytes(partitions));
   }
 
   public int id() {

@@ -33,6 +33,26 @@ final class ReplicaReads {
         && !image.mayGetErasures(partition.topicId());
   }
 
+  /**
+   * The leader serves a table, whose rows its key index names, and a cursor that skips to its end.
+   * It also gives a filtered cursor the end at which that has caught up.
+   */
+  static boolean mayServe(RecordStream stream, StreamCursor cursor) {
+    return !cursor.asksLeader
+        && cursor.table == null
+        && !stream.skips(cursor)
+        && (stream.filter() == null || cursor.position < cursor.endOffset)
+        && areAllowed(stream.session().loop(), cursor.partition);
+  }
+
+  /** Whether a follower has answered with neither usable records nor a full fetch. */
+  static boolean needsLeader(
+      SessionLoop loop, FetchRequest.Entry entry, ReadResult result, boolean anySlice) {
+    boolean hasRecords =
+        result.slice().isPresent() || (anySlice && result.isOmitted(entry.offset()));
+    return entry.fromFollower() && (!hasRecords || isRejected(loop, entry, result));
+  }
+
   /** Whether a follower's result has an error, or records that the stream must not take. */
   static boolean isRejected(SessionLoop loop, FetchRequest.Entry entry, ReadResult result) {
     RecordSlice slice = result.slice().orElse(null);

@@ -41,6 +41,11 @@ final class SearchedPartition {
   /** The size of all blocks that were scanned record by record. */
   long scannedBytes;
 
+  /**
+   * The epoch in which its end was found, if the search should fail when a later leader lacks that.
+   */
+  int leaderEpoch = Integer.MAX_VALUE;
+
   private final int maxBytes;
 
   /** In the order of their offsets. */

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,22 +28,28 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its loop's event loop.
  */
 public final class StartResolver {
-  /** The time for counting the last records of all partitions together. */
+  /** The time for counting the last records of a partition, or for scanning all partitions. */
   static final int COUNT_TIMEOUT_MS = 2_000;
 
   private static final int PARTITIONS_AT_ONCE = 4;
+  private static final int MAX_TRUNCATIONS = 5;
+  private static final OffsetResult EMPTY_LOG =
+      new OffsetResult(ErrorCode.NONE, "", 0, -1, -1, 0, 0);
 
   private final StreamSession session;
   private final SessionLoop loop;
   private final Isolation isolation;
+  private final SharedReads shared;
   private final @Nullable StreamFilter filter;
+  private int truncations;
 
   /** A resolver that counts the records which pass the stream's filter. */
   public StartResolver(RecordStream stream) {
-    this(stream.session(), stream.filter());
+    this(stream.session(), stream.shared(), stream.filter());
   }
 
-  StartResolver(StreamSession session, @Nullable StreamFilter filter) {
+  StartResolver(StreamSession session, SharedReads shared, @Nullable StreamFilter filter) {
+    this.shared = shared;
     this.filter = filter;
     this.session = session;
     this.loop = session.loop();
@@ -57,23 +64,30 @@ public final class StartResolver {
    * @param commonEndOffset up to here the log is unchanged since then, if that is below the offset
    * @param unsearchedOffset from here to the offset, records that the client asked for may be left
    *     out, since the search for them has ended early
+   * @param endOffset the end that the leader had, if it was asked for that; otherwise {@link
+   *     Long#MAX_VALUE}
    */
   public record StartPosition(
-      long offset, int leaderEpoch, boolean proven, long commonEndOffset, long unsearchedOffset) {
+      long offset,
+      int leaderEpoch,
+      boolean proven,
+      long commonEndOffset,
+      long unsearchedOffset,
+      long endOffset) {
     StartPosition(long offset, int leaderEpoch, boolean proven, long commonEndOffset) {
-      this(offset, leaderEpoch, proven, commonEndOffset, offset);
+      this(offset, leaderEpoch, proven, commonEndOffset, offset, Long.MAX_VALUE);
     }
 
     StartPosition incompleteFrom(long fromOffset) {
-      return new StartPosition(offset, leaderEpoch, proven, commonEndOffset, fromOffset);
+      return new StartPosition(offset, leaderEpoch, proven, commonEndOffset, fromOffset, endOffset);
     }
 
     static StartPosition at(long offset) {
       return new StartPosition(offset, -1, false, Long.MAX_VALUE);
     }
 
-    private StartPosition inEpoch(int epoch) {
-      return new StartPosition(offset, epoch, proven, commonEndOffset, unsearchedOffset);
+    private StartPosition inEpoch(int epoch, long end) {
+      return new StartPosition(offset, epoch, proven, commonEndOffset, unsearchedOffset, end);
     }
 
     private static StartPosition had(ResumeToken.Position position, long commonEndOffset) {
@@ -143,7 +157,7 @@ public final class StartResolver {
           : new OffsetsRequest.Entry(
               partition, OffsetsRequest.END_OF_EPOCH, position.leaderEpoch());
     }
-    return new OffsetsRequest.Entry(partition, OffsetsRequest.LATEST, -1, isolation);
+    return loop.sharedOffsets().endOf(partition, isolation);
   }
 
   private void requireThisCluster(String clusterId) {
@@ -157,19 +171,63 @@ public final class StartResolver {
 
   private Future<Map<PartitionId, StartPosition>> ask(
       StartSpec start, List<PartitionQuery> open, Map<PartitionId, StartPosition> positions) {
-    List<OffsetsRequest.Entry> entries = open.stream().map(PartitionQuery::entry).toList();
-    return loop.offsets(entries)
+    return lookUp(start, open.stream().map(PartitionQuery::entry).toList())
         .compose(
-            reply -> {
+            results -> {
               for (int i = 0; i < open.size(); i++) {
                 PartitionId partition = open.get(i).cursor.partition;
-                positions.put(partition, place(start, partition, reply.results().get(i)));
+                StartPosition position = place(start, partition, results.get(i));
+                positions.put(partition, position);
+                if (position.offset() < results.get(i).logStartOffset()) {
+                  shared.recent.forget(partition);
+                }
               }
               return start instanceof StartSpec.Last last
-                  ? moveBack(last.records(), open, reply.results(), positions)
-                      .map(moved -> withEpochs(moved, open, reply.results()))
+                  ? search(() -> moveBack(last.records(), open, results, positions))
+                      .map(moved -> withEpochs(moved, open, results))
+                      .recover(
+                          cause ->
+                              isTruncation(cause)
+                                  ? ask(start, open, positions)
+                                  : Future.failedFuture(cause))
                   : Future.succeededFuture(positions);
             });
+  }
+
+  /** Whether a search has failed because a new leader lacks the end at which it began. */
+  private boolean isTruncation(Throwable cause) {
+    return StreamException.of(cause).code() == ErrorCode.OFFSET_OUT_OF_RANGE
+        && truncations++ < MAX_TRUNCATIONS;
+  }
+
+  private Future<List<OffsetResult>> lookUp(StartSpec start, List<OffsetsRequest.Entry> entries) {
+    if (start instanceof StartSpec.Timestamp) {
+      return search(() -> loop.sharedOffsets().require(entries));
+    }
+
+    // A partition that was added since then is read from its beginning.
+    return session
+        .streams()
+        .takeKnownEnds()
+        .compose(
+            ends ->
+                ends.isEmpty()
+                    ? loop.sharedOffsets().require(entries)
+                    : Future.succeededFuture(
+                        entries.stream()
+                            .map(entry -> ends.getOrDefault(entry.partition(), EMPTY_LOG))
+                            .toList()));
+  }
+
+  /** Runs a search in its turn, unless the client has gone by then. */
+  <T> Future<T> search(Supplier<Future<T>> search) {
+    return loop.queues()
+        .searches
+        .run(
+            () ->
+                session.isClosed()
+                    ? Future.failedFuture(new StreamException(ErrorCode.CONNECTION_LOST))
+                    : search.get());
   }
 
   private static Map<PartitionId, StartPosition> withEpochs(
@@ -177,8 +235,10 @@ public final class StartResolver {
       List<PartitionQuery> open,
       List<OffsetResult> ends) {
     for (int i = 0; i < open.size(); i++) {
-      int epoch = ends.get(i).leaderEpoch();
-      positions.computeIfPresent(open.get(i).cursor.partition, (id, start) -> start.inEpoch(epoch));
+      OffsetResult end = ends.get(i);
+      positions.computeIfPresent(
+          open.get(i).cursor.partition,
+          (id, start) -> start.inEpoch(end.leaderEpoch(), end.offset()));
     }
     return positions;
   }
@@ -196,24 +256,24 @@ public final class StartResolver {
       }
       return matches.find();
     }
-    long deadlineNanos = loop.inMs(COUNT_TIMEOUT_MS);
+
     return BoundedCalls.forEach(
             IntStream.range(0, open.size()).boxed().toList(),
             PARTITIONS_AT_ONCE,
             i -> {
               PartitionId partition = open.get(i).cursor.partition;
-              OffsetResult end = ends.get(i);
-              return new LastRecords(session, partition, end.logStartOffset(), deadlineNanos)
-                  .find(records, end.offset())
+              return shared
+                  .recent
+                  .find(
+                      new LastRecords.Question(
+                          partition, session.isolation(), ends.get(i), records))
                   .onSuccess(offset -> positions.put(partition, StartPosition.at(offset)));
             })
         .map(positions);
   }
 
   private static StartPosition place(StartSpec start, PartitionId partition, OffsetResult result) {
-    if (result.error() != ErrorCode.NONE) {
-      throw new StreamException(result.error(), result.reason());
-    }
+
     if (start instanceof StartSpec.Resume resume) {
       ResumeToken.Position position = resume.positions().get(partition);
       if (position != null) {
@@ -222,6 +282,8 @@ public final class StartResolver {
     }
     // No record is that new: start with the next one.
     return StartPosition.at(result.offset() >= 0 ? result.offset() : result.highWatermark())
-        .inEpoch(result.leaderEpoch());
+        .inEpoch(
+            result.leaderEpoch(),
+            start instanceof StartSpec.Latest ? result.offset() : Long.MAX_VALUE);
   }
 }

@@ -47,7 +47,9 @@ public final class StreamCursor {
   /** Whether the tailer stopped reading for it because its client did not keep up. */
   boolean slow;
 
-  /** The progress rounds in which its client's pace has kept it from returning to the end. */
+  /**
+   * The progress rounds in which its client's pace or credit has kept it from returning to the end.
+   */
   int heldRounds;
 
   /** Whether it waits until this node learns of another leader epoch. */
@@ -56,8 +58,17 @@ public final class StreamCursor {
   /** Whether its next read goes to the leader, since this node's replica had no records for it. */
   boolean asksLeader;
 
+  /**
+   * An end that the leader has had since the cursor was last moved. From there on, it may count as
+   * caught up.
+   */
+  long seenEndOffset = Long.MAX_VALUE;
+
   /** The number of consecutive failed reads. */
   int failures;
+
+  /** The number of its latest backoff. The timer of an earlier one has no effect. */
+  int backoffs;
 
   /** Whether the client has heard of those failures. */
   boolean isFailureTold;
@@ -91,6 +102,10 @@ public final class StreamCursor {
   /** Whether this leader came after the position's, and so may lack records before it. */
   boolean precedes(int epoch) {
     return leaderEpoch >= 0 && epoch > leaderEpoch;
+  }
+
+  boolean isOfOtherLeader(int epoch) {
+    return leaderEpoch >= 0 && epoch != leaderEpoch;
   }
 
   /** Whether new records are delivered to it at once. */

@@ -9,6 +9,7 @@ import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
+import io.millrace.filter.QuerySize;
 import io.millrace.model.StreamException;
 import io.millrace.model.keys.KeyHint;
 import io.millrace.record.IndexedRead;
@@ -29,6 +30,8 @@ import java.util.Optional;
 final class StreamFilter {
   /** A table's first pass drops most records after the scan, so small credit does not limit it. */
   private static final int MIN_TABLE_RECORDS = 1_000;
+
+  final QuerySize size;
 
   private final RecordStream stream;
   private final StreamCursors cursors;
@@ -61,6 +64,7 @@ final class StreamFilter {
     this.loop = session.loop();
     this.query = query.tellingErasures();
     this.searched = query;
+    this.size = QuerySize.of(query);
     this.access = access;
     this.hints = new KeyHints(loop, access, query);
     this.tellsProgress = tellsProgress;
@@ -105,6 +109,14 @@ final class StreamFilter {
         && !cursor.isInFirstPass()
         && (indexed == null || indexed.isDense())
         && (isCrowded || isNearEnd);
+  }
+
+  /** Whether a tailer can read for the cursor without a look at its next records. */
+  boolean canShare(StreamCursor cursor) {
+    return !cursor.scansAlone
+        && !cursor.isInFirstPass()
+        && !hints.isIndexed(cursor.partition)
+        && !stream.skips(cursor);
   }
 
   /** Lets a tailer read for the cursor. */

@@ -3,34 +3,41 @@ package io.millrace.endpoint.session.read;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
-import io.millrace.bus.request.OffsetsRequest;
+import io.millrace.endpoint.session.LoopQueues;
+import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.endpoint.session.Pump;
 import io.millrace.endpoint.session.Scan;
+import io.millrace.endpoint.session.Scans;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.SharedOffsets;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.filter.Filtered;
-import io.millrace.model.Backoff;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
+import io.millrace.model.OffsetResult;
 import io.millrace.model.StreamException;
 import io.millrace.model.keys.KeyHint;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The reader for those cursors of one stream that are behind: one fetch at a time, for several
  * cursors in turn, never more than the credit allows, and only while the socket keeps up. Records
- * that cannot be delivered are dropped and read again later.
+ * that cannot be delivered are dropped and read again later. Each read waits for its turn in the
+ * {@link LoopQueues}.
  *
  * <p>Threading: its session's.
  */
@@ -40,31 +47,35 @@ final class StreamReader {
   /** Tiered storage does not download ahead for a smaller read. */
   private static final int MIN_READ_BYTES = 32 * 1024;
 
-  /**
-   * With so many fetches of filtered streams in flight, further ones leave the reading to tailers.
-   */
-  private static final int CROWD_FETCHES = 16;
-
-  /** The size of a read that only checks a position before a tailer takes over. */
-  private static final int PROBE_BYTES = 4 * 1024;
-
-  private static final Backoff BACKOFF = new Backoff(100, 5_000);
-
   private final RecordStream stream;
   private final SessionLoop loop;
+  private final CursorRetries retries;
   private final Pump pump = new Pump(this::step);
   private final Set<StreamCursor> wanting = new LinkedHashSet<>(2);
-  private PartitionClient.@Nullable Waiting fetch;
-  private boolean fetching;
-  private boolean isCounted;
+  private boolean isQueued;
+
+  /** Its turn among the loop's reads, until the records are delivered or dropped. */
+  private @Nullable Promise<Void> turn;
+
+  /** The fetch or lookup in progress. The reply to a cancelled one is dropped. */
+  private @Nullable Call call;
+
+  /** LIVE while its reads reach the end of the log. */
+  private Priority priority = Priority.BACKLOG;
+
   private @Nullable AvroDelivery unfinished;
   private int scans;
 
   /** The bytes of log for each record of credit in the last delivery; 0 before the first. */
   private long bytesPerRecord;
 
+  private static final class Call {
+    PartitionClient.Waiting waiting = () -> {};
+  }
+
   StreamReader(RecordStream stream) {
     this.stream = stream;
+    this.retries = new CursorRetries(stream);
     this.loop = stream.session().loop();
   }
 
@@ -98,19 +109,20 @@ final class StreamReader {
 
   /** Cancels only the fetch; a batch that was begun is sent to its end. */
   void cancelFetch() {
-    setFetching(false);
-    PartitionClient.Waiting waiting = fetch;
-    fetch = null;
-    if (waiting != null) {
-      waiting.cancel();
+    Call cancelled = call;
+    call = null;
+    if (cancelled != null) {
+      cancelled.waiting.cancel();
     }
+    endTurn();
   }
 
-  private void setFetching(boolean isFetching) {
-    boolean counts = isFetching && stream.filter() != null;
-    stream.shared().filteredFetches += (counts ? 1 : 0) - (isCounted ? 1 : 0);
-    isCounted = counts;
-    fetching = isFetching;
+  private void endTurn() {
+    Promise<Void> ended = turn;
+    if (ended != null && call == null && scans == 0) {
+      turn = null;
+      ended.complete();
+    }
   }
 
   boolean isInBatch() {
@@ -126,68 +138,174 @@ final class StreamReader {
     if (delivery != null) {
       proceed(delivery);
     }
-    if (fetching || scans > 0 || unfinished != null || wanting.isEmpty() || !stream.mayRead()) {
+    endTurn();
+    if (!isQueued && turn == null && call == null && wantsToRead()) {
+      isQueued = true;
+      loop.queues().reads(priority).hold(this::onTurn);
+    }
+  }
+
+  private boolean wantsToRead() {
+    return unfinished == null && !wanting.isEmpty() && stream.mayRead();
+  }
+
+  private void onTurn(Promise<Void> own) {
+    isQueued = false;
+    if (!wantsToRead()) {
+      own.complete();
       return;
     }
-    List<StreamCursor> cursors = takeTurn();
+    turn = own;
+    Call begun = new Call();
+    call = begun;
+    StreamFilter filter = stream.filter();
+    SharedReads shared = stream.shared();
+    // A filtered stream scans for itself only while a worker is free, and no crowd is arriving.
+    boolean isInCrowd =
+        shared.filteredReads >= Scans.MAX_RUNNING
+            || loop.scans().isCrowded()
+            || loop.queues().isCrowded();
+    if (filter == null && takeShared()) {
+      endCall();
+    } else if (filter == null) {
+      fetch(begun, isInCrowd);
+    } else if (isInCrowd && wanting.stream().anyMatch(filter::canShare)) {
+      turn = null;
+      own.complete(); // The more wait for one lookup, the better.
+      share(begun, filter);
+    } else {
+      shared.filteredReads++;
+      own.future().onComplete(done -> shared.filteredReads--);
+      fetch(begun, isInCrowd);
+    }
+  }
+
+  /**
+   * Leaves cursors to tailers after a lookup that the crowd shares. Even the smallest fetch would
+   * read a whole batch.
+   */
+  private void share(Call begun, StreamFilter filter) {
+    List<StreamCursor> cursors = takeTurn(filter::canShare);
+    SharedOffsets offsets = loop.sharedOffsets();
+    offsets
+        .find(
+            cursors.stream()
+                .map(cursor -> offsets.endOf(cursor.partition, stream.session().isolation()))
+                .toList(),
+            priority)
+        .onComplete(
+            ends -> {
+              if (call != begun) {
+                return;
+              }
+              for (int i = 0; i < cursors.size(); i++) {
+                StreamCursor cursor = cursors.get(i);
+                if (cursor.state == StreamCursor.State.BEHIND && ends.succeeded()) {
+                  share(filter, cursor, ends.result().get(i));
+                } else {
+                  cursor.scansAlone = true; // Its own read reports the failure.
+                }
+                updateQueue(cursor);
+              }
+              endCall();
+            });
+  }
+
+  private void endCall() {
+    call = null;
+    stream.checkCaughtUp();
+    pump();
+  }
+
+  /**
+   * Serves the next unfiltered cursors from what others have just read, up to one that needs a
+   * fetch; false if the first does.
+   */
+  private boolean takeShared() {
+    boolean hasServed = false;
+    while (wantsToRead() && (!hasServed || loop.scheduler().hasTime())) {
+      StreamCursor cursor = wanting.iterator().next();
+      long before = cursor.position;
+      RecordSlice records = stream.shared().recent.recordsFor(stream.session(), cursor);
+      if (records != null && !stream.skips(cursor)) {
+        deliver(cursor, records);
+      }
+      if (cursor.state == StreamCursor.State.BEHIND
+          && cursor.position >= cursor.seenEndOffset
+          && stream.mayRead()) {
+        stream.shared().tailers.joinIfLevel(stream, cursor);
+      }
+      if (cursor.state == StreamCursor.State.BEHIND && cursor.position == before) {
+        break;
+      }
+      hasServed = true;
+      wanting.remove(cursor);
+      updateQueue(cursor);
+    }
+    priority = wanting.isEmpty() ? Priority.LIVE : priority;
+    return hasServed;
+  }
+
+  private void share(StreamFilter filter, StreamCursor cursor, OffsetResult end) {
+    if (end.error() != ErrorCode.NONE) {
+      retries.onFailure(cursor, ReadResult.failed(end.error(), end.reason()));
+    } else if (cursor.precedes(end.leaderEpoch())) {
+      retries.compare(cursor, end.leaderEpoch());
+    } else if (cursor.position < end.logStartOffset() || cursor.position > end.offset()) {
+      cursor.scansAlone = true;
+    } else {
+      cursor.leaderEpoch = Math.max(cursor.leaderEpoch, end.leaderEpoch());
+      cursor.endOffset = end.offset();
+      priority = Priority.LIVE;
+      filter.share(cursor);
+    }
+  }
+
+  private void fetch(Call begun, boolean isInCrowd) {
+    List<StreamCursor> cursors = takeTurn(any -> true);
     int maxBytes = maxBytes();
     List<FetchRequest.Entry> entries = new ArrayList<>(cursors.size());
     Isolation isolation = loop.readIsolation(stream.session().isolation());
     StreamFilter filter = stream.filter();
-    boolean isInCrowd =
-        filter != null
-            && (stream.shared().filteredFetches >= CROWD_FETCHES || loop.scans().isCrowded());
     for (StreamCursor cursor : cursors) {
       Optional<KeyHint> hint = filter == null ? Optional.empty() : filter.hint(cursor);
-      boolean isIndexed = filter != null && filter.hints().isIndexed(cursor.partition);
-      boolean isProbe = isInCrowd && !isIndexed && !cursor.scansAlone;
-      int bytes = isProbe ? Math.min(maxBytes, PROBE_BYTES) : maxBytes;
+
       entries.add(
           new FetchRequest.Entry(
               cursor.partition,
               cursor.position,
               loop.leaderEpoch(cursor.partition),
-              cursor.table == null ? bytes : cursor.table.readBytes(cursor.position, maxBytes),
-              hint.isEmpty() && mayReadReplica(cursor),
+              cursor.table == null ? maxBytes : cursor.table.readBytes(cursor.position, maxBytes),
+              hint.isEmpty() && ReplicaReads.mayServe(stream, cursor),
               isolation,
               hint));
     }
     long deadline = loop.requestDeadline();
     FetchRequest request = new FetchRequest(entries, 0, maxBytes, loop.image().version(), deadline);
-    setFetching(true);
-    PartitionClient.Waiting waiting =
-        loop.partitions().fetch(request, reply -> onReply(cursors, entries, reply, isInCrowd));
-    // The reply may have arrived already.
-    if (fetching) {
-      fetch = waiting;
-    }
-  }
-
-  /**
-   * The leader serves a table, whose rows its key index names, and a cursor that skips to its end.
-   * It also gives a filtered cursor the end at which that has caught up.
-   */
-  private boolean mayReadReplica(StreamCursor cursor) {
-    return !cursor.asksLeader
-        && cursor.table == null
-        && !(cursor.slow && stream.options().skipWhenSlow())
-        && (stream.filter() == null || cursor.position < cursor.endOffset)
-        && ReplicaReads.areAllowed(loop, cursor.partition);
-  }
-
-  /** Whether a follower has answered with neither usable records nor a full fetch. */
-  private boolean needsLeader(FetchRequest.Entry entry, ReadResult result, boolean anySlice) {
-    boolean hasRecords =
-        result.slice().isPresent() || (anySlice && result.isOmitted(entry.offset()));
-    return entry.fromFollower() && (!hasRecords || ReplicaReads.isRejected(loop, entry, result));
+    // A live reader that waited for the scheduler would find its tailer gone ahead again.
+    Executor delivery =
+        priority == Priority.LIVE ? Runnable::run : task -> loop.schedule(Priority.BACKLOG, task);
+    begun.waiting =
+        loop.partitions()
+            .fetch(
+                request,
+                reply ->
+                    delivery.execute(
+                        () -> {
+                          if (call == begun) {
+                            onReply(cursors, entries, reply, isInCrowd);
+                          } else {
+                            reply.results().forEach(ReadResult::releaseRecords);
+                          }
+                        }));
   }
 
   /** Takes the cursors that have waited longest. */
-  private List<StreamCursor> takeTurn() {
+  private List<StreamCursor> takeTurn(Predicate<StreamCursor> which) {
     StreamFilter filter = stream.filter();
     int most =
         filter == null ? MAX_CURSORS_PER_FETCH : filter.hints().maxEntries(MAX_CURSORS_PER_FETCH);
-    List<StreamCursor> cursors = wanting.stream().limit(most).toList();
+    List<StreamCursor> cursors = wanting.stream().filter(which).limit(most).toList();
     cursors.forEach(wanting::remove);
     return cursors;
   }
@@ -219,8 +337,7 @@ final class StreamReader {
       List<FetchRequest.Entry> entries,
       FetchReply reply,
       boolean wasInCrowd) {
-    setFetching(false);
-    fetch = null;
+    boolean isAtEnd = true;
     boolean anySlice = reply.results().stream().anyMatch(result -> result.slice().isPresent());
     boolean isCrowded = wasInCrowd || loop.scans().isCrowded();
     List<StreamCursor> served = new ArrayList<>();
@@ -232,22 +349,25 @@ final class StreamReader {
           cursor.state == StreamCursor.State.BEHIND
               && cursor.position == before
               && !stream.isPaused(cursor);
-      cursor.asksLeader = needsLeader(entries.get(i), result, anySlice);
+      cursor.asksLeader = ReplicaReads.needsLeader(loop, entries.get(i), result, anySlice);
       if (current && !cursor.asksLeader) {
         take(cursor, result, entries.get(i).fromFollower(), anySlice, isCrowded);
       } else {
         result.slice().ifPresent(RecordSlice::release);
       }
+      isAtEnd &=
+          cursor.state == StreamCursor.State.TAILING
+              || cursor.position >= result.lastStableOffset();
       if (cursor.position == before) {
         updateQueue(cursor);
       } else {
         served.add(cursor);
       }
     }
+    priority = isAtEnd ? Priority.LIVE : Priority.BACKLOG;
     // After those that got nothing: the first cursor can use up all the credit.
     served.forEach(this::updateQueue);
-    stream.checkCaughtUp();
-    pump();
+    endCall();
   }
 
   private void take(
@@ -259,12 +379,12 @@ final class StreamReader {
     if (cursor.precedes(result.leaderEpoch())
         && (result.error() == ErrorCode.NONE || result.error() == ErrorCode.OFFSET_OUT_OF_RANGE)) {
       result.releaseRecords();
-      compare(cursor, result.leaderEpoch());
+      retries.compare(cursor, result.leaderEpoch());
       return;
     }
     if (result.error() != ErrorCode.NONE) {
       result.slice().ifPresent(RecordSlice::release);
-      new ReadFailureHandler(stream, cursor).handle(result, this::retryLater);
+      retries.onFailure(cursor, result);
       return;
     }
     cursor.leaderEpoch = Math.max(cursor.leaderEpoch, result.leaderEpoch());
@@ -274,6 +394,9 @@ final class StreamReader {
     }
     if (result.slice().isPresent()) {
       takeRecords(cursor, result, result.slice().get(), isCrowded);
+      if (filter == null && cursor.position >= result.lastStableOffset()) {
+        onEndRead(cursor, fromFollower);
+      }
     } else if (cursor.position >= result.lastStableOffset() && !cursor.isInFirstPass()) {
       if (filter == null) {
         stream.shared().tailers.join(stream, cursor, result.lastStableOffset());
@@ -282,43 +405,26 @@ final class StreamReader {
       }
     } else if (!anySlice) {
       // There should be records, but no cursor got any: wait, to avoid a busy loop.
-      retryLater(cursor);
+      retries.retryLater(cursor);
     }
   }
 
   /**
-   * Asks a new leader whether it has all records before the cursor, and then reads on (KIP-320).
+   * Lets a cursor that has just read to the end join the others there. On a busy loop and topic,
+   * its next read would never be empty. It would then keep encoding the records for itself.
    */
-  private void compare(StreamCursor cursor, int newEpoch) {
-    long position = cursor.position;
-    int epoch = cursor.leaderEpoch;
-    cursor.state = StreamCursor.State.RETRYING;
-    loop.offsets(
-            List.of(new OffsetsRequest.Entry(cursor.partition, OffsetsRequest.END_OF_EPOCH, epoch)))
-        .map(reply -> reply.results().get(0))
-        .onComplete(
-            end -> {
-              if (!stream.isOpen() || cursor.state != StreamCursor.State.RETRYING) {
-                return;
-              }
-              if (end.failed()
-                  || end.result().error() != ErrorCode.NONE
-                  || cursor.position != position
-                  || cursor.leaderEpoch != epoch) {
-                retryLater(cursor);
-              } else {
-                onCompared(cursor, end.result().offset(), newEpoch);
-              }
-            });
-  }
-
-  private void onCompared(StreamCursor cursor, long commonEndOffset, int newEpoch) {
-    if (commonEndOffset < cursor.position) {
-      new ReadFailureHandler(stream, cursor).truncated(commonEndOffset);
+  private void onEndRead(StreamCursor cursor, boolean fromFollower) {
+    Tailers tailers = stream.shared().tailers;
+    cursor.seenEndOffset = fromFollower ? cursor.seenEndOffset : cursor.position;
+    if (!tailers.hasTailer(stream, cursor) && loop.queues().reads(priority).waiting() == 0) {
+      return;
     }
-    if (cursor.state == StreamCursor.State.RETRYING) {
-      cursor.leaderEpoch = newEpoch;
-      retry(cursor);
+    if (cursor.position < cursor.seenEndOffset) {
+      cursor.asksLeader = true;
+    } else if (cursor.state == StreamCursor.State.BEHIND
+        && unfinished == null
+        && stream.mayRead()) {
+      tailers.join(stream, cursor, cursor.position);
     }
   }
 
@@ -334,7 +440,7 @@ final class StreamReader {
       slice = loop.visible(stream.session().isolation(), result, read);
     } catch (IOException e) {
       read.release();
-      retryLater(cursor);
+      retries.retryLater(cursor);
       return;
     }
     if (filter == null) {
@@ -344,7 +450,7 @@ final class StreamReader {
       slice.release();
       cursor.leaderEpoch = result.leaderEpoch();
       stream.delivered(cursor, Math.max(cursor.position, slice.nextOffset()), 0, 0);
-    } else if (cursor.slow && stream.options().skipWhenSlow()) {
+    } else if (stream.skips(cursor)) {
       slice.release();
       cursor.slow = false;
       stream.gap(cursor, Math.max(cursor.position, result.lastStableOffset()), "skipped");
@@ -355,7 +461,13 @@ final class StreamReader {
       if (slice.baseOffset() > cursor.position) {
         stream.gap(cursor, slice.baseOffset(), "compaction");
       }
-      deliverAndMeasure(cursor, read, slice);
+      RecordSlice shared = stream.shared().recent.share(stream.session(), cursor, slice);
+      if (shared == null) {
+        deliverAndMeasure(cursor, read, slice);
+      } else {
+        slice.release();
+        deliver(cursor, shared);
+      }
     } else if (filter.shouldShare(cursor, result, slice, isCrowded)) {
       slice.release();
       filter.share(cursor);
@@ -371,7 +483,10 @@ final class StreamReader {
       scans++;
       filter
           .scan(cursor, slice)
-          .onComplete(done -> onScanned(filter, cursor, result.leaderEpoch(), done));
+          .onComplete(
+              done ->
+                  loop.schedule(
+                      priority, () -> onScanned(filter, cursor, result.leaderEpoch(), done)));
     }
   }
 
@@ -395,10 +510,8 @@ final class StreamReader {
       cursor.state = StreamCursor.State.BEHIND;
       if (done.failed()) {
         StreamException cause = StreamException.of(done.cause());
-        new ReadFailureHandler(stream, cursor)
-            .handle(
-                ReadResult.failed(cause.code(), String.valueOf(cause.getMessage())),
-                this::retryLater);
+        retries.onFailure(
+            cursor, ReadResult.failed(cause.code(), String.valueOf(cause.getMessage())));
       } else if (unfinished == null && stream.mayRead() && !stream.isPaused(cursor)) {
         cursor.failures = 0;
         cursor.leaderEpoch = leaderEpoch;
@@ -430,12 +543,11 @@ final class StreamReader {
       JsonDelivery.deliver(stream, cursor, slice);
     } catch (UnparsedSchemaException e) {
       cursor.state = StreamCursor.State.RETRYING;
-      e.whenParsed(() -> retry(cursor));
+      e.whenParsed(() -> retries.retry(cursor));
     } catch (StreamException e) {
-      new ReadFailureHandler(stream, cursor)
-          .handle(ReadResult.failed(e.code(), String.valueOf(e.getMessage())), this::retryLater);
+      retries.onFailure(cursor, ReadResult.failed(e.code(), String.valueOf(e.getMessage())));
     } catch (IOException e) {
-      retryLater(cursor);
+      retries.retryLater(cursor);
     } finally {
       slice.release();
     }
@@ -450,21 +562,7 @@ final class StreamReader {
     } catch (IOException e) {
       unfinished = null;
       delivery.abandon();
-      retryLater(delivery.cursor());
-    }
-  }
-
-  /** Retries after a delay that grows with each failure. */
-  private void retryLater(StreamCursor cursor) {
-    cursor.state = StreamCursor.State.RETRYING;
-    cursor.failures++;
-    loop.after(BACKOFF.delayMs(cursor.failures), () -> retry(cursor));
-  }
-
-  private void retry(StreamCursor cursor) {
-    if (cursor.state == StreamCursor.State.RETRYING) {
-      stream.toBehind(cursor);
-      stream.pump();
+      retries.retryLater(delivery.cursor());
     }
   }
 }

@@ -34,6 +34,7 @@ public final class TableStart {
   private final StreamSession session;
   private final SessionLoop loop;
   private final LiveViews liveViews;
+  private final StartResolver resolver;
   private final Query query;
   private final Map<TopicName, TopicImage> topics = new HashMap<>();
 
@@ -53,6 +54,7 @@ public final class TableStart {
     this.session = session;
     this.loop = session.loop();
     this.liveViews = shared.liveViews;
+    this.resolver = new StartResolver(session, shared, null);
     this.query = query;
     for (TopicImage topic : subscribed.topics()) {
       KeyClient.requireIndex(topic);
@@ -80,17 +82,20 @@ public final class TableStart {
     if (resets(from)) {
       return resolve(new StartSpec.Earliest(), cursors);
     }
-    Future<Map<PartitionId, StartPosition>> found =
-        new StartResolver(session, null).resolve(from, cursors);
+    Future<Map<PartitionId, StartPosition>> found = resolver.resolve(from, cursors);
     if (from instanceof StartSpec.Earliest) {
       return found.compose(
-          positions -> listedKeys().compose(keys -> begin(List.copyOf(cursors), keys, positions)));
+          positions ->
+              resolver.search(
+                  () ->
+                      listedKeys().compose(keys -> begin(List.copyOf(cursors), keys, positions))));
     }
     for (StreamCursor cursor : cursors) {
       cursor.table = TableCursor.resumed(loop, topicOf(cursor), cursor.partition.partition());
     }
     return from instanceof StartSpec.Resume resume
-        ? found.compose(positions -> continueSnapshots(resume, cursors).map(positions))
+        ? found.compose(
+            positions -> resolver.search(() -> continueSnapshots(resume, cursors)).map(positions))
         : found;
   }
 

@@ -35,21 +35,32 @@ final class TailFetch {
   /**
    * Fetches from an offset.
    *
+   * @param minBytes 1 to wait for records, or 0
    * @param onResult called once, possibly before this returns; a result with an error has no
    *     records
    */
-  void begin(long offset, int maxBytes, Consumer<ReadResult> onResult) {
-    begin(offset, maxBytes, ReplicaReads.areAllowed(loop, partition), onResult);
+  void begin(long offset, int minBytes, int maxBytes, Consumer<ReadResult> onResult) {
+    begin(
+        offset,
+        minBytes,
+        maxBytes,
+        minBytes > 0 && ReplicaReads.areAllowed(loop, partition),
+        onResult);
   }
 
   private void begin(
-      long offset, int maxBytes, boolean fromFollower, Consumer<ReadResult> onResult) {
+      long offset,
+      int minBytes,
+      int maxBytes,
+      boolean fromFollower,
+      Consumer<ReadResult> onResult) {
     Isolation readAs = loop.readIsolation(isolation);
     FetchRequest.Entry entry =
         new FetchRequest.Entry(
             partition, offset, loop.leaderEpoch(partition), maxBytes, fromFollower, readAs);
     FetchRequest request =
-        new FetchRequest(List.of(entry), 1, maxBytes, loop.image().version(), loop.inMs(WAIT_MS));
+        new FetchRequest(
+            List.of(entry), minBytes, maxBytes, loop.image().version(), loop.inMs(WAIT_MS));
     isWaiting = true;
     PartitionClient.Waiting waiting =
         loop.partitions()
@@ -59,7 +70,7 @@ final class TailFetch {
                   ReadResult result = usable(reply, readAs);
                   if (fromFollower && ReplicaReads.isRejected(loop, entry, result)) {
                     result.releaseRecords();
-                    begin(offset, maxBytes, false, onResult);
+                    begin(offset, minBytes, maxBytes, false, onResult);
                   } else {
                     onResult.accept(result);
                   }

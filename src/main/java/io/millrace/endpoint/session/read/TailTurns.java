@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.read;
 
+import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import java.util.ArrayList;
@@ -16,13 +17,11 @@ import java.util.Map;
  * <p>A write costs about the same for one small record as for ten. If records come so often that
  * the queue never empties, writing would therefore take all of the loop's time, however few they
  * are. From the third round on, a pause after each turn leaves a third of that time free, unless it
- * would hold up a tailer.
+ * would hold up a tailer, or the loop is busy anyway.
  *
  * <p>Threading: its loop's event loop.
  */
 final class TailTurns {
-  /** The sessions of one turn, whose writes take a few milliseconds. */
-  static final int SESSIONS = 256;
 
   /** A turn may have been long only because the process stood still. */
   private static final long MAX_PAUSE_NANOS = 5_000_000;
@@ -37,9 +36,6 @@ final class TailTurns {
   /** The greatest length of the queue in that time. */
   private int roundSessions;
 
-  /** Until then one turn follows the other at once. */
-  private long catchUpEndNanos;
-
   private record Due(Tailer.Follower follower, TailBacklog.Read first) {}
 
   TailTurns(SessionLoop loop) {
@@ -53,8 +49,7 @@ final class TailTurns {
         .add(new Due(follower, first));
     if (!scheduled) {
       scheduled = true;
-      catchUpEndNanos = loop.nowNanos();
-      loop.tasks().later(this::turn);
+      loop.tasks().later(this::schedule);
     }
   }
 
@@ -63,6 +58,7 @@ final class TailTurns {
     Map<TailBacklog.Read, List<Tailer.Follower>> due = takeTurn();
     boolean pauses =
         served > 2L * roundSessions
+            && !loop.scheduler().isLate()
             && due.values().stream().noneMatch(some -> some.get(0).tailer.isHeldUp());
     try {
       due.forEach((first, some) -> some.get(0).tailer.serve(some, first));
@@ -77,7 +73,7 @@ final class TailTurns {
     roundSessions = Math.max(roundSessions, queue.size());
     Map<TailBacklog.Read, List<Tailer.Follower>> byRead = new LinkedHashMap<>();
     Iterator<List<Due>> sessions = queue.values().iterator();
-    for (int i = 0; i < SESSIONS && sessions.hasNext(); i++) {
+    for (int i = 0; i < loop.services().crowdLimits().readersPerStep() && sessions.hasNext(); i++) {
       for (Due due : sessions.next()) {
         byRead.computeIfAbsent(due.first(), first -> new ArrayList<>()).add(due.follower());
       }
@@ -92,19 +88,14 @@ final class TailTurns {
       scheduled = false;
       served = 0;
       roundSessions = 0;
-    } else if (loop.nowNanos() - catchUpEndNanos < 0) {
-      turn();
+    } else if (pauseNanos == 0) {
+      schedule();
     } else {
-      long delayNanos = Math.min(pauseNanos, MAX_PAUSE_NANOS);
-      long dueNanos = loop.nowNanos() + delayNanos;
-      loop.tasks().afterReading(delayNanos, () -> resume(dueNanos));
+      loop.tasks().afterReading(Math.min(pauseNanos, MAX_PAUSE_NANOS), this::schedule);
     }
   }
 
-  /** Turns get as much time as other work has made them wait, so a busy loop cannot starve them. */
-  private void resume(long dueNanos) {
-    long nowNanos = loop.nowNanos();
-    catchUpEndNanos = nowNanos + (nowNanos - dueNanos);
-    turn();
+  private void schedule() {
+    loop.schedule(Priority.LIVE, this::turn);
   }
 }

@@ -45,8 +45,9 @@ final class Tailer {
 
   private final TailBacklog backlog;
   private final Pump pump = new Pump(this::step);
-  private final TailFetch fetch;
+  private final TailFailover fetch;
   private long position;
+  private int leaderEpoch = -1;
   private boolean fetching;
   private boolean closed;
 
@@ -74,7 +75,8 @@ final class Tailer {
     this.tailers = tailers;
     this.partition = partition;
     this.isolation = isolation;
-    this.fetch = new TailFetch(loop, partition, isolation);
+    this.fetch =
+        new TailFailover(loop, partition, isolation, tailers.leaderRetries, this::preceding);
     this.backlog = new TailBacklog(loop.limits().messageMaxBytes());
     this.position = position;
   }
@@ -84,10 +86,18 @@ final class Tailer {
     return position;
   }
 
+  /** The epoch of the leader in whose log that offset is. */
+  int leaderEpoch() {
+    return leaderEpoch;
+  }
+
   void add(RecordStream stream, StreamCursor cursor) {
     if (cursor.position < position) {
       throw new IllegalStateException(
           "a follower at " + cursor.position + " of a reader at " + position);
+    }
+    if (followers.isEmpty()) {
+      leaderEpoch = cursor.leaderEpoch;
     }
     Follower follower = new Follower(this, stream, cursor);
     followers.put(cursor, follower);
@@ -117,16 +127,25 @@ final class Tailer {
       return;
     }
     fetching = true;
-    fetch.begin(position, loop.limits().messageMaxBytes(), this::onResult);
+    fetch.read(position, loop.limits().messageMaxBytes(), this::onResult);
   }
 
   private void onResult(ReadResult result) {
     fetching = false;
     if (result.error() != ErrorCode.NONE) {
-      dismissAll();
+      close();
+    } else if (result.leaderEpoch() > leaderEpoch) {
+      leaderEpoch = result.leaderEpoch();
+      List.copyOf(followers.values()).stream()
+          .filter(follower -> follower.cursor.precedes(leaderEpoch))
+          .forEach(this::dismiss);
     }
     result.slice().ifPresent(slice -> onRecords(result, slice));
     proceed();
+  }
+
+  private List<StreamCursor> preceding(int epoch) {
+    return followers.keySet().stream().filter(cursor -> cursor.precedes(epoch)).toList();
   }
 
   private void proceed() {
@@ -144,12 +163,12 @@ final class Tailer {
     } catch (IOException e) {
       LOG.debug("cannot read the batches of {} from offset {}", partition, position, e);
       read.release();
-      dismissAll();
+      close();
       return;
     }
     long from = position;
     position = slice.nextOffset();
-    if (followers.size() > TailTurns.SESSIONS || !backlog.isEmpty()) {
+    if (followers.size() > loop.services().crowdLimits().readersPerStep() || !backlog.isEmpty()) {
       TailBacklog.Read kept =
           new TailBacklog.Read(slice, from, result.leaderEpoch(), read.sizeBytes());
       backlog.add(kept, upToDate.size());
@@ -203,7 +222,8 @@ final class Tailer {
         new SharedRecords(loop, slice, from, leaderEpoch, followers.size())) {
       for (Follower follower : some) {
         StreamCursor cursor = follower.cursor;
-        if (cursor.precedes(leaderEpoch)) {
+        // A cursor that a new leader has confirmed must not get the waiting reads of the old one.
+        if (cursor.isOfOtherLeader(leaderEpoch)) {
           dismiss(follower);
         }
         if (follower.hasLeft || cursor.position >= slice.nextOffset()) {
@@ -242,7 +262,7 @@ final class Tailer {
     }
     closed = true;
     tailers.remove(this);
-    fetch.cancel();
+    fetch.close();
     backlog.clear();
     dismissAll();
   }

@@ -6,6 +6,7 @@ import io.millrace.model.PartitionId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 
 /**
  * The tailers of one event loop: one per partition and isolation level for all cursors that have
@@ -15,6 +16,7 @@ import java.util.Map;
  */
 final class Tailers {
   final TailTurns turns;
+  final Executor leaderRetries;
   private final SessionLoop loop;
   private final Map<Key, Tailer> tailers = new HashMap<>();
 
@@ -24,7 +26,8 @@ final class Tailers {
     }
   }
 
-  Tailers(SessionLoop loop) {
+  Tailers(SessionLoop loop, Executor leaderRetries) {
+    this.leaderRetries = leaderRetries;
     this.loop = loop;
     this.turns = new TailTurns(loop);
   }
@@ -44,10 +47,33 @@ final class Tailers {
           new Tailer(
               loop, this, key.partition(), key.isolation(), Math.min(cursor.position, endOffset));
       tailers.put(key, tailer);
+    } else if (cursor.precedes(tailer.leaderEpoch())) {
+      return; // Its next read compares the logs.
     } else if (tailer.position() > cursor.position) {
+      if (tailer.leaderEpoch() < cursor.leaderEpoch) {
+        tailer.close(); // The new leader lacks those records, so the cursor would ask for them
+        // without end.
+      }
       return;
     }
     tailer.add(stream, cursor);
+  }
+
+  /**
+   * Adds a cursor to a tailer that reads on from its very position, which needs no fetch of its
+   * own.
+   */
+  void joinIfLevel(RecordStream stream, StreamCursor cursor) {
+    Tailer tailer = tailers.get(Key.of(stream, cursor));
+    if (tailer != null
+        && tailer.position() == cursor.position
+        && tailer.leaderEpoch() == cursor.leaderEpoch) {
+      tailer.add(stream, cursor);
+    }
+  }
+
+  boolean hasTailer(RecordStream stream, StreamCursor cursor) {
+    return tailers.containsKey(Key.of(stream, cursor));
   }
 
   void leave(RecordStream stream, StreamCursor cursor) {

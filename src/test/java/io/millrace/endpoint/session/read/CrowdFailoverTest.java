@@ -11,6 +11,7 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Gap;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -77,7 +78,7 @@ final class CrowdFailoverTest {
     fixture.broker.endWaits();
 
     // when
-    IntStream.range(0, FilteredTailer.MAX_RETRIES).forEach(retry -> tick());
+    LongStream.range(0, TailFailover.PATIENCE_MS / SessionLoop.TICK_MS).forEach(retry -> tick());
 
     // then
     assertThat(fixture.reads.filteredTailers.size()).isZero();
@@ -95,12 +96,12 @@ final class CrowdFailoverTest {
     // then
     assertThat(crowd).allSatisfy(one -> assertThat(one.all()).containsExactly("k=1"));
     assertThat(fixture.broker.fetchedBytes).isLessThan(10L * Scan.BLOCK_BYTES);
-    assertThat(fixture.reads.filteredFetches).isZero();
+    assertThat(fixture.reads.filteredReads).isZero();
   }
 
   private List<FilteredReader> open(String start) {
     List<FilteredReader> crowd =
-        IntStream.range(0, FilteredTailer.FAILOVER_CROWD)
+        IntStream.range(0, 50)
             .mapToObj(i -> new FilteredReader(fixture.another(), subscription(start, "key = 'k'")))
             .toList();
     fixture.tasks.runAll();

@@ -2,6 +2,7 @@ package io.millrace.endpoint.session.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.endpoint.session.CrowdLimits;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.access.Identity;
@@ -115,7 +116,7 @@ final class DecodedStreamTest {
       fixture.sendText(HELLO);
       fixture.sendText(SUBSCRIBE.formatted(1, "latest"));
       fixture.transport.takeText();
-      for (int i = 0; i < TailTurns.SESSIONS; i++) {
+      for (int i = 0; i < CrowdLimits.DEFAULT.readersPerStep(); i++) {
         SessionFixture.Client other = fixture.another();
         other.send(SessionFixture.subscribe(1, "t", "latest"));
         other.send(new Credit(1, 100L, 100_000L));

@@ -9,72 +9,54 @@ import io.millrace.protocol.stream.WireFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many filtered streams at the end of one partition. */
 final class FilteredCrowdTest {
   @AutoClose private final SessionFixture fixture = SessionFixture.greeted(WireFormat.AVRO);
 
+  private final TopicImage topic = fixture.broker.topic("t", 1);
+
   @ParameterizedTest
-  @CsvSource({"0, 5", "11000000, 1"})
-  void shouldStretchARoundWhileReportsAreSlow(long nanosPerLook, int expectedInOneTick) {
+  @CsvSource({"0, 256", "11000000, 1"})
+  void shouldSpreadTheReportsOverTicksAndTurns(long nanosPerLook, int expectedAtOnce) {
     // given
-    TopicImage topic = fixture.broker.topic("t", 1);
-    List<FilteredReader> readers = Stream.generate(this::reader).limit(200).toList();
+    List<FilteredReader> readers = Stream.generate(this::reader).limit(500).toList();
     fixture.tasks.runAll();
     fixture.broker.appendKeyed(topic, 0, "other=skipped");
-    fixture.tasks.runAll();
 
     // when
     fixture.nanosPerLook = nanosPerLook;
-    fixture.pass(ProgressRounds.ROUND_MS);
+    fixture.pass(SharedReads.PROGRESS_MS);
 
     // then
-    assertThat(readers).filteredOn(FilteredCrowdTest::isTold).hasSize(expectedInOneTick);
-    readers.forEach(each -> fixture.pass(SessionLoop.TICK_MS));
+    assertThat(readers).filteredOn(FilteredCrowdTest::isTold).hasSize(expectedAtOnce);
+    fixture.nanosPerLook = 0;
+    fixture.pass(SessionLoop.TICK_MS);
+    fixture.tasks.runAll();
     assertThat(readers).allMatch(FilteredCrowdTest::isTold);
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldSpreadTheReportsOfATickAndFinishThemByTheNext(boolean isLoopBusy) {
+  @CsvSource({"1, false", "10, true"})
+  void shouldLetRecordsWaitOnlyAtAHighRate(int recordsPerMs, boolean waits) {
     // given
-    TopicImage topic = fixture.broker.topic("t", 1);
-    List<FilteredReader> readers = Stream.generate(this::reader).limit(2_000).toList();
-    fixture.tasks.runAll();
-    fixture.broker.appendKeyed(topic, 0, "other=skipped");
+    FilteredReader one = reader();
     fixture.tasks.runAll();
 
     // when
-    fixture.pass(ProgressRounds.ROUND_MS);
-
-    // then
-    assertThat(readers).filteredOn(FilteredCrowdTest::isTold).hasSize(16);
-    if (isLoopBusy) {
-      fixture.pass(SessionLoop.TICK_MS);
-    } else {
+    for (int ms = 0; ms < 300; ms++) {
+      for (int i = 0; i < recordsPerMs; i++) {
+        fixture.broker.appendKeyed(topic, 0, "k=v");
+      }
+      fixture.pass(1);
       fixture.tasks.runAll();
     }
-    assertThat(readers).filteredOn(FilteredCrowdTest::isTold).hasSize(41);
-  }
-
-  @Test
-  void shouldDeliverTheFirstRecordAtOnceAndGatherTheNext() {
-    // given
-    TopicImage topic = fixture.broker.topic("t", 1);
-    FilteredReader one = Stream.generate(this::reader).limit(FilteredTailer.CROWD).toList().get(0);
-    fixture.tasks.runAll();
-
-    // when
-    List.of("k=1", "k=2", "k=3").forEach(record -> fixture.broker.appendKeyed(topic, 0, record));
 
     // then
-    assertThat(one.all()).containsExactly("k=1");
-    fixture.tasks.runAll();
-    assertThat(one.all()).containsExactly("k=1", "k=2", "k=3");
+    assertThat(fixture.tasks.delayedNanos > 0).isEqualTo(waits);
+    assertThat(one.all()).hasSize(300 * recordsPerMs);
   }
 
   private FilteredReader reader() {

@@ -3,6 +3,8 @@ package io.millrace.endpoint.session.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.session.SessionFixture;
+import io.millrace.protocol.stream.message.Gap;
+import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Progress;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.StartOffset;
@@ -28,6 +30,11 @@ final class FilteredReader {
   final Map<Integer, NavigableMap<Long, String>> records = new TreeMap<>();
 
   final Map<Integer, Long> positions = new TreeMap<>();
+  final Map<Integer, Integer> epochs = new TreeMap<>();
+
+  /** The offsets from which it should have every match. A truncation can lower them. */
+  final Map<Integer, Long> starts = new TreeMap<>();
+
   final List<SpecificRecord> others = new ArrayList<>();
   long usedCredit;
   private final ByteArrayOutputStream joined = new ByteArrayOutputStream();
@@ -57,12 +64,26 @@ final class FilteredReader {
       }
       others.add(message);
       if (message instanceof Progress progress) {
-        progress.getPositions().forEach(one -> moveTo(one.getPartition(), one.getNextOffset()));
+        progress.getPositions().forEach(this::moveTo);
       } else if (message instanceof Subscribed subscribed) {
-        subscribed.getPositions().forEach(one -> moveTo(one.getPartition(), one.getNextOffset()));
+        subscribed.getPositions().forEach(this::moveTo);
+        positions.forEach(starts::putIfAbsent);
+      } else if (message instanceof Gap gap && gap.getCause().equals("truncation")) {
+        goBack(gap.getPartition(), gap.getToOffset());
       }
     }
     return this;
+  }
+
+  private void goBack(int partition, long offset) {
+    records.getOrDefault(partition, new TreeMap<>()).tailMap(offset).clear();
+    positions.put(partition, offset);
+    starts.merge(partition, offset, Math::min);
+  }
+
+  private void moveTo(Position position) {
+    moveTo(position.getPartition(), position.getNextOffset());
+    epochs.put(position.getPartition(), position.getLeaderEpoch());
   }
 
   private void take(Records message) {
@@ -74,6 +95,7 @@ final class FilteredReader {
       return;
     }
     int partition = message.getPartition();
+    epochs.put(partition, message.getLeaderEpoch());
     try (StoredRecords stored = new StoredRecords(ByteBuffer.wrap(joined.toByteArray()), 0, 0, 0)) {
       for (; stored.hasMore(); stored.skip()) {
         stored.requireUndamaged();

@@ -46,7 +46,7 @@ final class FilteredStreamPropertyTest {
               "value STARTS WITH '-' AND key = 'k2'",
                   (key, value) -> value.startsWith("-") && key.equals("k2")));
 
-  @AutoClose private final SessionFixture fixture = new SessionFixture(WireFormat.AVRO);
+  @AutoClose private final SessionFixture fixture = SessionFixture.crowded(WireFormat.AVRO);
   private final TopicImage topic = fixture.broker.indexedTopic("t", PARTITIONS);
   private final List<List<String>> log = List.of(new ArrayList<>(), new ArrayList<>());
   private final List<Watcher> watchers = new ArrayList<>();
@@ -68,6 +68,9 @@ final class FilteredStreamPropertyTest {
 
     void reconnect() {
       FilteredReader before = reader;
+      if (before.offsets().isEmpty()) {
+        return; // It has not started, and so has nowhere to continue.
+      }
       before.client.session.onClosed();
       String again = start.equals("table") ? start : "continue";
       reader = connect(subscription(again, where).setOffsets(before.offsets()));
@@ -153,8 +156,9 @@ final class FilteredStreamPropertyTest {
       watcher.setWritable(true);
     }
     fixture.tasks.runAll();
-    watchers.forEach(each -> fixture.pass(ProgressRounds.ROUND_MS / 10));
-    watchers.forEach(each -> fixture.pass(ProgressRounds.ROUND_MS));
+    watchers.forEach(each -> fixture.pass(SharedReads.PROGRESS_MS / 10));
+    watchers.forEach(each -> fixture.pass(SharedReads.PROGRESS_MS));
+    fixture.tasks.runAll();
 
     // then
     for (Watcher watcher : watchers) {

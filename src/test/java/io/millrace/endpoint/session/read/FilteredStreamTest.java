@@ -62,7 +62,7 @@ final class FilteredStreamTest {
   }
 
   private void passRound() {
-    fixture.pass(ProgressRounds.ROUND_MS);
+    fixture.pass(SharedReads.PROGRESS_MS);
     fixture.tasks.runAll();
   }
 

@@ -128,7 +128,7 @@ final class HistoryReadTest {
 
     // when
     Error cut = (Error) ask(false, cursor.substring(0, 20), 1);
-    fixture.broker.log(topic, 0).truncate(0);
+    fixture.broker.log(topic, 0).end = 0;
     Error beyond = (Error) ask(false, cursor, 1);
     fixture.broker.removeTopic("t");
     fixture.broker.topic("t", 6);

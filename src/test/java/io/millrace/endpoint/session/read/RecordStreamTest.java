@@ -89,7 +89,9 @@ final class RecordStreamTest {
     // given
     broker.append(topic, 0, "a");
     broker.log(topic, 0).openFrom = 0;
-    fixture.send(SessionFixture.subscribe(1, "t", "latest"));
+    Subscribe inTransaction = SessionFixture.subscribe(1, "t", "offsets");
+    inTransaction.put("offsets", List.of(new StartOffset("t", 0, 1L)));
+    fixture.send(inTransaction);
     credit(1, MUCH, MUCH);
     fixture.send(SessionFixture.subscribe(2, "t", "earliest"));
     credit(2, MUCH, MUCH);

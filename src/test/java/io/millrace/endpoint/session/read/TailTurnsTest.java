@@ -2,6 +2,7 @@ package io.millrace.endpoint.session.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.endpoint.session.CrowdLimits;
 import io.millrace.endpoint.session.FakeBroker;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.endpoint.session.SessionFixture.Client;
@@ -37,7 +38,7 @@ final class TailTurnsTest {
   @BeforeEach
   void subscribeAll() {
     broker.offerTransactions(true);
-    for (int i = 0; i < 3 * TailTurns.SESSIONS; i++) {
+    for (int i = 0; i < 3 * CrowdLimits.DEFAULT.readersPerStep(); i++) {
       follow(MUCH);
     }
   }

@@ -54,7 +54,7 @@ final class UrlStreamTest {
     // when
     fixture.broker.append(topic, 1, values(300));
     fixture.broker.append(topic, 2, "before", "x".repeat(MAX_BYTES), "after");
-    fixture.pass(ProgressRounds.ROUND_MS);
+    fixture.pass(SharedReads.PROGRESS_MS);
 
     // then
     List<String> texts = reader.takeText();
@@ -130,8 +130,8 @@ final class UrlStreamTest {
     reader.takeText();
 
     // when
-    fixture.pass(ProgressRounds.ROUND_MS);
-    fixture.pass(ProgressRounds.ROUND_MS);
+    fixture.pass(SharedReads.PROGRESS_MS);
+    fixture.pass(SharedReads.PROGRESS_MS);
 
     // then
     List<String> texts = reader.takeText();
@@ -150,7 +150,7 @@ final class UrlStreamTest {
     reader.transport.takeText();
 
     // when
-    fixture.pass(ProgressRounds.ROUND_MS);
+    fixture.pass(SharedReads.PROGRESS_MS);
     reader.transport.writable = true;
     reader.session.onWritable();
 
@@ -198,7 +198,7 @@ final class UrlStreamTest {
     reader.transport.takeText();
     reader.transport.pace = FULL;
     fixture.broker.append(topic, 0, values(300));
-    IntStream.range(0, rounds).forEach(round -> fixture.pass(ProgressRounds.ROUND_MS));
+    IntStream.range(0, rounds).forEach(round -> fixture.pass(SharedReads.PROGRESS_MS));
     List<String> held = reader.transport.takeText();
 
     // when

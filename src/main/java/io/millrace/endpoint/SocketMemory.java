@@ -1,0 +1,101 @@
+package io.millrace.endpoint;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Metrics;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.SettingValues;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * The node's budget of heap for connections, their subscriptions and their cursors ({@code
+ * socket.memory.bytes}). Their owners count them by estimates. A full node refuses newcomers, and
+ * keeps serving the others.
+ *
+ * <p>Threading: any thread. Loops that ask at the same time can exceed a limit by one subscription
+ * each.
+ */
+public final class SocketMemory {
+  /** The heap of a connection without TLS or a subscription. */
+  static final int CONNECTION_BYTES = 4_800;
+
+  /** The heap of an idle node of a cluster. */
+  private static final long IDLE_BYTES = 32L << 20;
+
+  /** The things that a full node refuses, each from a percentage of the budget. */
+  public enum Use {
+    /** A WebSocket or an event stream. */
+    PAGE(100),
+    /** A further subscription of a client that is connected. */
+    SUBSCRIPTION(105),
+    /** Any connection. The room up to here is for health checks, commands and producers. */
+    CONNECTION(115);
+
+    private final int percent;
+
+    Use(int percent) {
+      this.percent = percent;
+    }
+  }
+
+  private final long givenBytes;
+  private final long heapBytes;
+  private final LongSupplier otherBytes;
+  private final AtomicLong usedBytes = new AtomicLong();
+
+  /**
+   * @param otherBytes returns the heap that state and tables use now
+   */
+  public SocketMemory(SettingValues settings, long heapBytes, LongSupplier otherBytes) {
+    this.givenBytes = settings.get(ListenerSettings.SOCKET_MEMORY_BYTES);
+    this.heapBytes = heapBytes;
+    this.otherBytes = otherBytes;
+  }
+
+  /**
+   * By default, what others leave of two thirds of the heap. That is the serial collector's room
+   * for lasting objects.
+   */
+  public long limitBytes() {
+    return givenBytes > 0
+        ? givenBytes
+        : Math.max(heapBytes / 8, heapBytes / 3 * 2 - IDLE_BYTES - otherBytes.getAsLong());
+  }
+
+  public long usedBytes() {
+    return usedBytes.get();
+  }
+
+  /** Counts memory; a negative size releases it. */
+  public void add(long sizeBytes) {
+    usedBytes.addAndGet(sizeBytes);
+  }
+
+  public boolean hasRoomFor(Use use) {
+    return usedBytes() * 100 / use.percent < limitBytes();
+  }
+
+  /** Whether so little is left that other nodes should send it no clients. */
+  public boolean isNearLimit() {
+    return usedBytes() >= limitBytes() / 10 * 9;
+  }
+
+  /** The retriable error for a client that finds no room. */
+  public StreamException refusal() {
+    return new StreamException(
+        ErrorCode.THROTTLED,
+        "this node has no memory for more sockets (socket.memory.bytes); connect to another node, or try again later");
+  }
+
+  public void measure(Metrics metrics) {
+    metrics.gauge(
+        "millrace.socket.memory.used.bytes",
+        "Estimated heap of connections and their subscriptions.",
+        this::usedBytes);
+    metrics.gauge(
+        "millrace.socket.memory.limit.bytes",
+        "Heap of sockets from which the node refuses new ones.",
+        this::limitBytes);
+  }
+}

@@ -1,0 +1,69 @@
+package io.millrace.endpoint.session.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.endpoint.session.SessionFixture;
+import io.millrace.endpoint.session.UrlOptions;
+import io.millrace.filter.Query;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.Credit;
+import io.millrace.protocol.stream.message.Subscribe;
+import java.util.Collections;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Streams with {@code onSlow=skip} that get a burst beyond their credit. */
+final class SkippingStreamTest {
+  @AutoClose private final SessionFixture fixture = new SessionFixture(WireFormat.AVRO);
+  private final TopicImage topic = fixture.broker.topic("t", 1);
+
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "key = 'k'")
+  void shouldGiveAnIdleReaderByUrlTheWholeBurst(String where) {
+    // given
+    Subscribe skipping = SessionFixture.subscribe(1, "t", "latest");
+    skipping.put("onSlow", "skip");
+    var page =
+        fixture.byUrl(
+            skipping, Query.of(where, null), new UrlOptions(65_536, UrlOptions.Tokens.PERIODIC));
+
+    // when
+    burst();
+
+    // then
+    assertThat(SessionFixture.values(page.transport.take())).hasSize(2_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 2000", "2, 1000"})
+  void shouldSkipTheRestOnlyIfTheClientStaysBehind(int slowRounds, int expected) {
+    // given
+    FilteredReader reader =
+        new FilteredReader(
+            fixture.another(),
+            FilteredReader.subscription("latest", "key = 'k'")
+                .setOnSlow("skip")
+                .setCreditRecords(1_000));
+    burst();
+
+    // when
+    IntStream.range(0, slowRounds).forEach(round -> fixture.pass(SharedReads.PROGRESS_MS));
+    reader.client.send(new Credit(1, 1_000L, 0L));
+    fixture.tasks.runAll();
+
+    // then
+    assertThat(reader.all()).hasSize(expected);
+  }
+
+  private void burst() {
+    fixture.tasks.runAll();
+    fixture.broker.appendKeyed(topic, 0, Collections.nCopies(2_000, "k=v").toArray(String[]::new));
+    fixture.tasks.runAll();
+  }
+}
