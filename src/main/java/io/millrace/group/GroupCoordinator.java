@@ -196,6 +196,7 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     ImageChanges changes = newImage.changesSince(older);
     if (!changes.isEmpty()) {
       expiry.onImage(batch, changes);
+      changes.changed().forEach(change -> offsets.onTopicChanged(batch, change, older.version()));
       groups.all().forEach(group -> group.onImage(batch, changes));
     }
     return end(batch);

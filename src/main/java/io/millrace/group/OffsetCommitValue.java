@@ -22,4 +22,9 @@ public record OffsetCommitValue(
     String metadata,
     long commitTimestampMs,
     long imageVersion,
-    int initialPartitionCount) {}
+    int initialPartitionCount) {
+  OffsetCommitValue withInitialPartitionCount(int count) {
+    return new OffsetCommitValue(
+        topic, offset, leaderEpoch, metadata, commitTimestampMs, imageVersion, count);
+  }
+}

@@ -1,7 +1,9 @@
 package io.millrace.group;
 
+import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.ImageChanges;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -101,6 +103,36 @@ final class Offsets {
     Set<String> all = new HashSet<>(byGroup.keySet());
     all.addAll(pending.groupIds());
     return all;
+  }
+
+  /**
+   * Stores the former partition count of a grown topic for the groups whose offsets lack one. One
+   * offset per group is enough. An unstable one is left alone, since its record would override the
+   * transaction's offset.
+   *
+   * @param olderVersion of the image before the change
+   */
+  void onTopicChanged(GroupBatch batch, ImageChanges.Change change, long olderVersion) {
+    int count = change.before().partitions().size();
+    if (change.now().partitions().size() <= count
+        || !batch.image().supports(Feature.ADDED_PARTITIONS)) {
+      return;
+    }
+    for (String groupId : byGroup.keySet()) {
+      for (int index = 0; index < count; index++) {
+        PartitionId partition = change.before().partitionId(index);
+        OffsetCommitValue value = find(groupId, partition);
+        if (value != null
+            && value.initialPartitionCount() == 0
+            && value.imageVersion() <= olderVersion
+            && !unstable(groupId).contains(partition)) {
+          batch.append(
+              new GroupRecord.OffsetCommitted(
+                  groupId, partition, value.withInitialPartitionCount(count)));
+          break;
+        }
+      }
+    }
   }
 
   /** Appends tombstones for all offsets of the group, also in open transactions. */

@@ -372,6 +372,20 @@ class OffsetsTest {
     // then
     assertThat(added("old")).containsExactly(partition(4));
     assertThat(added("new")).isEmpty();
-    assertThat(added("before the upgrade")).as("older nodes cannot read the count").isEmpty();
+    assertThat(added("before the upgrade")).containsExactly(partition(4));
+    assertThat(driver.committed("before the upgrade")).hasSize(1).containsEntry(0, 1L);
+  }
+
+  @Test
+  void shouldStoreNoPartitionCountThatOlderNodesCannotRead() {
+    // given
+    driver.changeImage(driver.image().withMetadataVersion(Feature.ADDED_PARTITIONS.version() - 1));
+    driver.commit("old", 0, 1);
+
+    // when
+    driver.createTopic(TOPIC, 6, 1);
+
+    // then
+    assertThat(added("old")).isEmpty();
   }
 }
