@@ -27,9 +27,10 @@ public final class ClientQuotas {
 
   /**
    * The debt up to which a writer's pauses stay short. librdkafka keeps sending to a muted
-   * connection, and resends what has had no response for a minute, which can store it twice.
+   * connection, and resends what has had no response for a minute, which can store it twice. It
+   * keeps a record for five minutes, so a larger backlog would expire at the quota's rate anyway.
    */
-  private static final long OVERDRAWN_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long OVERDRAWN_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   /** Each new connection can write once before it is muted, so pauses alone set no limit. */
   private static final long FAR_OVERDRAWN_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -168,7 +169,7 @@ public final class ClientQuotas {
 
   /**
    * How long a connection is muted after a write, in milliseconds. Beyond the usual pause, that is
-   * until the client owes only a minute. A refusal instead would let later writes overtake this
+   * until the client owes only five minutes. A refusal instead would let later writes overtake this
    * one.
    */
   public int pauseAfterWriteMs() {

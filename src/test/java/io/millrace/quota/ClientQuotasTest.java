@@ -186,8 +186,8 @@ class ClientQuotasTest {
     PriorityQueue<Long> resumeMs = new PriorityQueue<>(Collections.nCopies(12, 0L));
     long writtenBytes = 0;
 
-    // when: twelve connections write for an hour
-    for (long nowMs = 0; nowMs < 3_600_000; writtenBytes += 1_000_000) {
+    // when: twelve connections write for three hours
+    for (long nowMs = 0; nowMs < 10_800_000; writtenBytes += 1_000_000) {
       pass(resumeMs.element() - nowMs);
       nowMs = resumeMs.remove();
       assertThat(client.refusesWrites()).isFalse();
@@ -196,7 +196,26 @@ class ClientQuotasTest {
     }
 
     // then
-    assertThat(writtenBytes / 3_600).isBetween(250_000L, 260_000L);
+    assertThat(writtenBytes / 10_800).isBetween(250_000L, 260_000L);
+  }
+
+  @Test
+  void shouldTakeABacklogOfFourMinutesWithinTheRequestTimeoutOfLibrdkafka() {
+    // given
+    limitUsers(PRODUCER_BYTE_RATE, 250_000);
+    ClientQuotas client = node.of(ANN);
+    long waitedMs = 0;
+
+    // when: twelve connections have five requests each in flight
+    for (int request = 0; request < 5; request++) {
+      int pauseMs = client.pauseAfterWriteMs();
+      pass(pauseMs);
+      waitedMs += pauseMs;
+      client.use(PRODUCER_BYTE_RATE, 12 * 1_000_000);
+    }
+
+    // then
+    assertThat(waitedMs).isBetween(40_000L, 59_000L);
   }
 
   private ClientQuotas visitor(String subject) {

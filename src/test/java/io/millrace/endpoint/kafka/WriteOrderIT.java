@@ -41,7 +41,7 @@ final class WriteOrderIT {
     limitTo(1_000);
     try (RawKafkaClient client = node.connect()) {
       // when
-      send(client, "t", 300_000, 1);
+      send(client, "t", 540_000, 1);
 
       // then
       assertThat(receive(client).throttleTimeMs()).isBetween(200_000, 231_000);

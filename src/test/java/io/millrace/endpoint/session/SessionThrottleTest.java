@@ -51,9 +51,10 @@ final class SessionThrottleTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-1, 0})
-  void shouldMuteAWriterUntilItOwesAMinuteAndRefuseNothing(int acks) {
+  void shouldMuteAWriterUntilItOwesFiveMinutesAndRefuseNothing(int acks) {
     // given
     limitWrites(50);
+    fixture.session.quotas().use(PRODUCER_BYTE_RATE, 240 * 50);
 
     // when
     fixture.send(write(acks));
