@@ -91,8 +91,10 @@ final class WriteOrderIT {
 
   @Test
   void shouldRefuseNoProducerOfAFullShard(@TempDir Path data) throws Exception {
+    // One loop, since a queue of one has no spare half for loops that find it free at once.
     try (KafkaBroker broker =
-            new KafkaBroker(data, "log.threading", "worker", "shard.queue.messages", "1");
+            new KafkaBroker(
+                data, "log.threading", "worker", "shard.queue.messages", "1", "event.loops", "1");
         Admin admin = broker.admin();
         RawKafkaClient first = new RawKafkaClient("127.0.0.1", broker.port());
         RawKafkaClient second = new RawKafkaClient("127.0.0.1", broker.port())) {
