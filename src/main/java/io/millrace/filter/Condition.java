@@ -26,6 +26,9 @@ sealed interface Condition {
   /** The fields that it reads. */
   Stream<Field> fields();
 
+  /** The same condition on values as a reader with a schema version sees them. */
+  Condition in(ValueView view);
+
   /** A condition on one field. */
   sealed interface OnField extends Condition {
     Field field();
@@ -61,6 +64,11 @@ sealed interface Condition {
       }
       return truth;
     }
+
+    @Override
+    public Condition in(ValueView view) {
+      return new In(field.in(view), literals, samples);
+    }
   }
 
   /** {@code <}, or {@code <=} if it is inclusive. Their negations are the other two. */
@@ -77,6 +85,11 @@ sealed interface Condition {
           ? Truth.UNKNOWN
           : Truth.of(order < 0 || (order == 0 && isInclusive));
     }
+
+    @Override
+    public Condition in(ValueView view) {
+      return new Below(field.in(view), literal, isInclusive);
+    }
   }
 
   record StartsWith(Field field, Datum.Text prefix) implements OnField {
@@ -86,6 +99,11 @@ sealed interface Condition {
           ? Truth.of(text.startsWith(prefix))
           : Truth.UNKNOWN;
     }
+
+    @Override
+    public Condition in(ValueView view) {
+      return new StartsWith(field.in(view), prefix);
+    }
   }
 
   record Like(Field field, LikePattern pattern) implements OnField {
@@ -94,6 +112,11 @@ sealed interface Condition {
       return record.get(field) instanceof Datum.Text text
           ? Truth.of(pattern.matches(text.bytes()))
           : Truth.UNKNOWN;
+    }
+
+    @Override
+    public Condition in(ValueView view) {
+      return new Like(field.in(view), pattern);
     }
   }
 
@@ -109,12 +132,22 @@ sealed interface Condition {
           ? JsonPaths.hasElement(array.json(), literal)
           : Truth.UNKNOWN;
     }
+
+    @Override
+    public Condition in(ValueView view) {
+      return new HasElement(field.in(view), literal);
+    }
   }
 
   record IsNull(Field field) implements OnField {
     @Override
     public Truth test(RecordFields record) {
       return Truth.of(record.get(field) == Datum.Opaque.NULL);
+    }
+
+    @Override
+    public Condition in(ValueView view) {
+      return new IsNull(field.in(view));
     }
   }
 
@@ -129,6 +162,11 @@ sealed interface Condition {
     public Stream<Field> fields() {
       return negated.fields();
     }
+
+    @Override
+    public Condition in(ValueView view) {
+      return new Not(negated.in(view));
+    }
   }
 
   record And(List<Condition> parts) implements Condition {
@@ -141,6 +179,11 @@ sealed interface Condition {
     public Stream<Field> fields() {
       return parts.stream().flatMap(Condition::fields);
     }
+
+    @Override
+    public Condition in(ValueView view) {
+      return new And(parts.stream().map(part -> part.in(view)).toList());
+    }
   }
 
   record Or(List<Condition> parts) implements Condition {
@@ -152,6 +195,11 @@ sealed interface Condition {
     @Override
     public Stream<Field> fields() {
       return parts.stream().flatMap(Condition::fields);
+    }
+
+    @Override
+    public Condition in(ValueView view) {
+      return new Or(parts.stream().map(part -> part.in(view)).toList());
     }
   }
 

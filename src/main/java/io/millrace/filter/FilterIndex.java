@@ -208,9 +208,7 @@ public final class FilterIndex<T> {
         entry.evaluated++;
         evaluations++;
         if (entry.query.matches(record)) {
-          if (entry.query.selects()) {
-            record.decodeValue();
-          }
+          entry.query.decodeSelected(record);
           matched.add(entry.owner);
         }
         entry.missed += record.takeMissed() ? 1 : 0;

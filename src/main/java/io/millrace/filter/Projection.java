@@ -87,6 +87,10 @@ final class Projection {
     }
   }
 
+  List<List<Object>> paths() {
+    return paths;
+  }
+
   private boolean covers(List<Object> path) {
     return paths.stream().anyMatch(selected -> startsWith(path, selected));
   }

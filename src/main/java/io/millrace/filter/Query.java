@@ -38,23 +38,37 @@ public final class Query {
   private final @Nullable Projection select;
   private final FieldPaths paths;
 
+  /** The selection of the reader's ticket; null if that shows whole values. */
+  private final @Nullable Projection shown;
+
+  /** The reader's own selection, within that of its ticket. */
+  private final @Nullable Projection chosen;
+
+  /** The form of the values that the reader's condition and selection get; null for as written. */
+  private final @Nullable ValueView view;
+
   /** Whether erasure markers can pass. */
   private final boolean tellsErasures;
 
   private Query(@Nullable Condition allowed, Condition asked, @Nullable Projection select) {
-    this(allowed, asked, select, false);
+    this(allowed, asked, select, null, null, false);
   }
 
   private Query(
       @Nullable Condition allowed,
       Condition asked,
-      @Nullable Projection select,
+      @Nullable Projection chosen,
+      @Nullable Projection shown,
+      @Nullable ValueView view,
       boolean tellsErasures) {
+    this.chosen = chosen;
+    this.shown = shown;
+    this.view = view;
     this.tellsErasures = tellsErasures;
     this.allowed = allowed;
     this.asked = asked;
     this.where = allowed == null ? asked : new Condition.And(List.of(allowed, asked));
-    this.select = select;
+    this.select = chosen == null ? shown : chosen;
     this.paths = FieldPaths.of(where.fields().toList());
   }
 
@@ -143,7 +157,22 @@ public final class Query {
       return new Query(limit, where, select);
     }
     where.fields().forEach(shown::requireTestable);
-    return new Query(limit, where, select == null ? shown : select.within(shown));
+    return new Query(
+        limit, where, select == null ? null : select.within(shown), shown, null, false);
+  }
+
+  /**
+   * The query of a reader who sees values as a version of their schema. The limits of its ticket
+   * still apply to them as they were written. Call it after {@link #within}.
+   */
+  public Query readingAs(int schemaVersion) {
+    boolean readsValues =
+        select != null || asked.fields().anyMatch(field -> field.source() == Field.Source.VALUE);
+    if (schemaVersion == ContentDecoder.AS_WRITTEN || !readsValues) {
+      return this;
+    }
+    ValueView resolved = new ValueView(schemaVersion, shown);
+    return new Query(allowed, asked.in(resolved), chosen, shown, resolved, tellsErasures);
   }
 
   /**
@@ -151,7 +180,7 @@ public final class Query {
    * erased one of its matches. Call it last.
    */
   public Query tellingErasures() {
-    return new Query(allowed, asked, select, true);
+    return new Query(allowed, asked, chosen, shown, view, true);
   }
 
   public boolean isEverything() {
@@ -229,8 +258,11 @@ public final class Query {
     return select == null ? 0 : select.size();
   }
 
-  boolean selects() {
-    return select != null;
+  /** Decodes a match now, so that {@link #appendTo} does not need the decoder. */
+  void decodeSelected(RecordFields record) {
+    if (select != null) {
+      record.decodeValue(view);
+    }
   }
 
   /** The fields of the record at which a reader is. */
@@ -275,6 +307,8 @@ public final class Query {
     if (record.isErasure()) {
       record.appendErasureTo(batch, allows(record) == Condition.Truth.TRUE);
       var unused = record.takeMissed();
+    } else if (view != null && select != null) {
+      record.appendResolvedTo(batch, view, chosen);
     } else {
       record.appendTo(batch, select);
     }
@@ -353,11 +387,13 @@ public final class Query {
         && Objects.equals(allowed, query.allowed)
         && asked.equals(query.asked)
         && tellsErasures == query.tellsErasures
+        && Objects.equals(view, query.view)
+        && (view == null || Objects.equals(chosen, query.chosen))
         && Objects.equals(select, query.select);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(allowed, asked, select, tellsErasures);
+    return Objects.hash(allowed, asked, select, view, tellsErasures);
   }
 }

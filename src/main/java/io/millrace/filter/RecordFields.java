@@ -32,6 +32,7 @@ public final class RecordFields {
   private final @Nullable Erasure erasure;
   private final boolean hasOwnKey;
   private final boolean lacksKeySchema;
+  private @Nullable Map<ValueView, Content> views;
   private boolean hasMissed;
 
   RecordFields(RecordReader record, FieldPaths paths, ContentDecoder decoder) {
@@ -92,6 +93,24 @@ public final class RecordFields {
     }
   }
 
+  /** The value in a view, which is resolved once. One that cannot be resolved has no fields. */
+  private Content valueIn(@Nullable ValueView view) {
+    if (view == null || value.stored == null) {
+      return value;
+    }
+    views = views == null ? new HashMap<>(2) : views;
+    Content content = views.get(view);
+    if (content == null) {
+      ByteBuffer seen = view.of(value.stored, headers, decoder);
+      content = new Content(false, seen, value.paths);
+      content.isDecoded = true;
+      content.isSearched = seen == null;
+      content.bySchema = value.stored.equals(seen) ? null : seen;
+      views.put(view, content);
+    }
+    return content;
+  }
+
   public long offset() {
     return offset;
   }
@@ -129,7 +148,7 @@ public final class RecordFields {
     hasMissed |=
         datum == Datum.Opaque.NULL
             && ((field.source() == Field.Source.KEY && key.isUndecodable())
-                || (field.source() == Field.Source.VALUE && value.isUndecodable()));
+                || (field.source() == Field.Source.VALUE && valueIn(field.view()).isUndecodable()));
     return datum;
   }
 
@@ -137,7 +156,7 @@ public final class RecordFields {
     return switch (field.source()) {
       case KEY -> key.at(field.path());
       case STORED_KEY -> text(key.stored);
-      case VALUE -> value.at(field.path());
+      case VALUE -> valueIn(field.view()).at(field.path());
       case HEADER -> header(field.path().get(0));
       case TIMESTAMP -> new Datum.Decimal(BigDecimal.valueOf(timestampMs));
     };
@@ -164,8 +183,8 @@ public final class RecordFields {
   }
 
   /** Decodes the value now, so that {@link #appendTo} does not need the decoder. */
-  void decodeValue() {
-    var unused = value.bySchema();
+  void decodeValue(@Nullable ValueView view) {
+    var unused = valueIn(view).bySchema();
   }
 
   /**
@@ -187,7 +206,20 @@ public final class RecordFields {
       batch.appendAt(offset, timestampMs, key.stored, value.stored, headers);
       return;
     }
-    ByteBuffer selected = select.of(Objects.requireNonNullElse(value.bySchema(), value.stored));
+    appendSelectedTo(batch, select.of(Objects.requireNonNullElse(value.bySchema(), value.stored)));
+  }
+
+  /** The same with the value in a view, or the selected parts of that. */
+  void appendResolvedTo(RecordBatchBuilder batch, ValueView view, @Nullable Projection select) {
+    if (value.stored == null) {
+      appendTo(batch, null);
+    } else {
+      ByteBuffer seen = valueIn(view).stored;
+      appendSelectedTo(batch, seen == null || select == null ? seen : select.of(seen));
+    }
+  }
+
+  private void appendSelectedTo(RecordBatchBuilder batch, @Nullable ByteBuffer selected) {
     hasMissed |= selected == null;
     batch.appendAt(
         offset,

@@ -26,6 +26,7 @@ import io.millrace.endpoint.kafka.listener.KafkaEndpoint;
 import io.millrace.endpoint.schema.SchemaLookups;
 import io.millrace.endpoint.schema.SchemaRoutes;
 import io.millrace.endpoint.schema.SchemaServices;
+import io.millrace.endpoint.schema.StreamRegistry;
 import io.millrace.endpoint.session.ClientBalancer;
 import io.millrace.endpoint.session.CrowdLimits;
 import io.millrace.endpoint.session.DecodeMemory;
@@ -267,7 +268,8 @@ final class Endpoints {
                     new SharedReads(loop, tableMemory),
                     new EndpointProducers(loop, producers),
                     new LoopPresence(loop, presence),
-                    claims));
+                    claims,
+                    new StreamRegistry(schemaServices())));
     nodeSessions.add(sessions);
     balancer.add(sessions);
     return sessions;

@@ -112,6 +112,7 @@ paths:
           schema: {type: integer, minimum: 0, maximum: 30000, default: 0}
         - {$ref: '#/components/parameters/isolation'}
         - {$ref: '#/components/parameters/decode'}
+        - {$ref: '#/components/parameters/schemaVersion'}
         - {$ref: '#/components/parameters/where'}
         - {$ref: '#/components/parameters/select'}
       responses:
@@ -176,6 +177,7 @@ paths:
           description: Search only this partition. By default all are searched, because clients hash keys differently.
           schema: {type: integer, minimum: 0}
         - {$ref: '#/components/parameters/decode'}
+        - {$ref: '#/components/parameters/schemaVersion'}
         - {$ref: '#/components/parameters/select'}
         - {$ref: '#/components/parameters/timeoutMs'}
       responses:
@@ -219,6 +221,7 @@ paths:
           schema: {type: string, enum: [none, base64], default: none}
         - {$ref: '#/components/parameters/isolation'}
         - {$ref: '#/components/parameters/decode'}
+        - {$ref: '#/components/parameters/schemaVersion'}
         - {$ref: '#/components/parameters/select'}
         - {$ref: '#/components/parameters/timeoutMs'}
       responses:
@@ -318,6 +321,7 @@ paths:
         - {name: after, in: query, description: The next of an earlier page. Repeat the prefix with it., schema: {type: string}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
         - {$ref: '#/components/parameters/decode'}
+        - {$ref: '#/components/parameters/schemaVersion'}
         - {$ref: '#/components/parameters/select'}
         - {$ref: '#/components/parameters/timeoutMs'}
       responses:
@@ -358,6 +362,7 @@ paths:
           description: The next or previous cursor of an earlier response. Keep the other parameters unchanged.
           schema: {type: string}
         - {$ref: '#/components/parameters/decode'}
+        - {$ref: '#/components/parameters/schemaVersion'}
         - {$ref: '#/components/parameters/where'}
         - {$ref: '#/components/parameters/select'}
       responses:
@@ -456,6 +461,7 @@ paths:
           description: committed (the default) excludes the records of transactions that are open or were aborted.
           schema: {type: string, enum: [committed, uncommitted]}
         - {$ref: '#/components/parameters/decode'}
+        - {$ref: '#/components/parameters/schemaVersion'}
         - {$ref: '#/components/parameters/where'}
         - {$ref: '#/components/parameters/select'}
         - name: Last-Event-ID
@@ -2020,6 +2026,11 @@ components:
       in: query
       description: With schema, keys and values that carry a schema id are decoded to JSON.
       schema: {type: string, enum: [none, schema], default: none}
+    schemaVersion:
+      name: schemaVersion
+      in: query
+      description: Values are decoded, filtered and selected as this version of the Avro subject TOPIC-value. With it, decode is schema by default.
+      schema: {type: string, pattern: '^(latest|[1-9][0-9]*)$'}
     where:
       name: where
       in: query

@@ -107,7 +107,8 @@ public abstract class EndpointFixture implements AutoCloseable {
                     new SharedReads(loop, new TableMemory(settings)),
                     new EndpointProducers(loop, new NodeProducers(settings)),
                     new LoopPresence(loop, new NodePresence(settings, "run")),
-                    new MemberClaims())));
+                    new MemberClaims(),
+                    null)));
   }
 
   /** The number of messages of this type that have reached their handler. */

@@ -77,7 +77,8 @@ final class BlockSearch {
     this.decompressionBudgetBytes = decompressionBudgetBytes;
     this.query = query;
     this.partition = partition;
-    this.decoder = query.decodesSchemas() ? schemas.of(query.topic().name()) : null;
+    this.decoder =
+        query.decodesSchemas() ? schemas.of(query.topic().name()).as(query.schemaVersion()) : null;
     this.filterDecoder = schemas.forFilter(query.topic().name(), true);
     this.writer = new JsonRecordWriter(decoder, MAX_CONTENT_BYTES);
   }

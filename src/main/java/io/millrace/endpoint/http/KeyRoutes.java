@@ -8,6 +8,7 @@ import io.millrace.endpoint.OutgoingMemory;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.read.Finding;
 import io.millrace.endpoint.session.read.HistoryRead;
@@ -21,7 +22,6 @@ import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.TopicImage;
-import io.millrace.protocol.stream.ContentDecoder;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -61,7 +61,7 @@ final class KeyRoutes implements HttpRoutes {
     resources
         .at("/v1/topics/:topic/keys/*")
         .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::latest)
-        .taking("partition", "timeoutMs", "decode", "select", "encoding")
+        .taking("partition", "timeoutMs", "decode", "schemaVersion", "select", "encoding")
         .end();
     resources
         .at("/v1/topics/:topic/history/*")
@@ -76,13 +76,22 @@ final class KeyRoutes implements HttpRoutes {
             "isolation",
             "timeoutMs",
             "decode",
+            "schemaVersion",
             "select",
             "encoding")
         .end();
     resources
         .at("/v1/topics/:topic/rows")
         .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::rows)
-        .taking("prefix", "encoding", "after", "limit", "timeoutMs", "decode", "select")
+        .taking(
+            "prefix",
+            "encoding",
+            "after",
+            "limit",
+            "timeoutMs",
+            "decode",
+            "schemaVersion",
+            "select")
         .end();
   }
 
@@ -90,7 +99,7 @@ final class KeyRoutes implements HttpRoutes {
     ClientAccess access = client.filteringKeys();
     HttpServerRequest request = context.request();
     TopicImage topic = TopicRoutes.topic(context, READ, access);
-    boolean decodes = ContentDecoder.isAsked("decode", request.getParam("decode"));
+    boolean decodes = ReaderVersions.decodes(request::getParam);
     RowRead read =
         new RowRead(
             sessions,
@@ -103,7 +112,8 @@ final class KeyRoutes implements HttpRoutes {
                     request, "limit", HistoryRead.DEFAULT_LIMIT, HistoryRead.MAX_LIMIT),
                 request.getParam("select"),
                 ReadQuery.number(request, "timeoutMs", 0, RecordWrites.MAX_TIMEOUT_MS)));
-    read.read()
+    read.readAs(ReaderVersions.askedBy(request::getParam))
+        .compose(chosen -> read.read())
         .compose(
             page -> {
               memory.requireRoom();
@@ -140,7 +150,7 @@ final class KeyRoutes implements HttpRoutes {
     HttpServerRequest request = context.request();
     TopicImage topic = TopicRoutes.topic(context, READ, access);
     HistoryRead read = new HistoryRead(sessions, access, topic, historyOptions(request));
-    boolean decodes = ContentDecoder.isAsked("decode", request.getParam("decode"));
+    boolean decodes = ReaderVersions.decodes(request::getParam);
     Query all = Query.of(null, request.getParam("select"));
     String encoding = request.getParam("encoding", "none");
     ByteBuffer key = key(request.path(), encoding);
@@ -149,7 +159,8 @@ final class KeyRoutes implements HttpRoutes {
             ? new RecordEncoder(sessions, access, topic)
                 .withKey(all, key, encoding.equals("base64"))
             : Future.succeededFuture(all.withStoredKeys(List.of(key), List.of(key)));
-    ofKey
+    read.readAs(ReaderVersions.askedBy(request::getParam))
+        .compose(chosen -> ofKey)
         .compose(read::read)
         .compose(
             page -> {
@@ -225,16 +236,20 @@ final class KeyRoutes implements HttpRoutes {
     TopicImage topic = TopicRoutes.topic(context, READ, access);
     int partition = ReadQuery.number(request, "partition", -1, Integer.MAX_VALUE);
     int timeoutMs = ReadQuery.number(request, "timeoutMs", 0, RecordWrites.MAX_TIMEOUT_MS);
-    boolean decodes = ContentDecoder.isAsked("decode", request.getParam("decode"));
+    boolean decodes = ReaderVersions.decodes(request::getParam);
     KeyLookup lookup =
         new KeyLookup(sessions, access, topic, request.getParam("select"), timeoutMs);
     RecordEncoder encoder = new RecordEncoder(sessions, access, topic);
     String encoding = request.getParam("encoding", "none");
     ByteBuffer key = key(request.path(), encoding);
     Integer named = partition < 0 ? null : partition;
-    (decodes
-            ? encoder.find(lookup, key, encoding.equals("base64"), named)
-            : lookup.find(key, named))
+    lookup
+        .readAs(ReaderVersions.askedBy(request::getParam))
+        .compose(
+            chosen ->
+                decodes
+                    ? encoder.find(lookup, key, encoding.equals("base64"), named)
+                    : lookup.find(key, named))
         .map(found -> found.orElseThrow(() -> absent(topic, !decodes && encoder.encodesKeys())))
         .compose(
             found -> {

@@ -3,6 +3,8 @@ package io.millrace.endpoint.http;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Topics;
+import io.millrace.endpoint.session.ReaderVersions;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
@@ -10,10 +12,10 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.image.TopicImage;
-import io.millrace.protocol.stream.ContentDecoder;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 import java.util.OptionalLong;
+import java.util.function.IntConsumer;
 
 /**
  * The parameters of a read: {@code
@@ -29,6 +31,7 @@ record ReadQuery(
     int waitMs,
     Isolation isolation,
     boolean decodesSchemas,
+    int schemaVersion,
     Query filter) {
   static final int MAX_WAIT_MS = 30_000;
   private static final int DEFAULT_RECORDS = 100;
@@ -37,7 +40,7 @@ record ReadQuery(
   /**
    * @throws StreamException if a parameter is invalid, or there is no such topic or partition
    */
-  static ReadQuery of(RoutingContext context, ClientAccess access) {
+  static ReadQuery of(RoutingContext context, ClientAccess access, int schemaVersion) {
     HttpServerRequest request = context.request();
     TopicImage topic = TopicRoutes.topic(context, Operation.READ, access);
     return new ReadQuery(
@@ -47,8 +50,22 @@ record ReadQuery(
         number(request, "max", DEFAULT_RECORDS, MAX_RECORDS),
         number(request, "waitMs", 0, MAX_WAIT_MS),
         Isolation.parse(request.getParam("isolation", "committed")),
-        ContentDecoder.isAsked("decode", request.getParam("decode")),
-        filter(request, access, topic));
+        ReaderVersions.decodes(request::getParam),
+        schemaVersion,
+        filter(request, access, topic).readingAs(schemaVersion));
+  }
+
+  /** Handles a request once the number of its {@code schemaVersion} is known. */
+  static void withSchemaVersion(
+      RoutingContext context, ClientAccess access, SessionLoop loop, IntConsumer handler) {
+    TopicImage topic = TopicRoutes.topic(context, Operation.READ, access);
+    ReaderVersions.resolve(loop, topic.name(), ReaderVersions.askedBy(context.request()::getParam))
+        .map(
+            number -> {
+              handler.accept(number);
+              return number;
+            })
+        .onFailure(context::fail);
   }
 
   /** The parameters {@code where} and {@code select}, within the limits of the client's ticket. */

@@ -75,7 +75,14 @@ final class RecordReads {
   void handle(RoutingContext context, ClientAccess client) {
     ClientAccess access = client.filteringKeys();
     access.quotas().require(QuotaKey.CONSUMER_BYTE_RATE);
-    ReadQuery query = ReadQuery.of(context, access);
+    ReadQuery.withSchemaVersion(
+        context,
+        access,
+        sessions,
+        version -> respond(context, access, ReadQuery.of(context, access, version)));
+  }
+
+  private void respond(RoutingContext context, ClientAccess access, ReadQuery query) {
     (query.offset() < 0 ? listed(query) : Future.succeededFuture(query.offset()))
         .compose(offset -> read(query, offset, access))
         .map(
@@ -272,7 +279,9 @@ final class RecordReads {
 
     private Buffer json(ByteBuf json, ReadResult result, ByteBuffer batches, long from, long end) {
       ContentDecoder decoder =
-          query.decodesSchemas() ? sessions.schemas().view(access).of(query.topic().name()) : null;
+          query.decodesSchemas()
+              ? sessions.schemas().view(access).of(query.topic().name()).as(query.schemaVersion())
+              : null;
       try (JsonRecords records =
           new JsonRecords(batches, from, end, sessions.decompressionBudgetBytes(), decoder)) {
         List<FilteredRead.Gap> gaps = new ArrayList<>();

@@ -43,7 +43,16 @@ final class RecordRoutes implements HttpRoutes {
     resources
         .at("/v1/topics/:topic/records")
         .on(HttpMethod.GET, Needs.to(READ, TOPIC), reads::handle)
-        .taking("partition", "offset", "max", "waitMs", "isolation", "decode", "where", "select")
+        .taking(
+            "partition",
+            "offset",
+            "max",
+            "waitMs",
+            "isolation",
+            "decode",
+            "schemaVersion",
+            "where",
+            "select")
         .on(
             HttpMethod.POST,
             Needs.to(WRITE, TOPIC).and(READ, TOPIC),
@@ -63,7 +72,16 @@ final class RecordRoutes implements HttpRoutes {
     resources
         .at("/v1/topics/:topic/find")
         .on(HttpMethod.GET, Needs.to(READ, TOPIC), searches::handle)
-        .taking("partition", "from", "match", "limit", "next", "decode", "where", "select")
+        .taking(
+            "partition",
+            "from",
+            "match",
+            "limit",
+            "next",
+            "decode",
+            "schemaVersion",
+            "where",
+            "select")
         .end();
     resources
         .at("/v1/transactions")

@@ -44,7 +44,14 @@ final class RecordSearches {
 
   void handle(RoutingContext context, ClientAccess access) {
     access.quotas().require(QuotaKey.CONSUMER_BYTE_RATE);
-    SearchQuery query = SearchQuery.of(context, access);
+    ReadQuery.withSchemaVersion(
+        context,
+        access,
+        sessions,
+        version -> respond(context, access, SearchQuery.of(context, access, version)));
+  }
+
+  private void respond(RoutingContext context, ClientAccess access, SearchQuery query) {
     String client = access.identity().principal() + " " + HttpPeer.of(context).address();
     Context loop = context.vertx().getOrCreateContext();
     slots.begin(client, () -> loop.runOnContext(now -> search(context, access, query, client)));

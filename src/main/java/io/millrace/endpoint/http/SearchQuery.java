@@ -3,13 +3,13 @@ package io.millrace.endpoint.http;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Topics;
+import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.image.TopicImage;
-import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.ResumeToken;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
@@ -36,6 +36,7 @@ record SearchQuery(
     int limit,
     Map<PartitionId, ResumeToken.Position> positions,
     boolean decodesSchemas,
+    int schemaVersion,
     Query filter) {
   private static final int DEFAULT_LIMIT = 50;
   private static final int MAX_LIMIT = 1_000;
@@ -58,7 +59,7 @@ record SearchQuery(
   /**
    * @throws StreamException if a parameter is invalid, or there is no such topic or partition
    */
-  static SearchQuery of(RoutingContext context, ClientAccess access) {
+  static SearchQuery of(RoutingContext context, ClientAccess access, int schemaVersion) {
     HttpServerRequest request = context.request();
     TopicImage topic = TopicRoutes.topic(context, Operation.READ, access);
     String from = request.getParam("from", "newest");
@@ -78,8 +79,9 @@ record SearchQuery(
         SearchText.of(request.getParam("match", "")),
         Math.max(1, ReadQuery.number(request, "limit", DEFAULT_LIMIT, MAX_LIMIT)),
         positions(request.getParam("next", "")),
-        ContentDecoder.isAsked("decode", request.getParam("decode")),
-        ReadQuery.filter(request, access, topic));
+        ReaderVersions.decodes(request::getParam),
+        schemaVersion,
+        ReadQuery.filter(request, access, topic).readingAs(schemaVersion));
   }
 
   private static long number(String from, String kind) {

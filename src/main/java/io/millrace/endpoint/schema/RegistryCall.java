@@ -8,9 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.millrace.endpoint.HttpPeer;
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.http.BodyReader;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
@@ -20,13 +18,12 @@ import io.millrace.model.schema.SchemaReference;
 import io.millrace.model.schema.SubjectName;
 import io.millrace.schema.SchemaImage;
 import io.millrace.schema.SchemaVersion;
-import io.netty.buffer.ByteBufUtil;
 import io.vertx.core.Future;
-import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,12 +47,12 @@ final class RegistryCall {
 
   private static final int LATEST = -1;
 
-  private final RoutingContext context;
+  private final RegistryRequest request;
   private final ClientAccess access;
   private final List<Runnable> workBeforeAnswer = new ArrayList<>();
 
-  RegistryCall(RoutingContext context, ClientAccess access) {
-    this.context = context;
+  RegistryCall(RegistryRequest request, ClientAccess access) {
+    this.request = request;
     this.access = access;
   }
 
@@ -140,13 +137,13 @@ final class RegistryCall {
 
   /** The subject that the path names; empty if it names none. */
   String subject() {
-    String name = context.pathParam("subject");
+    String name = request.path().get("subject");
     return SubjectName.in(schemaContext(), name == null ? "" : name).toString();
   }
 
   /** The context that the path or the subject in the query names, or else the default one. */
   String schemaContext() {
-    String fromPath = context.get(CONTEXT);
+    String fromPath = request.pathContext();
     String start = fromPath == null ? SubjectName.DEFAULT_CONTEXT : fromPath;
     return SubjectName.in(start, text("subject", "")).context();
   }
@@ -154,14 +151,14 @@ final class RegistryCall {
   /** The subject in the query if neither it nor the path names a context; else empty. */
   String unqualifiedSubject() {
     String subject = text("subject", "");
-    return context.get(CONTEXT) == null && SubjectName.of(subject).name().equals(subject)
+    return request.pathContext() == null && SubjectName.of(subject).name().equals(subject)
         ? subject
         : "";
   }
 
   /** Those subjects that match the prefix in the query and that the client may see. */
   List<List<SchemaVersion>> subjects(SchemaImage image) {
-    String prefix = text("subjectPrefix", context.get(CONTEXT) == null ? ":*:" : "");
+    String prefix = text("subjectPrefix", request.pathContext() == null ? ":*:" : "");
     boolean inAll = prefix.startsWith(":*:");
     SubjectName wanted =
         inAll ? new SubjectName("", prefix.substring(3)) : SubjectName.in(schemaContext(), prefix);
@@ -227,7 +224,7 @@ final class RegistryCall {
   }
 
   private int versionNumber() {
-    String version = context.pathParam("version");
+    String version = path("version");
     if (version.equals("latest") || version.equals("-1")) {
       return LATEST;
     }
@@ -249,14 +246,14 @@ final class RegistryCall {
   /** The schema id in the path; 0 if it is no number. */
   int id() {
     try {
-      return Integer.parseInt(context.pathParam("id"));
+      return Integer.parseInt(path("id"));
     } catch (NumberFormatException e) {
       return 0;
     }
   }
 
   String path(String name) {
-    return context.pathParam(name);
+    return Objects.requireNonNull(request.path().get(name));
   }
 
   boolean flag(String name) {
@@ -264,12 +261,12 @@ final class RegistryCall {
   }
 
   List<String> texts(String name) {
-    return context.queryParam(name);
+    return request.query().apply(name);
   }
 
   /** A parameter of the query. */
   String text(String name, String otherwise) {
-    List<String> values = context.queryParam(name);
+    List<String> values = request.query().apply(name);
     return values.isEmpty() ? otherwise : values.get(0);
   }
 
@@ -294,7 +291,7 @@ final class RegistryCall {
   /** The body, which must be a JSON object. */
   JsonNode body() {
     try {
-      JsonNode body = BODY_READER.readTree(ByteBufUtil.getBytes(BodyReader.bytes(context)));
+      JsonNode body = BODY_READER.readTree(request.body().get());
       if (body.isObject()) {
         return body;
       }
@@ -321,7 +318,7 @@ final class RegistryCall {
   Future<JsonNode> completed(JsonNode answer) {
     return workBeforeAnswer.isEmpty()
         ? Future.succeededFuture(answer)
-        : context
+        : request
             .vertx()
             .executeBlocking(
                 () -> {
@@ -343,10 +340,10 @@ final class RegistryCall {
 
   /** The client's address, numeric, as groups name that of their members. */
   String clientHost() {
-    return HttpPeer.of(context).address();
+    return request.clientHost();
   }
 
   private @Nullable String header(String name) {
-    return context.request().getHeader(name);
+    return request.headers().apply(name);
   }
 }

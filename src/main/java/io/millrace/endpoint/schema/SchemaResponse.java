@@ -2,6 +2,7 @@ package io.millrace.endpoint.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.RegistryAccess;
 import io.millrace.endpoint.http.ErrorBody;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -51,30 +52,36 @@ final class SchemaResponse {
    */
   static void send(
       RoutingContext context, ClientAccess access, SchemaRoutes.Answer answer, boolean schemaOnly) {
-    RegistryCall call = new RegistryCall(context, access);
+    of(new RegistryCall(RegistryRequest.of(context), access), answer, schemaOnly)
+        .onSuccess(reply -> send(context, reply.status(), reply.body()))
+        .onFailure(context::fail);
+  }
+
+  /** The response to a call; fails with the errors that are not the registry's own. */
+  static Future<RegistryAccess.Answer> of(
+      RegistryCall call, SchemaRoutes.Answer answer, boolean schemaOnly) {
     Future<JsonNode> answered;
     try {
       answered = answer.to(call);
     } catch (SchemaException e) {
       answered = Future.failedFuture(e);
     }
-    answered
+    return answered
         .compose(call::completed)
-        .recover(failure -> Future.failedFuture(refusal(failure)))
-        .onSuccess(
-            body -> send(context, 200, schemaOnly ? body.path("schema").asText() : body.toString()))
-        .onFailure(
-            failure -> {
-              if (failure instanceof SchemaException refused) {
-                String message = Objects.requireNonNull(refused.getMessage());
-                send(
-                    context,
-                    refused.error().status(),
-                    error(refused.error().code(), message).encode());
-              } else {
-                context.fail(failure);
-              }
-            });
+        .map(
+            body ->
+                new RegistryAccess.Answer(
+                    200, schemaOnly ? body.path("schema").asText() : body.toString()))
+        .recover(failure -> asAnswer(refusal(failure)));
+  }
+
+  private static Future<RegistryAccess.Answer> asAnswer(Throwable failure) {
+    if (!(failure instanceof SchemaException refused)) {
+      return Future.failedFuture(failure);
+    }
+    JsonObject body = error(refused.error().code(), Objects.requireNonNull(refused.getMessage()));
+    return Future.succeededFuture(
+        new RegistryAccess.Answer(refused.error().status(), body.encode()));
   }
 
   private static Throwable refusal(Throwable failure) {

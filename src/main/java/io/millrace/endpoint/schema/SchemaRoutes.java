@@ -30,7 +30,7 @@ import java.util.function.BiConsumer;
  */
 public final class SchemaRoutes implements HttpRoutes {
   /** A text in JSON can take six times its size. */
-  private static final int BYTES_PER_CHARACTER = 6;
+  static final int BYTES_PER_CHARACTER = 6;
 
   private static final Needs PRINCIPAL = Needs.PRINCIPAL;
   private static final Needs READ = Needs.to(DESCRIBE, TOPIC);

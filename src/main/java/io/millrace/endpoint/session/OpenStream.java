@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.model.PartitionId;
+import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.message.Position;
 import io.vertx.core.Future;
 import java.util.Map;
@@ -61,4 +62,9 @@ public interface OpenStream {
    * @param forGood whether the stream was ended, not only the connection
    */
   Future<Void> close(boolean forGood);
+
+  /** The version of their schema that it shows values as. */
+  default int schemaVersion() {
+    return ContentDecoder.AS_WRITTEN;
+  }
 }

@@ -10,6 +10,7 @@ import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SubjectName;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.ContentDecoder.Decoded;
+import io.millrace.record.RecordHeader;
 import io.millrace.schema.ContextId;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaImage;
@@ -21,6 +22,7 @@ import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
+import io.millrace.schema.format.VisibleFields;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -47,8 +49,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: thread-safe; one for all event loops.
  */
 public final class RecordSchemas {
+  /** The exceptions of a refused value cost about as much as encoding this much. */
+  private static final int RETRY_BYTES = 256;
 
   private final LatestSchemas latest;
+  private final FallbackVersions fallbacks;
   private final SchemaParser parser;
   private final Function<TopicName, Optional<MirrorImage>> foreignIds;
   private final Function<Supplier<String>, Future<String>> workers;
@@ -74,6 +79,7 @@ public final class RecordSchemas {
     this.parser = parser;
     this.foreignIds = foreignIds;
     this.workers = workers;
+    this.fallbacks = new FallbackVersions(parser, workers);
   }
 
   /** Counts from now on what is decoded. */
@@ -170,6 +176,23 @@ public final class RecordSchemas {
     return latest.newest();
   }
 
+  /** Whether this node has had all schemas at some time since its start. */
+  boolean isLoaded() {
+    return latest.isLoaded();
+  }
+
+  /** A version of a topic's values, by its number or as {@link ReaderVersions#LATEST}. */
+  Optional<SchemaVersion> valueVersion(TopicName topic, int number) {
+    List<SchemaVersion> versions = latest.get().versions(topic.value() + "-value");
+    for (int at = versions.size() - 1; at >= 0; at--) {
+      SchemaVersion one = versions.get(at);
+      if (number == ReaderVersions.LATEST ? !one.deleted() : one.version() == number) {
+        return Optional.of(one);
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Whether a schema was ever registered for the keys of a topic, and is not gone. */
   public boolean hasKeySchema(TopicName topic) {
     return !latest.get().idsOf(topic.value() + "-key").isEmpty();
@@ -203,6 +226,7 @@ public final class RecordSchemas {
     private final SchemaSupplier schemas;
     private final Map<ContextId, Boolean> decided = new HashMap<>();
     private final Map<String, Map<Integer, ContextId>> idsBySubject = new HashMap<>();
+    private long retriedBytes;
 
     /**
      * @param mayDescribe by the name of a topic; null if the client may see all schemas
@@ -233,15 +257,36 @@ public final class RecordSchemas {
       String ofKeys = topic.value() + "-key";
       String ofValues = topic.value() + "-value";
       Optional<MirrorImage> foreign = foreignIds.apply(topic);
-      return (isKey, content, headers) -> {
-        String subject = isKey ? ofKeys : ofValues;
-        return SchemaPrefix.of(isKey, headers, content)
-            .map(
-                prefix ->
-                    foreign.isPresent() && hasId(subject, prefix)
-                        ? refuseForeign(use, prefix.id(), foreign.get())
-                        : decodeIn(this, use, subject, prefix));
+      return new ContentDecoder() {
+        @Override
+        public Optional<Decoded> decode(
+            boolean isKey, ByteBuffer content, Iterable<RecordHeader> headers) {
+          return SchemaPrefix.of(isKey, headers, content)
+              .map(prefix -> read(isKey ? ofKeys : ofValues, prefix, null));
+        }
+
+        @Override
+        public Optional<Decoded> decodeAs(
+            int version,
+            List<List<Object>> visible,
+            ByteBuffer value,
+            Iterable<RecordHeader> headers) {
+          Reader reader = new Reader(topic, version, new VisibleFields(visible));
+          return SchemaPrefix.of(false, headers, value)
+              .map(prefix -> read(ofValues, prefix, reader));
+        }
+
+        private Decoded read(String subject, SchemaPrefix prefix, @Nullable Reader reader) {
+          return foreign.isPresent() && hasId(subject, prefix)
+              ? refuseForeign(use, prefix.id(), foreign.get())
+              : decodeIn(View.this, use, subject, prefix, reader);
+        }
       };
+    }
+
+    /** The work of trying values with earlier versions, as bytes of JSON. */
+    public long retriedBytes() {
+      return retriedBytes;
     }
 
     /** Whether this registry has a record's id. A GUID means the same in every registry. */
@@ -285,7 +330,11 @@ public final class RecordSchemas {
     FILTERING_CURRENT
   }
 
-  private Decoded decodeIn(View view, Use use, String subject, SchemaPrefix prefix) {
+  /** A reader that has named a version. */
+  private record Reader(TopicName topic, int version, VisibleFields visible) {}
+
+  private Decoded decodeIn(
+      View view, Use use, String subject, SchemaPrefix prefix, @Nullable Reader reader) {
     SchemaImage image = latest.get();
     ContextId id = view.meant(image, subject, prefix.id());
     if (prefix.guid() != null) {
@@ -314,6 +363,9 @@ public final class RecordSchemas {
                       prefix.content().position(contentAt),
                       maxBytes));
       decoded.add(1);
+      if (reader != null) {
+        return resolved(view, id, parsed, value.json(), reader);
+      }
       ByteBuffer text = value.isRespelt() ? prefix.content().position(contentAt) : null;
       return new Decoded(id.id(), value.json(), value.message(), value.unknownFields(), "", text);
     } catch (InvalidSchemaException | IOException | SchemaMemoryException e) {
@@ -321,6 +373,28 @@ public final class RecordSchemas {
         throw new StreamException(ErrorCode.THROTTLED, String.valueOf(e.getMessage()), e);
       }
       return failed(id.id(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Decoded resolved(
+      View view, ContextId writtenId, ParsedSchema written, ByteBuffer json, Reader reader)
+      throws InvalidSchemaException {
+    try {
+      SchemaVersion version =
+          valueVersion(reader.topic(), reader.version())
+              .orElseThrow(() -> new IOException("that is permanently deleted"));
+      ContextId id = new ContextId(SubjectName.DEFAULT_CONTEXT, version.id());
+      ByteBuffer resolved = json;
+      if (!id.equals(writtenId) || !reader.visible().equals(VisibleFields.ALL)) {
+        ParsedSchema schema = view.schemas.get(latest.get(), id, version.content());
+        resolved =
+            parser.convert(maxBytes -> schema.resolve(written, json, reader.visible(), maxBytes));
+      }
+      return new Decoded(id.id(), resolved, "", Map.of(), "", null);
+    } catch (IOException e) {
+      return failed(
+          writtenId.id(),
+          "it cannot be read as version %s: %s".formatted(reader.version(), e.getMessage()));
     }
   }
 
@@ -342,12 +416,37 @@ public final class RecordSchemas {
   /**
    * Makes a value of JSON, with the id of its schema before it.
    *
-   * @param schemaId 0 for the latest schema of the topic's values
+   * @param schemaId 0 for the latest schema of the topic's values, or else one of its {@link
+   *     FallbackVersions}
    * @throws StreamException INVALID_REQUEST if there is no such schema, INVALID_RECORD if it does
    *     not allow the value
    */
   public ByteBuffer encode(View view, String topic, int schemaId, ByteBuffer json) {
-    return encodeBy(view, topic + "-value", schemaId, json);
+    String subject = topic + "-value";
+    try {
+      return encodeBy(view, subject, schemaId, json);
+    } catch (StreamException refusal) {
+      if (schemaId != 0 || refusal.code() != ErrorCode.INVALID_RECORD) {
+        throw refusal;
+      }
+      return encodeByEarlier(view, subject, json).orElseThrow(() -> refusal);
+    }
+  }
+
+  private Optional<ByteBuffer> encodeByEarlier(View view, String subject, ByteBuffer json) {
+    for (int id : fallbacks.of(latest.get(), subject)) {
+      view.retriedBytes += RETRY_BYTES + json.remaining();
+      try {
+        ByteBuffer encoded = encodeBy(view, subject, id, json);
+        fallbacks.onUsed(subject, id);
+        return Optional.of(encoded);
+      } catch (StreamException e) {
+        if (e.code() != ErrorCode.INVALID_RECORD) {
+          throw e;
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** As {@link #encode}, for a key. */

@@ -5,8 +5,10 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Unsubscribed;
+import io.millrace.protocol.stream.message.UseSchemaVersion;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
@@ -40,6 +43,9 @@ public final class SessionStreams {
 
   /** The ids of the open streams that show their records so. */
   private final Set<Integer> decoded = new HashSet<>();
+
+  /** The schema version that the client has named for its next stream or lookup. */
+  private @Nullable UseSchemaVersion nextVersion;
 
   /** The writes of the session that wait for the partitions of their keys. */
   public final KeyedWrites writes;
@@ -169,6 +175,31 @@ public final class SessionStreams {
     boolean decodes = nextDecoded != null && nextDecoded == id;
     nextDecoded = null;
     return decodes;
+  }
+
+  /** Notes the schema version of the stream or request that the client sends next. */
+  public void useNext(UseSchemaVersion message) {
+    nextVersion = message;
+  }
+
+  /**
+   * The version that the client has named for this subscription or lookup; see {@link
+   * ReaderVersions}.
+   */
+  public int takeSchemaVersion(SpecificRecord message) {
+    UseSchemaVersion named = nextVersion;
+    nextVersion = null;
+    return named != null
+            && Objects.equals(named.getStreamId(), RequestIds.streamId(message))
+            && Objects.equals(named.getRequestId(), RequestIds.requestId(message))
+        ? named.getVersion()
+        : ContentDecoder.AS_WRITTEN;
+  }
+
+  /** The version that a stream shows its values as. */
+  public int schemaVersion(int id) {
+    OpenStream stream = open.get(id);
+    return stream == null ? ContentDecoder.AS_WRITTEN : stream.schemaVersion();
   }
 
   boolean isDecoded(int id) {

@@ -21,6 +21,7 @@ import io.millrace.endpoint.UnreadRequests;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.endpoint.session.ReceiveActivity;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
@@ -39,6 +40,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.UseSchemaVersion;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
@@ -199,6 +201,7 @@ public final class StreamRoutes implements HttpRoutes {
     int partitions = topic == null ? 0 : topic.partitions().size();
     List<String> features = StreamUrl.features(request);
     Query query = StreamUrl.query(request);
+    int version = ReaderVersions.askedBy(request::getParam);
     UrlOptions options =
         StreamUrl.options(
             request::getParam,
@@ -223,11 +226,12 @@ public final class StreamRoutes implements HttpRoutes {
     }
     Future<Map<PartitionId, OffsetResult>> ends = ends(topic, subscribe, features);
     openAfter(
-        ends,
+        ends.transform(found -> socket ? Future.succeededFuture() : requireVersion(name, version)),
         context,
         access,
         session -> {
           session.streams().setKnownEnds(ends);
+          session.streams().useNext(new UseSchemaVersion(StreamUrl.STREAM_ID, null, version));
           session.subscribeByUrl(subscribe, query, features, options);
         });
   }
@@ -254,6 +258,17 @@ public final class StreamRoutes implements HttpRoutes {
             isolation);
   }
 
+  /** Fails only for a lasting reason, since a browser does not reconnect after an HTTP error. */
+  private Future<Void> requireVersion(TopicName topic, int version) {
+    return ReaderVersions.resolve(sessions, topic, version)
+        .<Void>mapEmpty()
+        .recover(
+            cause ->
+                StreamException.of(cause).retriable()
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(cause));
+  }
+
   private void openAfter(
       Future<?> lookup,
       RoutingContext context,
@@ -264,10 +279,10 @@ public final class StreamRoutes implements HttpRoutes {
     int waitingBytes = heapBytes(request);
     heap.add(waitingBytes);
     lookup
-        .otherwiseEmpty()
+        .andThen(done -> heap.add(-waitingBytes))
+        .onFailure(refusal -> request.resume())
         .map(
             done -> {
-              heap.add(-waitingBytes);
               if (context.response().closed() || sessions.isStopping()) {
                 request.connection().close();
                 return false;

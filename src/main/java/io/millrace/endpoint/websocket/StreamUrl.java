@@ -1,12 +1,12 @@
 package io.millrace.endpoint.websocket;
 
+import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.endpoint.session.UrlOptions;
 import io.millrace.endpoint.session.read.StartSpec;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
-import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.StartOffset;
@@ -52,6 +52,7 @@ final class StreamUrl {
           "onOutOfRange",
           ISOLATION,
           DECODE,
+          ReaderVersions.PARAMETER,
           WHERE,
           SELECT,
           TOKENS,
@@ -121,7 +122,7 @@ final class StreamUrl {
     if (Isolation.parse(request.getParam(ISOLATION, "committed")) == Isolation.UNCOMMITTED) {
       features.add(Features.UNCOMMITTED);
     }
-    if (ContentDecoder.isAsked(DECODE, request.getParam(DECODE))) {
+    if (ReaderVersions.decodes(request::getParam)) {
       features.add(Features.DECODE_SCHEMA);
     }
     return features;
@@ -234,7 +235,7 @@ final class StreamUrl {
                     + (PARAMETERS.contains(name) ? "more than one '" : "an unknown '")
                     + shown(name)
                     + "'; known are from, partitions, onSlow, onOutOfRange, isolation, decode,"
-                    + " where, select, tokens and maxMessageBytes, each once");
+                    + " schemaVersion, where, select, tokens and maxMessageBytes, each once");
           }
         });
   }

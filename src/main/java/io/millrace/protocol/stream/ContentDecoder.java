@@ -4,12 +4,18 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.record.RecordHeader;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A decoder of keys and values that name their schema; it shows them as JSON. */
 public interface ContentDecoder {
+  /** The schema version of a reader that names none. */
+  int AS_WRITTEN = 0;
+
+  /** The paths that make all of a value visible. */
+  List<List<Object>> WHOLE = List.of(List.of());
 
   /**
    * A key or value as JSON.
@@ -31,6 +37,25 @@ public interface ContentDecoder {
 
   /** The content as JSON, empty if it names no schema. */
   Optional<Decoded> decode(boolean isKey, ByteBuffer content, Iterable<RecordHeader> headers);
+
+  /**
+   * A value as a version of its topic's subject, with the id of that version. It is empty if the
+   * value names no schema, or this decoder knows no versions.
+   *
+   * @param visible the paths of the written value that the reader may see
+   */
+  default Optional<Decoded> decodeAs(
+      int version, List<List<Object>> visible, ByteBuffer value, Iterable<RecordHeader> headers) {
+    return Optional.empty();
+  }
+
+  /** The decoder that shows values as this version, and keys as they were written. */
+  default ContentDecoder as(int version) {
+    return version == AS_WRITTEN
+        ? this
+        : (isKey, content, headers) ->
+            isKey ? decode(true, content, headers) : decodeAs(version, WHOLE, content, headers);
+  }
 
   /**
    * Whether a client asks for schemas with a parameter of a request, {@code decode} or {@code

@@ -100,6 +100,12 @@ public final class Features {
   /** The server knows encodeRecords, decodeStream and getLatestDecoded. */
   public static final String RECORD_SCHEMAS = "recordSchemas";
 
+  /** The server knows readRegistry and registerSchema. */
+  public static final String REGISTRY = "registry";
+
+  /** The server knows useSchemaVersion. */
+  public static final String SCHEMA_VERSIONS = "schemaVersions";
+
   /** The server restores a cluster or a topic from its object store. */
   public static final String RESTORE = "restore";
 

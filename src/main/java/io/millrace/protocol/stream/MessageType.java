@@ -151,12 +151,15 @@ import io.millrace.protocol.stream.message.QueueDescribed;
 import io.millrace.protocol.stream.message.QueueInspected;
 import io.millrace.protocol.stream.message.QueueRecords;
 import io.millrace.protocol.stream.message.QuotasDescribed;
+import io.millrace.protocol.stream.message.ReadRegistry;
 import io.millrace.protocol.stream.message.RebalanceCluster;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.RecordsDeleted;
 import io.millrace.protocol.stream.message.RecordsEncoded;
 import io.millrace.protocol.stream.message.RecordsPlaced;
 import io.millrace.protocol.stream.message.RecordsRestored;
+import io.millrace.protocol.stream.message.RegisterSchema;
+import io.millrace.protocol.stream.message.RegistryReply;
 import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RenewTicketKey;
@@ -169,6 +172,7 @@ import io.millrace.protocol.stream.message.Restored;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Revoked;
 import io.millrace.protocol.stream.message.RowsListed;
+import io.millrace.protocol.stream.message.SchemaVersionUsed;
 import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.SetPresence;
 import io.millrace.protocol.stream.message.SettingsAltered;
@@ -190,6 +194,7 @@ import io.millrace.protocol.stream.message.TrashListed;
 import io.millrace.protocol.stream.message.UndoChecked;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
+import io.millrace.protocol.stream.message.UseSchemaVersion;
 import io.millrace.protocol.stream.message.Welcome;
 import java.lang.reflect.Constructor;
 import java.util.Arrays;
@@ -228,6 +233,11 @@ public enum MessageType {
   GET_LATEST_DECODED(GetLatestDecoded.class, 0xee25d36b3ff7206bL),
   ENCODE_RECORDS(EncodeRecords.class, 0x97952b57db14b32eL),
   DECODE_STREAM(DecodeStream.class, 0x14f5d500c5df1b1aL),
+  READ_REGISTRY(ReadRegistry.class, 0xf8f90c1091c27b6dL),
+  REGISTER_SCHEMA(RegisterSchema.class, 0x93756223d53d74f0L),
+  REGISTRY_REPLY(RegistryReply.class, 0xcf683382fececb35L),
+  USE_SCHEMA_VERSION(UseSchemaVersion.class, 0x7652c94ab9164df4L),
+  SCHEMA_VERSION_USED(SchemaVersionUsed.class, 0x42f0a76a5d6ebcd7L),
   LATEST_DECODED(LatestDecoded.class, 0x312d4c7c90203103L),
   GET_HISTORY(GetHistory.class, 0x5e0aacfe8befb9a9L),
   GET_HISTORY_BETWEEN(GetHistoryBetween.class, 0x382e4f6c9b6285a2L),

@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.avro.BoundedDecoder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.avro.AvroRuntimeException;
@@ -21,9 +24,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: immutable.
  */
 final class AvroSchema implements ParsedSchema {
+  private static final int MAX_DEFAULT_BYTES = 1 << 20;
+
   private final Schema schema;
   private final List<Schema> referenced;
   private final String canonicalText;
+  private final Map<Schema.Field, Optional<JsonNode>> defaults =
+      Collections.synchronizedMap(new IdentityHashMap<>(0));
   private volatile @Nullable AvroForm form;
   private volatile @Nullable AvroForm truncatingForm;
 
@@ -121,6 +128,53 @@ final class AvroSchema implements ParsedSchema {
     }
     AvroForm resolved = new AvroTypes(false).of(schema, other.schema);
     return Optional.of((indexes, value, maxBytes) -> decode(resolved, value, maxBytes));
+  }
+
+  @Override
+  public ByteBuffer resolve(
+      ParsedSchema written, ByteBuffer json, VisibleFields visible, int maxBytes)
+      throws IOException {
+    if (!(written instanceof AvroSchema other)) {
+      throw new IOException("the value is " + written.format() + ", not Avro");
+    }
+    return new AvroResolver(this::defaultOf, maxBytes).resolve(other.schema, schema, json, visible);
+  }
+
+  private Optional<JsonNode> defaultOf(Schema.Field field) {
+    return defaults.computeIfAbsent(
+        field, first -> AvroResolver.defaultOf(field, MAX_DEFAULT_BYTES));
+  }
+
+  @Override
+  public boolean lacksField(List<String> path) {
+    return lacksField(schema, path);
+  }
+
+  private static boolean lacksField(Schema type, List<String> path) {
+    return !path.isEmpty()
+        && switch (type.getType()) {
+          case RECORD -> {
+            Schema.Field field = type.getField(path.get(0));
+            yield field == null || lacksField(field.schema(), path.subList(1, path.size()));
+          }
+          case ARRAY -> lacksField(type.getElementType(), path);
+          case UNION ->
+              AvroResolver.isBare(type)
+                  && type.getTypes().stream().anyMatch(one -> lacksField(one, path));
+          default -> false;
+        };
+  }
+
+  /** Docs, aliases and the hints of Avro's compiler do not count. */
+  @Override
+  public boolean isVersion(ParsedSchema registered) {
+    return registered instanceof AvroSchema other
+        && withoutJavaHints().equals(other.withoutJavaHints());
+  }
+
+  private Schema withoutJavaHints() {
+    return AvroParser.parse(
+        SchemaSource.withoutJavaHints(text(schema, List.of())), List.of(), false);
   }
 
   private JsonValue decode(AvroForm chosen, ByteBuffer value, int maxBytes) throws IOException {

@@ -163,22 +163,23 @@ final class AvroTypes {
       }
       return defaultBytes;
     }
+  }
 
-    private static byte @Nullable [] defaultOf(Schema.Field field) {
-      if (!field.hasDefaultValue()) {
-        return null;
-      }
-      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      try {
-        BinaryEncoder encoder = EncoderFactory.get().directBinaryEncoder(bytes, null);
-        new GenericDatumWriter<Object>(field.schema())
-            .write(GenericData.get().getDefaultValue(field), encoder);
-        encoder.flush();
-        return bytes.toByteArray();
-      } catch (IOException | RuntimeException | StackOverflowError e) {
-        // Old schemas may have a default of another type, which no reader can use either.
-        return null;
-      }
+  /** The default of a field in binary form; null if there is none. */
+  static byte @Nullable [] defaultOf(Schema.Field field) {
+    if (!field.hasDefaultValue()) {
+      return null;
+    }
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try {
+      BinaryEncoder encoder = EncoderFactory.get().directBinaryEncoder(bytes, null);
+      new GenericDatumWriter<Object>(field.schema())
+          .write(GenericData.get().getDefaultValue(field), encoder);
+      encoder.flush();
+      return bytes.toByteArray();
+    } catch (IOException | RuntimeException | StackOverflowError e) {
+      // Old schemas may have a default of another type, which no reader can use either.
+      return null;
     }
   }
 

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +84,26 @@ final class JsonSchema implements ParsedSchema {
     byte[] bytes = new byte[value.json().remaining()];
     value.json().get(value.json().position(), bytes);
     return bytes;
+  }
+
+  @Override
+  public boolean lacksField(List<String> path) {
+    List<JsonSchemaNode> schemas = List.of(documents.rootNode());
+    for (String name : path) {
+      List<JsonSchemaNode> parts = JsonSchemaNode.expand(schemas);
+      if (parts.stream().noneMatch(part -> part.json().has("properties"))
+          || parts.stream().anyMatch(JsonSchema::mayListOthers)) {
+        return false;
+      } else if (parts.stream().noneMatch(part -> part.names("properties").contains(name))) {
+        return true;
+      }
+      schemas = parts.stream().flatMap(part -> part.property(name).stream()).toList();
+    }
+    return false;
+  }
+
+  private static boolean mayListOthers(JsonSchemaNode schema) {
+    return Stream.of("anyOf", "oneOf", "if", "patternProperties").anyMatch(schema.json()::has);
   }
 
   /** Made when it is first needed; made twice, it is the same. */

@@ -106,6 +106,42 @@ public interface ParsedSchema {
   }
 
   /**
+   * A value of another schema as a value of this one, by Avro's rules of schema resolution.
+   *
+   * @param json the value as the other schema shows it
+   * @param visible by the names as written; other parts are left out, and get no default
+   * @throws IOException if the rules give no result, or a schema is not Avro
+   */
+  default ByteBuffer resolve(
+      ParsedSchema written, ByteBuffer json, VisibleFields visible, int maxBytes)
+      throws IOException {
+    throw new IOException("only Avro is read as another version, not " + format());
+  }
+
+  /**
+   * Whether the schema lists the members of an object, and this one is not among them.
+   *
+   * @param path the names that lead to it in the JSON form; arrays add no step
+   */
+  boolean lacksField(List<String> path);
+
+  /** Whether values of this schema can be stored with the id of a registered one. */
+  default boolean isVersion(ParsedSchema registered) {
+    return format() == registered.format() && isSame(registered, true);
+  }
+
+  /**
+   * Whether a value that this latest version refuses may be written with an earlier one. Avro and
+   * Protobuf refuse unknown fields, so none is lost. JSON is stored as it is, so readers of this
+   * version would get what it forbids.
+   */
+  default boolean allowsFallbackTo(ParsedSchema earlier) {
+    return format() != SchemaFormat.JSON
+        && format() == earlier.format()
+        && problemsReading(earlier).isEmpty();
+  }
+
+  /**
    * The bytes of a value that is given as JSON, to be written after the schema's id.
    *
    * @throws IOException if the schema does not allow it

@@ -3,6 +3,7 @@ package io.millrace.schema.format;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.squareup.wire.schema.Location;
@@ -193,6 +194,25 @@ final class ProtobufSchema implements ParsedSchema {
     }
     return Optional.of(
         (indexes, value, maxBytes) -> convert(indexes, value, maxBytes, other.types));
+  }
+
+  @Override
+  public boolean lacksField(List<String> path) {
+    return file.getMessageTypes().stream().allMatch(message -> lacksField(message, path));
+  }
+
+  private static boolean lacksField(Descriptor message, List<String> path) {
+    if (path.isEmpty() || WellKnownType.of(message) != WellKnownType.NONE) {
+      return false;
+    }
+    for (FieldDescriptor field : message.getFields()) {
+      if (field.getJsonName().equals(path.get(0))) {
+        return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+            && !field.isMapField()
+            && lacksField(field.getMessageType(), path.subList(1, path.size()));
+      }
+    }
+    return true;
   }
 
   private JsonValue convert(

@@ -2,6 +2,7 @@ package io.millrace.schema.format;
 
 import io.millrace.record.RecordHeader;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ public record SchemaPrefix(int id, @Nullable UUID guid, ByteBuffer indexes, Byte
   /** The header that names the schema of the key. */
   public static final String KEY_HEADER = "__key_schema_id";
 
+  /** The size of a prefix with an id. */
+  public static final int ID_BYTES = 1 + Integer.BYTES;
+
   private static final byte WITH_ID = 0;
   private static final byte WITH_GUID = 1;
 
@@ -39,6 +43,19 @@ public record SchemaPrefix(int id, @Nullable UUID guid, ByteBuffer indexes, Byte
     return found.isPresent() ? found : read(content, null);
   }
 
+  /** Whether a key or value begins with this id, and no header names its schema. */
+  public static boolean beginsWithId(
+      boolean isKey, List<RecordHeader> headers, byte[] content, int id) {
+    for (int at = 0; at < headers.size(); at++) {
+      if (headers.get(at).key().equals(isKey ? KEY_HEADER : VALUE_HEADER)) {
+        return false;
+      }
+    }
+    return content.length >= ID_BYTES
+        && content[0] == WITH_ID
+        && ByteBuffer.wrap(content).getInt(1) == id;
+  }
+
   private static Optional<SchemaPrefix> read(ByteBuffer source, @Nullable ByteBuffer value) {
     ByteBuffer in = source.slice();
     byte magic = in.hasRemaining() ? in.get() : -1;
@@ -55,7 +72,7 @@ public record SchemaPrefix(int id, @Nullable UUID guid, ByteBuffer indexes, Byte
 
   /** A value with the id of its schema before it. */
   public static byte[] write(int id, byte[] content) {
-    return ByteBuffer.allocate(1 + Integer.BYTES + content.length)
+    return ByteBuffer.allocate(ID_BYTES + content.length)
         .put(WITH_ID)
         .putInt(id)
         .put(content)

@@ -28,6 +28,13 @@ public record SchemaSource(String text, List<Reference> references, boolean stor
     references = List.copyOf(references);
   }
 
+  /**
+   * A schema as Avro prints it, without the property that its compiler adds to strings and maps.
+   */
+  public static String withoutJavaHints(String printed) {
+    return printed.replace(",\"avro.java.string\":\"String\"", "");
+  }
+
   /** Editors on Windows begin a text with a byte-order mark. */
   private static String withoutMark(String text) {
     return text.startsWith("\uFEFF") ? text.substring(1) : text;

@@ -163,6 +163,8 @@ class AccessControlTest {
     REQUESTS.forEach(request -> tried.add(request.split("'")[3]));
     // They are for a stream that is open already.
     tried.addAll(List.of("commit", "released"));
+    // They need a registry; AvroClientsIT tries them.
+    tried.addAll(List.of("readRegistry", "registerSchema"));
 
     // when
     Set<String> needing = new TreeSet<>();

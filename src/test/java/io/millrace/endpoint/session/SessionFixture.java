@@ -180,7 +180,8 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
         reads,
         producers,
         new LoopPresence(own, new NodePresence(own.services().settings(), "run")),
-        new MemberClaims());
+        new MemberClaims(),
+        null);
   }
 
   private Future<Long> later(long delayMs) {

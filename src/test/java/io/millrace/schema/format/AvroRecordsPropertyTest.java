@@ -2,11 +2,13 @@ package io.millrace.schema.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.apache.avro.Schema;
@@ -56,6 +58,27 @@ class AvroRecordsPropertyTest {
 
     // then
     assertThat(back).as(schema::toString).isEqualTo(encode(schema, value));
+  }
+
+  @Property(tries = 2_000)
+  void shouldResolveOrRefuseAValueForAnyReader(@ForAll long seed) throws Exception {
+    // given
+    RandomAvro random = new RandomAvro(seed);
+    Schema schema = random.schema(2);
+    ParsedSchema writer =
+        SchemaFormat.AVRO.parse(new SchemaSource(schema.toString(), List.of(), false));
+    ParsedSchema reader =
+        SchemaFormat.AVRO.parse(
+            new SchemaSource(new RandomAvro(31 * seed).schema(2).toString(), List.of(), false));
+    ByteBuffer value = ByteBuffer.wrap(encode(schema, random.value(schema)));
+    ByteBuffer json = writer.toJson(value, value, 1 << 20).json();
+
+    // when
+    Throwable failure =
+        catchThrowable(() -> reader.resolve(writer, json, VisibleFields.ALL, 1 << 20));
+
+    // then
+    assertThat(Stream.ofNullable(failure)).allMatch(IOException.class::isInstance);
   }
 
   private static byte[] encode(Schema schema, Object value) throws IOException {

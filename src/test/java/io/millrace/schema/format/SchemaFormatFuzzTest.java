@@ -94,6 +94,13 @@ final class SchemaFormatFuzzTest {
     } catch (IOException e) {
       return;
     }
+    if (schema.format() == SchemaFormat.AVRO) {
+      ByteBuffer resolved =
+          schema.resolve(schema, json.json(), VisibleFields.ALL, Integer.MAX_VALUE);
+      requireSame(
+          JsonTree.parseValue(json.json(), Integer.MAX_VALUE).toString(),
+          JsonTree.parseValue(resolved, Integer.MAX_VALUE).toString());
+    }
     ByteBuffer back = ByteBuffer.wrap(schema.fromJson(json, MAX_BYTES));
     // Trees, since a map may have a key twice; the last one counts.
     requireSame(

@@ -2,6 +2,7 @@ package io.millrace.endpoint.session.group;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.OpenStream;
+import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.endpoint.session.SessionLimits;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
@@ -18,13 +19,17 @@ import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.message.Position;
+import io.millrace.protocol.stream.message.SchemaVersionUsed;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +47,12 @@ public final class StreamSubscription implements OpenStream {
   private final SubscribedTopics topics;
   private Object accessVersion;
   private final StartSpec start;
-  private final @Nullable TableStart table;
+  private @Nullable TableStart table;
+  private int schemaVersion;
+
+  /** Applies the query again when the schema version is known; null if that is not due. */
+  private @Nullable Runnable refilter;
+
   private final StreamCursors cursors;
   private final RecordStream stream;
   private final @Nullable GroupStream group;
@@ -64,6 +74,7 @@ public final class StreamSubscription implements OpenStream {
       boolean selfGranting,
       ClientAccess access) {
     this.loop = session.loop();
+    this.schemaVersion = session.streams().takeSchemaVersion(message);
     this.start = StartSpec.of(message);
     SessionLimits limits = loop.limits();
     this.access = access;
@@ -76,10 +87,22 @@ public final class StreamSubscription implements OpenStream {
         new RecordStream(session, reads, id, StreamOptions.of(message, selfGranting), cursors);
     Query query = topics.withinTicket(asked == null ? Query.EVERYTHING : asked);
     boolean isTable = message.getStart().equals(StartSpec.TABLE);
-    this.table = isTable ? new TableStart(session, reads, message, topics, query) : null;
-    if (isTable || !query.isEverything()) {
-      stream.filterBy(query, access, asked != null);
+    boolean hasVersion = schemaVersion != ContentDecoder.AS_WRITTEN;
+    if (hasVersion && topics.names().size() != 1) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "a schema version is that of one topic; subscribe to each by its name");
     }
+    Runnable filter =
+        () -> {
+          Query resolved = query.readingAs(schemaVersion);
+          table = isTable ? new TableStart(session, reads, message, topics, resolved) : null;
+          if (isTable || !resolved.isEverything()) {
+            stream.filterBy(resolved, access, asked != null || hasVersion);
+          }
+        };
+    filter.run();
+    this.refilter = hasVersion ? filter : null;
     GroupOptions options = GroupOptions.of(message);
     this.group =
         options == null ? null : new GroupStream(stream, claims, options, topics, start, access);
@@ -97,15 +120,17 @@ public final class StreamSubscription implements OpenStream {
   @Override
   public Future<Void> start(Future<Void> after) {
     changes.add(() -> after, happened -> null);
+    // The client's next write must not pass the lookup of the end while that of the version waits.
+    boolean isEndFirst =
+        refilter != null && group == null && table == null && start instanceof StartSpec.Latest;
+    var ends = isEndFirst ? changes.add(this::findStart, Objects::requireNonNull) : null;
+    Future<?> versioned = resolveSchemaVersion();
     GroupStream member = group;
     if (member != null) {
-      return changes.add(member::join, joined -> null);
+      return changes.add(() -> versioned.compose(known -> member.join()), joined -> null);
     }
     return changes.add(
-        () ->
-            table == null
-                ? new StartResolver(stream).resolve(start, cursors.all())
-                : table.resolve(start, cursors.all()),
+        () -> versioned.compose(known -> ends == null ? findStart() : ends),
         positions -> {
           stream.place(positions);
           stream.open();
@@ -116,6 +141,34 @@ public final class StreamSubscription implements OpenStream {
           onImage();
           return null;
         });
+  }
+
+  private Future<Map<PartitionId, StartResolver.StartPosition>> findStart() {
+    return table == null
+        ? new StartResolver(stream).resolve(start, cursors.all())
+        : table.resolve(start, cursors.all());
+  }
+
+  /** Fixes the version for the life of the stream, and tells the client its number. */
+  private Future<?> resolveSchemaVersion() {
+    Runnable filter = refilter;
+    refilter = null;
+    if (filter == null) {
+      return Future.succeededFuture();
+    }
+    return changes.add(
+        () -> ReaderVersions.resolve(loop, new TopicName(topics.names().get(0)), schemaVersion),
+        number -> {
+          schemaVersion = Objects.requireNonNull(number);
+          filter.run();
+          stream.session().send(new SchemaVersionUsed(stream.id(), number));
+          return number;
+        });
+  }
+
+  @Override
+  public int schemaVersion() {
+    return schemaVersion;
   }
 
   /** Adds new partitions and topics, and removes those that the client cannot read any more. */

@@ -120,6 +120,8 @@ final class ConnectionHandlers {
                 Features.HISTORY_BOUNDS,
                 Features.ROWS,
                 Features.RECORD_SCHEMAS,
+                Features.REGISTRY,
+                Features.SCHEMA_VERSIONS,
                 Features.LOCATE_KEYS,
                 Features.MAINTENANCE,
                 Features.MOVE_PLANS,

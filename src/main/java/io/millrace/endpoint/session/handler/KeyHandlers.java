@@ -92,7 +92,8 @@ final class KeyHandlers {
     Request request = beginLookup(session, message, frame, topic);
     frame.retain();
     request.answer(
-        Future.succeededFuture()
+        lookup
+            .readAs(session.streams().takeSchemaVersion(message))
             .compose(begun -> lookup.find(message.getKey(), message.getPartition())),
         found ->
             found.isEmpty()
@@ -111,8 +112,15 @@ final class KeyHandlers {
     Request request = beginLookup(session, message, frame, topic);
     frame.retain();
     request.answer(
-        encoder
-            .find(lookup, message.getKey(), /* mayBeStoredBytes= */ false, message.getPartition())
+        lookup
+            .readAs(session.streams().takeSchemaVersion(message))
+            .compose(
+                chosen ->
+                    encoder.find(
+                        lookup,
+                        message.getKey(),
+                        /* mayBeStoredBytes= */ false,
+                        message.getPartition()))
             .compose(
                 found ->
                     found.isEmpty()
@@ -171,10 +179,12 @@ final class KeyHandlers {
     Query all = Query.of(null, message.getSelect());
     ByteBuffer key = ByteBuffer.wrap(Buffers.toArray(message.getKey()));
     Request request = beginLookup(session, sent, frame, topic);
+    Future<?> versioned = read.readAs(session.streams().takeSchemaVersion(sent));
     if (message.getDecode()) {
       request.answer(
           new RecordEncoder(session.loop(), access, topic)
               .withKey(all, key, /* mayBeStoredBytes= */ false)
+              .compose(versioned::map)
               .compose(read::read)
               .compose(
                   page ->
@@ -183,8 +193,7 @@ final class KeyHandlers {
           reply -> reply);
     } else {
       request.answer(
-          Future.succeededFuture(all.withStoredKeys(List.of(key), List.of(key)))
-              .compose(read::read),
+          versioned.map(all.withStoredKeys(List.of(key), List.of(key))).compose(read::read),
           page -> historyReply(message, page, page.records(), List.of()));
     }
   }
@@ -232,7 +241,8 @@ final class KeyHandlers {
                 message.getTimeoutMs()));
     Request request = beginLookup(session, message, frame, topic);
     request.answer(
-        read.read()
+        read.readAs(session.streams().takeSchemaVersion(message))
+            .compose(chosen -> read.read())
             .compose(
                 page ->
                     message.getDecode()

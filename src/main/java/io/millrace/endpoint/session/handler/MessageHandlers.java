@@ -17,6 +17,7 @@ import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClusterOutlines;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.access.RegistryAccess;
 import io.millrace.endpoint.admin.BackupAdmin;
 import io.millrace.endpoint.admin.ErasureAdmin;
 import io.millrace.endpoint.admin.GroupAdmin;
@@ -125,7 +126,9 @@ import io.millrace.protocol.stream.message.ProduceWithId;
 import io.millrace.protocol.stream.message.PromoteLink;
 import io.millrace.protocol.stream.message.PurgeQueue;
 import io.millrace.protocol.stream.message.PurgeTrash;
+import io.millrace.protocol.stream.message.ReadRegistry;
 import io.millrace.protocol.stream.message.RebalanceCluster;
+import io.millrace.protocol.stream.message.RegisterSchema;
 import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RenewTicketKey;
@@ -144,6 +147,7 @@ import io.millrace.protocol.stream.message.SubscribeFiltered;
 import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.SwitchLink;
 import io.millrace.protocol.stream.message.Unsubscribe;
+import io.millrace.protocol.stream.message.UseSchemaVersion;
 import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
 import java.util.Map;
@@ -159,6 +163,7 @@ public final class MessageHandlers implements MessageDispatcher {
   private final SubscriptionHandlers subscriptions;
   private final ProducerHandlers writes;
   private final KeyHandlers keys;
+  private final RegistryHandlers registry;
   private final LoopPresence presence;
 
   /** A handler, and the rights that its messages need. */
@@ -168,7 +173,12 @@ public final class MessageHandlers implements MessageDispatcher {
    * @param claims shared by all loops of the node; the others are of one loop, and closed with it
    */
   public MessageHandlers(
-      SharedReads reads, EndpointProducers producers, LoopPresence presence, MemberClaims claims) {
+      SharedReads reads,
+      EndpointProducers producers,
+      LoopPresence presence,
+      MemberClaims claims,
+      RegistryAccess registry) {
+    this.registry = new RegistryHandlers(registry);
     this.presence = presence;
     this.reads = reads;
     this.producers = producers;
@@ -281,6 +291,12 @@ public final class MessageHandlers implements MessageDispatcher {
   }
 
   private void addSchemas() {
+    add(ReadRegistry.class, Needs.to(DESCRIBE, TOPIC), registry::read);
+    add(RegisterSchema.class, Needs.to(WRITE, TOPIC), registry::register);
+    add(
+        UseSchemaVersion.class,
+        Needs.PRINCIPAL,
+        (session, message, frame, access) -> session.streams().useNext(message));
     add(DecodeStream.class, Needs.PRINCIPAL, SubscriptionHandlers::decodeStream);
     add(EncodeRecords.class, Needs.to(WRITE, TOPIC), ProducerHandlers::encodeRecords);
     add(GetLatestDecoded.class, Needs.to(READ, TOPIC), KeyHandlers::getLatestDecoded);

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session.read;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.filter.Query;
@@ -13,6 +14,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.QuotaKey;
+import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.ResumeToken;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -49,6 +51,7 @@ public final class HistoryRead {
   private final TopicImage topic;
   private final Options options;
   private final long deadlineNanos;
+  private int schemaVersion = ContentDecoder.AS_WRITTEN;
   private final Map<PartitionId, ResumeToken.Position> cursor = new HashMap<>();
   private final List<SearchedPartition> partitions = new ArrayList<>();
 
@@ -154,7 +157,11 @@ public final class HistoryRead {
         new MatchSearch(
             loop,
             access,
-            options.times().narrow(ofKey).within(access.identity().scopeFor(topic.name().value())),
+            options
+                .times()
+                .narrow(ofKey)
+                .within(access.identity().scopeFor(topic.name().value()))
+                .readingAs(schemaVersion),
             options.isolation(),
             deadlineNanos);
     return search
@@ -333,11 +340,20 @@ public final class HistoryRead {
   }
 
   /**
+   * Chooses the schema version that values are read as. Read only when it has completed.
+   *
+   * @return as {@link ReaderVersions#resolve}
+   */
+  public Future<?> readAs(int asked) {
+    return ReaderVersions.resolve(loop, topic.name(), asked).map(number -> schemaVersion = number);
+  }
+
+  /**
    * The records of a page as JSON objects.
    *
    * @param decodes whether keys and values are shown by their schemas
    */
   public Future<List<Buffer>> toJson(Page found, boolean decodes) {
-    return PageJson.of(loop, access, topic, found.records(), decodes);
+    return PageJson.of(loop, access, topic, found.records(), decodes, schemaVersion);
   }
 }

@@ -34,7 +34,11 @@ final class JsonDelivery {
             cursor.position,
             slice.nextOffset(),
             loop.decompressionBudgetBytes(),
-            schemas == null ? null : schemas.of(cursor.topic))) {
+            schemas == null
+                ? null
+                : schemas
+                    .of(cursor.topic)
+                    .as(stream.session().streams().schemaVersion(stream.id())))) {
       int bodyMaxBytes = stream.bodyMaxBytes(stream.session().recordsMaxBytes(), true);
       while (stream.mayRead() && records.hasMore()) {
         deliverOne(stream, cursor, records, bodyMaxBytes, slice.sizeBytes());

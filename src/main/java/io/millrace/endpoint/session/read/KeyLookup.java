@@ -8,6 +8,7 @@ import io.millrace.bus.client.LatestRecord.Found;
 import io.millrace.diagnosis.RecordOffset;
 import io.millrace.diagnosis.SplitKeys;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
@@ -52,6 +53,7 @@ public final class KeyLookup {
   private final TopicImage topic;
   private final Query query;
   private final long deadlineNanos;
+  private int schemaVersion = ContentDecoder.AS_WRITTEN;
 
   /**
    * @param access of a client that may read the topic, {@link ClientAccess#filteringKeys}
@@ -160,7 +162,15 @@ public final class KeyLookup {
     long offset = found.offset();
     RecordSlice record = BufferSlice.covering(found.batch(), offset, offset + 1, 1);
     return loop.scans()
-        .scan(new Scan(query, access, topic.name(), record, offset, 1, Integer.MAX_VALUE))
+        .scan(
+            new Scan(
+                query.readingAs(schemaVersion),
+                access,
+                topic.name(),
+                record,
+                offset,
+                1,
+                Integer.MAX_VALUE))
         .map(left -> passed(left).map(batch -> new Found(found.partition(), offset, batch)));
   }
 
@@ -203,6 +213,15 @@ public final class KeyLookup {
   }
 
   /**
+   * Chooses the schema version that values are read as. Read only when it has completed.
+   *
+   * @return as {@link ReaderVersions#resolve}
+   */
+  public Future<?> readAs(int asked) {
+    return ReaderVersions.resolve(loop, topic.name(), asked).map(number -> schemaVersion = number);
+  }
+
+  /**
    * The record that was found as a JSON object, with its partition.
    *
    * @param decodes whether its key and value are shown by their schemas
@@ -211,7 +230,8 @@ public final class KeyLookup {
     return UnparsedSchemaException.onceParsed(
         () -> {
           access.requireStill(READ, TOPIC, topic.name().value());
-          ContentDecoder decoder = decodes ? loop.schemas().view(access).of(topic.name()) : null;
+          ContentDecoder decoder =
+              decodes ? loop.schemas().view(access).of(topic.name()).as(schemaVersion) : null;
           return json(found, decoder);
         });
   }

@@ -31,11 +31,13 @@ final class PageJson {
       ClientAccess access,
       TopicImage topic,
       List<Finding.Match> records,
-      boolean decodes) {
+      boolean decodes,
+      int schemaVersion) {
     return UnparsedSchemaException.onceParsed(
         () -> {
           access.requireStill(Operation.READ, ResourceType.TOPIC, topic.name().value());
-          ContentDecoder decoder = decodes ? loop.schemas().view(access).of(topic.name()) : null;
+          ContentDecoder decoder =
+              decodes ? loop.schemas().view(access).of(topic.name()).as(schemaVersion) : null;
           List<Buffer> all = new ArrayList<>();
           long jsonBytes = 0;
           for (Finding.Match match : records) {

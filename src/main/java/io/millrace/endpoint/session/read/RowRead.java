@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.read;
 import io.millrace.bus.client.KeyClient;
 import io.millrace.bus.client.Retry;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
@@ -21,6 +22,7 @@ import io.millrace.model.keys.KeyRanges;
 import io.millrace.model.keys.RowBatches;
 import io.millrace.model.keys.RowOffsets;
 import io.millrace.model.quota.QuotaKey;
+import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.record.BufferSlice;
 import io.millrace.record.RecordReader;
 import io.millrace.record.RecordSlice;
@@ -73,6 +75,7 @@ public final class RowRead {
   private final TopicImage topic;
   private final int limit;
   private final long deadlineNanos;
+  private int schemaVersion = ContentDecoder.AS_WRITTEN;
   private final boolean hidesRows;
   private final Query query;
   private final RowCursors cursors;
@@ -177,12 +180,21 @@ public final class RowRead {
   }
 
   /**
+   * Chooses the schema version that values are read as. Read only when it has completed.
+   *
+   * @return as {@link ReaderVersions#resolve}
+   */
+  public Future<?> readAs(int asked) {
+    return ReaderVersions.resolve(loop, topic.name(), asked).map(number -> schemaVersion = number);
+  }
+
+  /**
    * The rows of a page as JSON objects.
    *
    * @param decodes whether keys and values are shown by their schemas
    */
   public Future<List<Buffer>> toJson(Page found, boolean decodes) {
-    return PageJson.of(loop, access, topic, found.rows(), decodes);
+    return PageJson.of(loop, access, topic, found.rows(), decodes, schemaVersion);
   }
 
   private boolean isFull() {
@@ -304,7 +316,15 @@ public final class RowRead {
           Optional.of(new Finding.Match(key.partition(), key.offset(), timestampMs, batch)));
     }
     RecordSlice record = BufferSlice.covering(batch, key.offset(), key.offset() + 1, 1);
-    Scan scan = new Scan(query, access, topic.name(), record, key.offset(), 1, Integer.MAX_VALUE);
+    Scan scan =
+        new Scan(
+            query.readingAs(schemaVersion),
+            access,
+            topic.name(),
+            record,
+            key.offset(),
+            1,
+            Integer.MAX_VALUE);
     return loop.scans()
         .scanIndexed(scan)
         .map(

@@ -40,7 +40,7 @@ final class SharedRecords implements AutoCloseable {
   private final Map<Form, TailBatch> encoded = new HashMap<>(2);
   private RecordSchemas.@Nullable View schemas;
 
-  private record Form(WireFormat format, boolean isDecoded, int bodyMaxBytes) {}
+  private record Form(WireFormat format, boolean isDecoded, int schemaVersion, int bodyMaxBytes) {}
 
   /**
    * @param slice stays the caller's
@@ -67,14 +67,18 @@ final class SharedRecords implements AutoCloseable {
     WireFormat format = stream.session().format();
     RecordSchemas.View own = stream.session().decoder(stream.id());
     int bodyMaxBytes = stream.bodyMaxBytes(stream.session().messageMaxBytes(), isPaced);
-    Form form = new Form(format, own != null, bodyMaxBytes);
+    int version =
+        own == null
+            ? ContentDecoder.AS_WRITTEN
+            : stream.session().streams().schemaVersion(stream.id());
+    Form form = new Form(format, own != null, version, bodyMaxBytes);
     TailBatch batch = encoded.get(form);
     if (batch == null && encoded.size() == MAX_FORMS) {
       return false;
     }
     try {
       if (batch == null) {
-        ContentDecoder decoder = own == null ? null : schemas().of(cursor.topic);
+        ContentDecoder decoder = own == null ? null : schemas().of(cursor.topic).as(version);
         batch =
             TailBatch.encode(
                 loop, format, bodyMaxBytes, decoder, cursor, fromOffset, slice, leaderEpoch);

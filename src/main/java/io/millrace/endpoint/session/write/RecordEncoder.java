@@ -274,7 +274,7 @@ public final class RecordEncoder {
       RecordSchemas.View view = schemas.view(access);
       KeyEncoder keys = new KeyEncoder(schemas, view, topic);
       long turnBytes = 0;
-      while (all.size() < records.size() && turnBytes < TURN_BYTES) {
+      while (all.size() < records.size() && turnBytes + view.retriedBytes() < TURN_BYTES) {
         PlainRecord record = records.get(all.size());
         ByteBuffer key = record.getKey();
         ByteBuffer value = record.getValue();

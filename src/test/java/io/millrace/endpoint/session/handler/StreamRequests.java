@@ -10,7 +10,7 @@ public final class StreamRequests {
 
   public static Map<String, Needs> needs() {
     Map<String, Needs> needs = new TreeMap<>();
-    new MessageHandlers(null, null, null, null)
+    new MessageHandlers(null, null, null, null, null)
         .needs()
         .forEach(
             (message, rights) -> {

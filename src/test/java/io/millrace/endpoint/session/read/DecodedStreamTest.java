@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.session.CrowdLimits;
+import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.access.Identity;
@@ -13,6 +14,7 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.DecodeStream;
 import io.millrace.protocol.stream.message.Unsubscribe;
+import io.millrace.protocol.stream.message.UseSchemaVersion;
 import io.millrace.schema.SchemaImage;
 import io.millrace.schema.SchemaKey;
 import io.millrace.schema.SchemaRecord;
@@ -21,6 +23,7 @@ import io.millrace.testing.TestAccess;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Streams that show records as JSON by their schema. */
@@ -49,6 +52,60 @@ final class DecodedStreamTest {
                   new SchemaVersion("t-value", id, id, content)));
     }
     return image;
+  }
+
+  @Test
+  void shouldMissNoRecordThatIsWrittenWhileTheLatestVersionIsLookedUp() {
+    try (SessionFixture fixture = SessionFixture.greeted(WireFormat.JSON)) {
+      // given
+      TopicImage topic = fixture.broker.topic("t", 1);
+      CompletableFuture<Long> registryEnd = new CompletableFuture<>();
+      fixture.schemas.askWith(() -> registryEnd);
+      fixture.send(new UseSchemaVersion(1, null, ReaderVersions.LATEST));
+      fixture.sendText(SUBSCRIBE.formatted(1, "latest"));
+      fixture.tasks.runAll();
+
+      // when
+      fixture.broker.append(topic, 0, "early");
+      fixture.schemas.set(image(), 2);
+      registryEnd.complete(2L);
+      fixture.tasks.runAll();
+
+      // then
+      assertThat(String.join("", fixture.transport.takeText()))
+          .containsSubsequence("\"version\":2", "subscribed", "early");
+    }
+  }
+
+  @Test
+  void shouldShareFramesAmongTheReadersOfOneVersion() {
+    try (SessionFixture fixture = new SessionFixture(WireFormat.JSON)) {
+      // given
+      TopicImage topic = fixture.broker.topic("t", 1);
+      fixture.schemas.set(image(), 2);
+      fixture.sendText(HELLO);
+      for (int id = 1; id <= 6; id++) {
+        fixture.send(new UseSchemaVersion(id, null, id <= 3 ? 1 : 2));
+        fixture.sendText(SUBSCRIBE.formatted(id, "latest"));
+      }
+      fixture.transport.takeText();
+
+      // when
+      fixture.broker.append(topic, 0, one(1));
+      fixture.parses.remove().run();
+      fixture.parses.remove().run();
+
+      // then
+      assertThat(fixture.transport.takeText())
+          .hasSize(6)
+          .allMatch(
+              text ->
+                  text.contains(
+                      text.matches(".*\"streamId\":[123].*")
+                          ? "\"valueJson\":1,"
+                          : "\"valueJson\":\"1\""));
+      assertThat(fixture.transport.sharedBodies).hasSize(2);
+    }
   }
 
   @Test
