@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Confluent's Avro, JSON Schema and Protobuf serializers for Python and JavaScript, and Millrace's own commands and HTTP, read each other's
+# Confluent's Avro, JSON Schema and Protobuf serializers for Python and JavaScript, and Millrace's Java client, commands and HTTP, read each other's
 # records: with auto.register.schemas on and off, with references, and with googleapis' schemas. Needs micromamba, which installs Python's
 # side from conda-forge, with the linter and the type checker for its programs.
 set -euo pipefail

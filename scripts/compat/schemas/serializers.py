@@ -235,6 +235,21 @@ class Run:
                 output([self.options.millrace, "produce", topic, "--encode", "--key", record.key, *self.command_options], json.dumps(record.as_json()))
                 self.wrote(record, "")
 
+    def copy_in_java(self) -> None:
+        """The Java client reads the orders, Avro as GenericRecord, and writes copies for the others to read."""
+        orders = [one for one in self.written.values() if one.sample.name.startswith(("shop/order", "shop/derived")) and one.value is one.sample.values[0]]
+        copies = {one.key: Record(one.sample, one.mode, f"Java after {one.writer}", one.value) for one in orders}
+        jobs = {key: {"topic": one.topic, "format": one.sample.format, "registry": self.registry_url(one.mode), "copy": one.key} for key, one in copies.items()}
+        program = str(Path(__file__).with_name("Serdes.java"))
+        results = json.loads(output(["java", "-cp", "target/millrace.jar", program, self.options.tcp], json.dumps(jobs)).splitlines()[-1])
+        for record in orders:
+            result = results[record.key]
+            self.wrote(copies[record.key], result.get("error", ""))
+            if record.type:
+                self.read_json("Java", record, result.get("value", {}))
+            else:
+                self.read("Java", record, result.get("value"), record.value)
+
     def read(self, reader: str, record: Record, value: Any, expected: Any) -> None:
         self.check(f"{reader} reads", record, "" if value == expected else f"{value!r} instead of {expected!r}")
 
@@ -318,6 +333,7 @@ def main() -> int:
     run.prepare(records)
     run.write_in_python([one for one in records if one.writer == "Python"])
     run.write_in_javascript([one for one in records if one.writer == "JavaScript"])
+    run.copy_in_java()
     run.write_in_millrace()
     run.read_in_python()
     run.read_in_javascript()

@@ -79,6 +79,11 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     return consumer;
   }
 
+  /** Delivers a record only when its schemas are fetched. */
+  void fetchSchemasWith(SchemaGate.Fetcher fetcher) {
+    run(() -> delivery.schemas().use(fetcher, closed()));
+  }
+
   /** As {@link #process(ProcessOptions, Function)}, one record at a time and without skipping. */
   public Future<Void> process(Function<ConsumerRecord, ? extends Future<?>> handler) {
     return process(new ProcessOptions(), handler);

@@ -32,6 +32,7 @@ final class ConsumerDelivery {
   private final CreditWindow credit;
   private final ConsumerStream stream;
   private final PrefetchQueue queue;
+  private final SchemaGate schemas;
   private final PipeWrites writes = new PipeWrites();
   private final AtomicInteger callsUnderWay = new AtomicInteger();
   private final ConsumerPositions delivered = new ConsumerPositions();
@@ -47,6 +48,7 @@ final class ConsumerDelivery {
 
   ConsumerDelivery(SettingValues settings, EventLoop loop, ConsumerStream stream) {
     this.loop = loop;
+    this.schemas = new SchemaGate(loop);
     this.stream = stream;
     this.handlers = new ConsumerHandlers(loop, stream.connection().metrics(), writes);
     this.credit =
@@ -89,6 +91,10 @@ final class ConsumerDelivery {
   void begin(Subscription subscription) {
     prefetches = !subscription.skipsWhenSlow();
     handlers.begin(subscription.isTable());
+  }
+
+  SchemaGate schemas() {
+    return schemas;
   }
 
   PrefetchQueue queue() {
@@ -212,7 +218,7 @@ final class ConsumerDelivery {
     try {
       if (chunk.sizeBytes() == 0) {
         finish(chunk); // Only the position moves, past records that this client does not see.
-      } else {
+      } else if (schemas.passes(chunk, this::proceed)) {
         target.offer(chunk);
       }
     } catch (StreamException e) {

@@ -36,6 +36,10 @@ public final class ConsumerSettings {
           .doc(
               "A subscription fails with CONNECTION_LOST after being disconnected for this"
                   + " long; 0 retries indefinitely.");
+  public static final Setting<Integer> FILTER_SCHEMA_VERSION =
+      Setting.integer("filter.schema.version", 0, 0, Integer.MAX_VALUE)
+          .doc(
+              "The version of the topic's Avro schema that where and select see; 0 for each record's own.");
   public static final Setting<String> GROUP_ID =
       Setting.text("group.id", "")
           .doc("The consumer group to join; empty for a standalone consumer.");

@@ -17,6 +17,7 @@ import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
+import io.millrace.protocol.stream.message.UseSchemaVersion;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Completable;
 import java.util.List;
@@ -45,6 +46,7 @@ final class ConsumerStream implements Connection.Listener {
 
   private final EventLoop loop;
   private final Connection connection;
+  private final int schemaVersion;
   private final ConsumerDelivery delivery;
   private final JitteredBackoff backoff;
   private final OffsetReset reset;
@@ -71,6 +73,7 @@ final class ConsumerStream implements Connection.Listener {
       SettingValues settings, EventLoop loop, Wire.Opener opener, RandomGenerator random) {
     this.loop = loop;
     this.reset = settings.get(ConsumerSettings.AUTO_OFFSET_RESET);
+    this.schemaVersion = settings.get(ConsumerSettings.FILTER_SCHEMA_VERSION);
     this.backoff = JitteredBackoff.ofRetries(settings, random);
     this.connection = new Connection(settings, loop, opener, random, this);
     this.delivery = new ConsumerDelivery(settings, loop, this);
@@ -211,6 +214,11 @@ final class ConsumerStream implements Connection.Listener {
       giveUp(ClientExceptions.unsupported("filters and tables"));
       return;
     }
+    boolean hasVersion = schemaVersion > 0 && subscription.isFiltered();
+    if (hasVersion && !broker.getFeatures().contains(Features.SCHEMA_VERSIONS)) {
+      giveUp(ClientExceptions.unsupported("filters by a schema version"));
+      return;
+    }
     receiver.onNewStream();
     phase = Phase.OPENING;
     streamId++;
@@ -228,6 +236,9 @@ final class ConsumerStream implements Connection.Listener {
     Subscribe message = fields.subscribe(streamId, subscription, reset, credit);
     if (group != null) {
       message = group.join(message);
+    }
+    if (hasVersion) {
+      connection.send(new UseSchemaVersion(streamId, null, schemaVersion));
     }
     connection.send(
         subscription.isFiltered() ? StartFields.filtered(message, subscription) : message);

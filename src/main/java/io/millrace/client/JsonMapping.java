@@ -1,17 +1,22 @@
 package io.millrace.client;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.core.TreeNode;
 import com.fasterxml.jackson.databind.AnnotationIntrospector;
+import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.record.RecordHeader;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.time.Duration;
@@ -28,8 +33,14 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +92,63 @@ final class JsonMapping {
   }
 
   private <T> Serde<T> serde(Class<T> type) {
-    return Serde.of(value -> write(type, value), bytes -> mapper.readValue(bytes, type));
+    return new OfClass<>(this, type);
+  }
+
+  /** The serde of one class, which a schema registry can ask about that class. */
+  record OfClass<T>(JsonMapping mapping, Class<T> type) implements Serde<T> {
+    /** Classes that refer to each other have more paths than are worth a look. */
+    private static final int MAX_FIELDS = 1_000;
+
+    @Override
+    public byte[] serialize(String topic, T value) throws IOException {
+      return mapping.write(type, value);
+    }
+
+    @Override
+    public T deserialize(String topic, List<RecordHeader> headers, byte[] bytes)
+        throws IOException {
+      return mapping.mapper.readValue(bytes, type);
+    }
+
+    /** The paths of the fields that reading sets, also in nested classes and their lists. */
+    List<List<String>> fields() {
+      List<List<String>> found = new ArrayList<>();
+      try {
+        addFields(mapping.mapper.constructType(type), List.of(), new HashSet<>(), found);
+      } catch (IllegalArgumentException e) {
+        // A class with a deserializer of its own need not be a valid bean.
+        LOG.debug("not all fields of {} are known", type.getName(), e);
+      }
+      return found;
+    }
+
+    private void addFields(
+        JavaType of, List<String> path, Set<JavaType> outer, List<List<String>> found) {
+      Class<?> raw = of.getRawClass();
+      if (of.isArrayType() || of.isCollectionLikeType()) {
+        addFields(of.getContentType(), path, outer, found);
+      } else if (raw == Optional.class) {
+        addFields(of.containedTypeOrUnknown(0), path, outer, found);
+      } else if (isBean(raw) && found.size() < MAX_FIELDS && outer.add(of)) {
+        DeserializationConfig config = mapping.mapper.getDeserializationConfig();
+        for (BeanPropertyDefinition field : config.introspect(of).findProperties()) {
+          if (field.couldDeserialize()) {
+            List<String> inner = Stream.concat(path.stream(), Stream.of(field.getName())).toList();
+            found.add(inner);
+            addFields(field.getPrimaryType(), inner, outer, found);
+          }
+        }
+        outer.remove(of);
+      }
+    }
+
+    private static boolean isBean(Class<?> type) {
+      return !type.getPackageName().startsWith("java.")
+          && !type.isEnum()
+          && !TreeNode.class.isAssignableFrom(type)
+          && !VertxJsonModule.maps(type);
+    }
   }
 
   private byte[] write(Class<?> type, Object value) throws IOException {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ public final class MillraceClient {
   private final Map<String, String> shared;
   private final @Nullable ContextInternal creator;
   private final ClientOwner clients = new ClientOwner();
+  private volatile @Nullable AsyncSchemaRegistry registry;
 
   private MillraceClient(Vertx vertx, Map<String, String> shared) {
     this.vertx = vertx;
@@ -95,6 +97,7 @@ public final class MillraceClient {
   public Consumer consumer(Map<String, String> settings) {
     Consumer client =
         Consumer.on(newLoop(), ConsumerSettings.of(merged(ConsumerSettings.all(), settings)));
+    client.fetchSchemasWith(this::fetchSchemas);
     clients.add(new ClientOwner.Member(true, client::close, client.closed()));
     return client;
   }
@@ -108,6 +111,7 @@ public final class MillraceClient {
     QueueWorker client =
         QueueWorker.on(
             newLoop(), QueueWorkerSettings.of(merged(QueueWorkerSettings.all(), settings)));
+    client.fetchSchemasWith(this::fetchSchemas);
     clients.add(new ClientOwner.Member(true, client::close, client.closed()));
     return client;
   }
@@ -129,6 +133,32 @@ public final class MillraceClient {
   }
 
   /**
+   * The cluster's schema registry, reached with the shared addresses and credentials. Every call
+   * returns the same one, which belongs to the context that created this object.
+   */
+  public synchronized AsyncSchemaRegistry schemaRegistry() {
+    requireOpen();
+    AsyncSchemaRegistry known = registry;
+    if (known == null) {
+      SettingValues settings = ClientSettings.of(merged(ClientSettings.all(), Map.of()));
+      VertxEventLoop loop = VertxEventLoop.following(vertx, creator);
+      AdminRequests requests =
+          new AdminRequests(settings, loop, loop.opener(settings), new Random());
+      ClientOwner.Member member = new ClientOwner.Member(false, requests::close, requests.closed());
+      loop.closeWithOwner(member);
+      clients.add(member);
+      known = new AsyncSchemaRegistry(loop, requests);
+      registry = known;
+    }
+    return known;
+  }
+
+  private Future<?> fetchSchemas(Iterable<ConsumerRecord> records) {
+    AsyncSchemaRegistry known = registry;
+    return known == null ? Future.succeededFuture() : known.fetch(records);
+  }
+
+  /**
    * Closes the consumers and queue workers, and then the other clients, each as its own {@code
    * close} does. Return this from a verticle's {@code stop} to let running work finish while the
    * verticle's timers and other clients still work.
@@ -141,10 +171,14 @@ public final class MillraceClient {
     return caller == null ? closed : caller.future(closed::onComplete);
   }
 
-  private VertxEventLoop newLoop() {
+  private void requireOpen() {
     if (clients.isClosing()) {
       throw ClientExceptions.closed("MillraceClient");
     }
+  }
+
+  private VertxEventLoop newLoop() {
+    requireOpen();
     ContextInternal current = VertxEventLoop.currentContext(vertx);
     return VertxEventLoop.following(vertx, current == null ? creator : current);
   }

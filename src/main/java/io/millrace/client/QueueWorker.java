@@ -211,6 +211,11 @@ public final class QueueWorker {
     return stream.connection().metrics();
   }
 
+  /** Gives a record out only when its schemas are fetched. */
+  void fetchSchemasWith(SchemaGate.Fetcher fetcher) {
+    loop.execute(() -> stream.schemas().use(fetcher, closed()));
+  }
+
   SettingValues settings() {
     return settings;
   }

@@ -3,14 +3,11 @@ package io.millrace.client;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.BearerToken;
-import java.io.IOException;
+import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -19,31 +16,39 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A schema registry, which makes serdes for Avro, Protobuf and JSON Schema in Confluent's wire
- * format. A serde writes with the version that was its subject's latest at its first use, and reads
- * with the version that each record names. In Avro and Protobuf, it adds the defaults and the new
- * field names of the latest version. It registers nothing.
+ * format. A serde registers nothing.
  *
- * <p>Threading: immutable. A serde blocks while it fetches a schema for the first time.
+ * <ul>
+ *   <li>A serde with an Avro schema of its own writes with that version, and reads every other
+ *       version as that one. A generated class brings its schema.
+ *   <li>Without one, a {@code GenericRecord} is written and read with the schema of each record.
+ *   <li>Any other serde writes with the version that was its subject's latest at its first use. A
+ *       value that does not fit gets the present latest version, or else an earlier one that the
+ *       latest can read. In Avro and Protobuf, reading adds the defaults and the new field names of
+ *       the latest version.
+ * </ul>
+ *
+ * <p>Threading: safe from any thread. A serde blocks while it fetches a schema for the first time.
+ * On an event loop, use {@link MillraceClient#schemaRegistry}.
  */
 public final class SchemaRegistry {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final int SHOWN_CHARS = 300;
-
   private final List<String> urls;
   private final HttpClient http;
   private final @Nullable Supplier<String> authorization;
+  private final RegistryHttp requests;
 
   private SchemaRegistry(
       List<String> urls, HttpClient http, @Nullable Supplier<String> authorization) {
     this.urls = urls;
     this.http = http;
     this.authorization = authorization;
+    this.requests = new RegistryHttp(urls, http, authorization);
   }
 
   /**
    * The registry at an address such as {@code http://127.0.0.1:8080/registry}.
    *
-   * @param urls separated by commas; the next is tried if one does not answer
+   * @param urls separated by commas; the next is tried too if one has not answered in 300 ms
    * @throws StreamException INVALID_CONFIG if one is no URL
    */
   public static SchemaRegistry at(String urls) {
@@ -89,10 +94,24 @@ public final class SchemaRegistry {
   }
 
   /**
-   * A serde for the subject {@code TOPIC-value}, whose fields are mapped as by {@link Serde#json}.
+   * A serde for the subject {@code TOPIC-value}.
+   *
+   * @param type a class that Avro has generated, {@code GenericRecord}, or a class whose fields are
+   *     mapped as by {@link Serde#json}
+   * @throws StreamException INVALID_CONFIG for a message that Protobuf has generated
    */
   public <T> Serde<T> values(Class<T> type) {
     return values(Serde.json(type));
+  }
+
+  /**
+   * As {@link #values(Class)}, with a schema of its own.
+   *
+   * @param avroSchema with all its types written out; to write, the subject must have it
+   * @throws StreamException INVALID_CONFIG if it is not valid
+   */
+  public <T> Serde<T> values(Class<T> type, String avroSchema) {
+    return values(Serde.json(type), avroSchema);
   }
 
   /**
@@ -101,44 +120,41 @@ public final class SchemaRegistry {
    * @param json maps between objects and the JSON form of the schema's values
    */
   public <T> Serde<T> values(Serde<T> json) {
-    return new SchemaSerde<>(this::get, false, json);
+    return subjects(false).serde(json, null);
+  }
+
+  /** As {@link #values(Class, String)}, with your own mapping. */
+  public <T> Serde<T> values(Serde<T> json, String avroSchema) {
+    return subjects(false).serde(json, avroSchema);
+  }
+
+  /** As {@link #values(Class)}, for the subject {@code TOPIC-key}. */
+  public <T> Serde<T> keys(Class<T> type) {
+    return keys(Serde.json(type));
   }
 
   /** As {@link #values(Serde)}, for the subject {@code TOPIC-key}. */
   public <T> Serde<T> keys(Serde<T> json) {
-    return new SchemaSerde<>(this::get, true, json);
+    return subjects(true).serde(json, null);
   }
 
-  private String get(String path) throws InterruptedException {
-    List<String> failures = new ArrayList<>();
-    for (String url : urls) {
-      HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + path)).timeout(TIMEOUT);
-      if (authorization != null) {
-        request.header("Authorization", authorization.get());
-      }
-      try {
-        return body(path, http.send(request.build(), HttpResponse.BodyHandlers.ofString()));
-      } catch (IOException e) {
-        failures.add(url + ": " + e);
-      }
-    }
-    throw new StreamException(ErrorCode.CONNECTION_LOST, "no schema registry answers: " + failures);
+  /** As {@link #values(Serde, String)}, for the subject {@code TOPIC-key}. */
+  public <T> Serde<T> keys(Serde<T> json, String avroSchema) {
+    return subjects(true).serde(json, avroSchema);
   }
 
-  private static String body(String path, HttpResponse<String> response) throws IOException {
-    String body = response.body();
-    String refusal =
-        "the registry answers %s with status %s: %s"
-            .formatted(
-                path,
-                response.statusCode(),
-                body.substring(0, Math.min(body.length(), SHOWN_CHARS)));
-    return switch (response.statusCode()) {
-      case 200 -> body;
-      case 401 -> throw new StreamException(ErrorCode.AUTHENTICATION_FAILED, refusal);
-      case 403 -> throw new StreamException(ErrorCode.TOPIC_AUTHORIZATION_FAILED, refusal);
-      case 404 -> throw new StreamException(ErrorCode.NOT_FOUND, refusal);
-      default -> throw new IOException(refusal);
-    };
+  /**
+   * Registers a schema, unless the subject has it, and returns its id.
+   *
+   * @param subject such as {@code orders-value}
+   * @throws StreamException INVALID_REQUEST if it is invalid or incompatible
+   */
+  public int register(String subject, SchemaDefinition schema) throws InterruptedException {
+    return new JsonObject(requests.send(RegistrySchemas.versionsPath(subject), schema.toJson()))
+        .getInteger("id");
+  }
+
+  private Subjects subjects(boolean ofKeys) {
+    return new Subjects(new RegistrySchemas(path -> requests.send(path, null)), ofKeys);
   }
 }

@@ -1,95 +1,110 @@
 package io.millrace.client;
 
+import io.millrace.client.Schemas.Version;
+import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.record.RecordHeader;
-import io.millrace.schema.format.InvalidSchemaException;
-import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
-import io.millrace.schema.format.RegisteredSchemas;
 import io.millrace.schema.format.Resolution;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A serde of a {@link SchemaRegistry}. Values go through their JSON form.
+ * A serde without a schema of its own, which follows the versions of its subject. Values go through
+ * their JSON form.
  *
  * <p>Threading: any; two threads may fetch the same schema.
  */
 final class SchemaSerde<T> implements Serde<T> {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaSerde.class);
-  private static final int MAX_VALUE_BYTES = 64 << 20;
-  private static final int MAX_SCHEMAS = 1_000;
 
-  private final RegisteredSchemas.Registry registry;
-  private final boolean isKey;
+  private final Subjects subjects;
   private final Serde<T> json;
-  private final Map<String, Version> byPath = new ConcurrentHashMap<>();
-  private final Map<String, Reading> readings = new ConcurrentHashMap<>();
+  private final ClassFields fields;
+
+  /** For each topic, the versions with which a value is tried, in this order. */
+  private final BoundedCache<String, List<Version>> writers = new BoundedCache<>();
+
+  private final BoundedCache<Subjects.Named, Reading> readings = new BoundedCache<>();
   private final AtomicBoolean hasWarned = new AtomicBoolean();
+  private final BoundedCache<String, AtomicBoolean> hasFallenBack = new BoundedCache<>();
 
-  /**
-   * @param id 0 if it was fetched by its id
-   */
-  private record Version(int id, ParsedSchema schema) {
-    byte[] encode(byte[] json) throws IOException {
-      JsonValue form = new JsonValue(ByteBuffer.wrap(json));
-      return SchemaPrefix.write(id, schema.fromJsonTruncatingTimes(form, MAX_VALUE_BYTES));
-    }
-  }
-
-  /** A writer's schema, and its resolution for the subject's latest version. */
+  /** A writer's schema, and its resolution for the version that suits the class. */
   private record Reading(ParsedSchema written, Optional<Resolution> resolution) {}
 
-  SchemaSerde(RegisteredSchemas.Registry registry, boolean isKey, Serde<T> json) {
-    this.registry = registry;
-    this.isKey = isKey;
+  SchemaSerde(Subjects subjects, Serde<T> json) {
+    this.subjects = subjects;
     this.json = json;
+    this.fields = new ClassFields(json);
   }
 
   @Override
   public byte[] serialize(String topic, T value) throws IOException {
-    String path = latestPath(topic);
-    Version latest = cached(byPath, path, () -> fetch(path));
+    List<Version> known = writers.get(topic, () -> List.of(subjects.latest(topic)));
     byte[] form = json.serialize(topic, value);
     try {
-      return latest.encode(form);
+      return encode(topic, known, form);
     } catch (IOException refusal) {
-      return newerThan(latest, path, refusal).encode(form);
+      // The class may be newer than the known versions, or older.
+      List<Version> present = usableVersions(topic, refusal);
+      byte[] bytes = encode(topic, present, form);
+      writers.put(topic, present);
+      return bytes;
     }
   }
 
-  /** Fetches the latest version again, since the class may be newer than the cached one. */
-  private Version newerThan(Version cached, String path, IOException refusal) throws IOException {
-    Version latest = cached;
+  /** The latest version, and then the earlier ones that it can read. */
+  private List<Version> usableVersions(String topic, IOException refusal) throws IOException {
+    List<Version> all = List.of();
     try {
-      latest = fetch(path);
+      all = subjects.versions(topic);
     } catch (StreamException e) {
       refusal.addSuppressed(e);
     }
-    if (latest.id() == cached.id()) {
+    if (all.isEmpty()) {
       throw refusal;
     }
-    byPath.put(path, latest);
-    return latest;
+    Version latest = all.get(0);
+    return all.stream()
+        .filter(one -> one.id() == latest.id() || latest.schema().allowsFallbackTo(one.schema()))
+        .toList();
+  }
+
+  /** Encodes with the first version that fits, or throws the refusal of the very first. */
+  private byte[] encode(String topic, List<Version> versions, byte[] form) throws IOException {
+    IOException refusal = null;
+    for (Version version : versions) {
+      try {
+        byte[] bytes = Subjects.encode(version.id(), version.schema(), form);
+        if (refusal != null && !hasFallenBack.get(topic, AtomicBoolean::new).getAndSet(true)) {
+          LOG.warn(
+              "a value is written with version {} of {}, since it does not fit version {}",
+              version.number(),
+              subjects.of(topic),
+              versions.get(0).number());
+        }
+        return bytes;
+      } catch (IOException e) {
+        refusal = refusal == null ? e : refusal;
+      }
+    }
+    throw Objects.requireNonNull(refusal);
   }
 
   @Override
   public T deserialize(String topic, List<RecordHeader> headers, byte[] bytes) throws IOException {
-    SchemaPrefix prefix = prefix(headers, bytes);
-    String path = RegisteredSchemas.path(prefix, subject(topic));
-    Reading reading = cached(readings, topic + path, () -> reading(topic, path));
+    SchemaPrefix prefix = subjects.prefix(headers, bytes);
+    Reading reading = readings.get(new Subjects.Named(topic, prefix), () -> reading(topic, prefix));
     Resolution asWritten = reading.written()::toJsonWithDefaults;
     if (reading.resolution().isEmpty()) {
       return read(asWritten, topic, headers, prefix);
@@ -98,46 +113,31 @@ final class SchemaSerde<T> implements Serde<T> {
       return read(reading.resolution().get(), topic, headers, prefix);
     } catch (IOException | RuntimeException e) {
       // The mapper of an old class may refuse the fields that it does not know.
-      T value = read(asWritten, topic, headers, prefix(headers, bytes));
+      T value = read(asWritten, topic, headers, subjects.prefix(headers, bytes));
       if (!hasWarned.getAndSet(true)) {
         LOG.warn(
             "a record cannot be mapped with the defaults and aliases of {}, and is read without them",
-            subject(topic),
+            subjects.of(topic),
             e);
       }
       return value;
     }
   }
 
-  private SchemaPrefix prefix(List<RecordHeader> headers, byte[] bytes) throws IOException {
-    return SchemaPrefix.of(isKey, headers, ByteBuffer.wrap(bytes))
-        .orElseThrow(() -> new IOException("it names no schema"));
-  }
-
   private T read(
       Resolution resolution, String topic, List<RecordHeader> headers, SchemaPrefix prefix)
       throws IOException {
-    ByteBuffer form = resolution.toJson(prefix.indexes(), prefix.content(), MAX_VALUE_BYTES).json();
-    byte[] text = new byte[form.remaining()];
-    form.get(text);
-    return json.deserialize(topic, headers, text);
+    ByteBuffer form =
+        resolution.toJson(prefix.indexes(), prefix.content(), Subjects.MAX_VALUE_BYTES).json();
+    return json.deserialize(topic, headers, Buffers.toArray(form));
   }
 
-  private String subject(String topic) {
-    return topic + (isKey ? "-key" : "-value");
-  }
-
-  private String latestPath(String topic) {
-    return "/subjects/" + RegisteredSchemas.segment(subject(topic)) + "/versions/latest";
-  }
-
-  private Reading reading(String topic, String path) {
-    ParsedSchema written = fetch(path).schema();
-    if (written.format() == SchemaFormat.JSON) {
-      return new Reading(written, Optional.empty());
-    }
+  private Reading reading(String topic, SchemaPrefix prefix) {
+    ParsedSchema written = subjects.named(topic, prefix);
     try {
-      return new Reading(written, written.resolutionFor(fetch(latestPath(topic)).schema()));
+      ParsedSchema latest =
+          written.format() == SchemaFormat.JSON ? written : subjects.latest(topic).schema();
+      return new Reading(written, written.resolutionFor(readerOf(topic, written, latest)));
     } catch (StreamException e) {
       // A dead-letter topic has no subject, and a reader may lack its permission or its library.
       if (e.code() != ErrorCode.NOT_FOUND
@@ -151,35 +151,28 @@ final class SchemaSerde<T> implements Serde<T> {
     }
   }
 
-  private static <V> V cached(Map<String, V> cache, String key, Supplier<V> fetch) {
-    V known = cache.get(key);
-    if (known == null) {
-      known = fetch.get();
-      if (cache.size() >= MAX_SCHEMAS) {
-        cache.clear();
-      }
-      cache.put(key, known);
+  /** The version whose defaults are added: the latest, unless another has more of the class. */
+  private ParsedSchema readerOf(String topic, ParsedSchema written, ParsedSchema latest) {
+    List<List<String>> removed = fields.missingIn(List.of(written, latest));
+    if (removed.isEmpty()) {
+      return latest;
     }
-    return known;
-  }
-
-  /** No failure here is INVALID_RECORD, since applications skip records for that. */
-  private Version fetch(String path) {
-    try {
-      String answer = registry.get(path);
-      return new Version(
-          new JsonObject(answer).getInteger("id", 0), RegisteredSchemas.parse(answer, registry));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new StreamException(
-          ErrorCode.CLOSED, "interrupted while fetching the schema " + path, e);
-    } catch (InvalidSchemaException | RuntimeException e) {
-      throw ClientExceptions.of(e);
-    } catch (NoClassDefFoundError e) {
-      throw new StreamException(
-          ErrorCode.CODEC_UNAVAILABLE,
-          "a library for the schema's format is missing: add the optional dependencies of millrace-client, or use millrace-client-shaded",
-          e);
+    List<ParsedSchema> all =
+        Stream.concat(Stream.of(written), subjects.versions(topic).stream().map(Version::schema))
+            .toList();
+    List<List<String>> unknown = fields.missingIn(all);
+    fields.warnOf(unknown, "are in no version of " + subjects.of(topic));
+    if (unknown.equals(removed) || written.format() == SchemaFormat.JSON) {
+      return latest;
     }
+    Optional<ParsedSchema> ofClass =
+        all.stream()
+            .filter(one -> one.format() == written.format())
+            .filter(one -> fields.missingIn(List.of(written, one)).equals(unknown))
+            .findFirst();
+    if (ofClass.isEmpty() || !ofClass.get().problemsReading(written).isEmpty()) {
+      fields.warnOf(removed, "were removed from " + subjects.of(topic));
+    }
+    return ofClass.orElse(latest);
   }
 }

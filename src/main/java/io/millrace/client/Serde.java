@@ -11,6 +11,14 @@ import java.util.List;
  * A serializer and deserializer of keys or values, for {@link ProducerRecord#of} and {@link
  * ConsumerRecord#value(Serde)}. It never gets null. {@link SchemaRegistry} makes those for schemas.
  *
+ * <pre>{@code
+ * record Order(long id, String item) {}
+ *
+ * Serde<Order> orders = Serde.json(Order.class);
+ * producer.send(ProducerRecord.of("orders", "ann", new Order(5, "lamp"), orders));
+ * consumer.handler(record -> System.out.println(record.value(orders)));
+ * }</pre>
+ *
  * <p>Threading: must be safe from any thread.
  *
  * @param <T> the application's type

@@ -44,6 +44,7 @@ final class WorkerStream implements Connection.Listener {
   private final WorkerAcknowledgements acknowledgements;
   private final QueueReceiver receiver;
   private final WorkerLocks locks;
+  private final SchemaGate schemas;
   private boolean keepsLocks;
   private final Promise<Void> opened = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
@@ -113,6 +114,7 @@ final class WorkerStream implements Connection.Listener {
     this.keepsLocks = keepsLocks;
     this.settings = settings;
     this.loop = loop;
+    this.schemas = new SchemaGate(loop);
     this.backoff = JitteredBackoff.ofRetries(settings, random);
     this.connection = new Connection(settings, loop, opener, random, this);
     this.reconnectTimeout =
@@ -131,6 +133,10 @@ final class WorkerStream implements Connection.Listener {
 
   WorkerAcknowledgements acknowledgements() {
     return acknowledgements;
+  }
+
+  SchemaGate schemas() {
+    return schemas;
   }
 
   int streamId() {
@@ -370,7 +376,13 @@ final class WorkerStream implements Connection.Listener {
         }
       }
       locks.addAll(records);
-      told.onRecords(records);
+      schemas.pass(
+          records,
+          () -> {
+            if (isWanted()) {
+              told.onRecords(records);
+            }
+          });
     }
   }
 

@@ -142,12 +142,13 @@ final class SchemaEvolutionTest {
   }
 
   private <T> T read(Serde<T> serde, String event) throws IOException {
-    Serde<String> writer = new SchemaSerde<>(path -> answer(written), false, Serde.text());
+    Serde<String> writer =
+        new Subjects(new RegistrySchemas(path -> answer(written)), false).serde(Serde.text(), null);
     return serde.deserialize("t", List.of(), writer.serialize("t", quoted(event)));
   }
 
   private <T> Serde<T> serde(Serde<T> json) {
-    return new SchemaSerde<>(this::get, false, json);
+    return new Subjects(new RegistrySchemas(this::get), false).serde(json, null);
   }
 
   private String get(String path) {

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.testing.LogLines;
-import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.YearMonth;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -104,11 +102,7 @@ class TypedRecordsTest {
           {"name":"at","type":["null",{"type":"long","logicalType":"timestamp-millis"}]},
           {"name":"opens","type":{"type":"int","logicalType":"time-millis"}}]}
         """;
-    Serde<Visit> avro =
-        new SchemaSerde<>(
-            path -> JsonObject.of("id", 1, "schema", schema).encode(),
-            false,
-            Serde.json(Visit.class));
+    Serde<Visit> avro = new FakeRegistry(schema).values(Visit.class);
     Visit visit =
         new Visit(Instant.ofEpochSecond(1, 123_999_999), LocalTime.parse("08:00:00.0019"));
 
@@ -231,20 +225,14 @@ class TypedRecordsTest {
   void shouldWriteWithASchemaThatWasRegisteredAfterTheFirstFailure() {
     // given
     String schema = "{'type':'record','name':'P','fields':[{'name':'id','type':'string'}%s]}";
-    List<String> versions = new ArrayList<>(List.of(schema.formatted("")));
-    Serde<Placed> avro =
-        new SchemaSerde<>(
-            path ->
-                JsonObject.of("id", versions.size(), "schema", versions.get(0).replace('\'', '"'))
-                    .encode(),
-            false,
-            Serde.json(Placed.class));
+    FakeRegistry registry = new FakeRegistry(schema.formatted(""));
+    Serde<Placed> avro = registry.values(Placed.class);
     Placed placed = new Placed("1", "express");
     assertThatThrownBy(() -> ProducerRecord.of("t", "k", placed, avro))
         .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_RECORD);
 
     // when
-    versions.add(0, schema.formatted(",{'name':'type','type':'string'}"));
+    registry.add(schema.formatted(",{'name':'type','type':'string'}"));
 
     // then
     assertThat(received(ProducerRecord.of("t", "k", placed, avro)).value(avro)).isEqualTo(placed);
