@@ -127,4 +127,34 @@ for (const id of [1, 2]) assert.equal(await millrace.latest('posts', { id }, { d
 await assert.rejects(millrace.send('posts', deletion(1), { encode }), { name: 'INVALID_RECORD', message: /absent/ });
 await Promise.all([millrace.sendTransaction({ posts: [{ keyJson: { id: 3 }, valueJson: {} }] }, { encode }), millrace.send('posts', deletion(3), { encode })]);
 assert.equal(await millrace.latest('posts', { id: 3 }, { decode }), null);
+
+// An old writer keeps its version, and a reader keeps the one that was the latest at its start.
+await post('/v1/topics/paid', { partitions: 1, settings: { 'key.index.enable': 'true' } });
+const optional = (name) => ({ name, type: 'string', default: 'none' });
+const pay = (id) => millrace.send('paid', [{ key: 'k', valueJson: { id, fax: '1' } }], { encode });
+await register('paid-value', ID, optional('fax'));
+await register('paid-value', ID, optional('email'));
+await pay(1);
+const asLatest = { topics: ['paid'], start: 'earliest', schemaVersion: 'latest' };
+const versioned = [asLatest, { ...asLatest, group: 'paid', where: "value.email = 'none'" }].map((options) => loopOf(millrace.subscribe(options)));
+for (const next of versioned) assert.deepEqual((await next()).valueJson, { id: 1, email: 'none' });
+await register('paid-value', ID, optional('phone'));
+await new Promise((closed) => {
+  socket.addEventListener('close', closed);
+  socket.close();
+});
+await pay(2);
+const asSecond = { id: 2, email: 'none' };
+for (const next of versioned) {
+  let record = await next();
+  if (record.offset === 0n) record = await next(); // The group had not committed it.
+  assert.deepEqual(record.valueJson, asSecond);
+}
+assert.deepEqual((await millrace.latest('paid', 'k', { schemaVersion: 'latest' })).valueJson, { id: 2, phone: 'none' });
+assert.deepEqual((await millrace.history('paid', 'k', { schemaVersion: 2 })).records[0].valueJson, asSecond);
+assert.deepEqual((await millrace.rows('paid', { schemaVersion: 2 })).rows[0].valueJson, asSecond);
+assert.deepEqual((await millrace.latest('paid', 'k', { decode })).valueJson, { id: 2, fax: '1' });
+await assert.rejects(loopOf(millrace.subscribe({ ...asLatest, schemaVersion: 9 })), { name: 'NOT_FOUND' });
+await assert.rejects(loopOf(millrace.subscribe({ ...asLatest, topics: ['paid', 'orders'] })), { message: /one topic/ });
+assert.throws(() => millrace.subscribe({ ...asLatest, schemaVersion: 0 }), TypeError);
 millrace.close();

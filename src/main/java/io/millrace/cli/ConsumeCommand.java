@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -101,6 +102,13 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
       paramLabel = "PATHS",
       description = "Print only these comma-separated fields of each value.")
   private @Nullable String select;
+
+  @Option(
+      names = "--schema-version",
+      paramLabel = "VERSION",
+      description =
+          "Decode, filter and select values as this version of the topic's Avro schema: a number, or latest.")
+  private @Nullable String schemaVersion;
 
   @Option(
       names = {"-p", "--partition"},
@@ -198,7 +206,8 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
     Map<String, String> settings = client.settings(chosen);
     ConsumerSettings.of(settings);
     try (AdminSession session = AdminSession.of(settings)) {
-      shown.begin(topics.size() != 1, client, settings, session.admin());
+      beginOutput(settings, session.admin())
+          .ifPresent(version -> settings.put("filter.schema.version", Integer.toString(version)));
       settings.putIfAbsent("auto.offset.reset", reset(subscription.start(), session.admin()));
       ends = until == null ? null : ConsumeEnds.find(session.admin(), until, topics, partitions);
     }
@@ -214,7 +223,9 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
         copy(reader, consumer, out);
         if (consumer.undecodableRecords() > 0) {
           shown.note(
-              "records that are neither JSON nor of a known schema, and so have no fields: "
+              (schemaVersion == null
+                      ? "records that are neither JSON nor of a known schema, and so have no fields: "
+                      : "records that cannot be read as that version, and so have no fields: ")
                   + consumer.undecodableRecords());
         }
       }
@@ -222,6 +233,16 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
       vertx.close();
     }
     return ExitCode.OK;
+  }
+
+  /** Prepares the output, and returns the number of the schema version if one is asked for. */
+  private OptionalInt beginOutput(Map<String, String> settings, Admin admin)
+      throws InterruptedException {
+    shown.begin(topics.size() != 1, client, settings, admin);
+    return schemaVersion == null
+        ? OptionalInt.empty()
+        : OptionalInt.of(
+            shown.decoding(client, settings, admin).readAs(topics.get(0), schemaVersion));
   }
 
   private int work(Map<String, String> chosen) throws InterruptedException {
@@ -240,7 +261,7 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
     Map<String, String> settings = client.settings(chosen);
     QueueWorkerSettings.of(settings);
     try (AdminSession session = AdminSession.of(settings)) {
-      shown.begin(topics.size() != 1, client, settings, session.admin());
+      var unused = beginOutput(settings, session.admin());
     }
     Vertx vertx = CommandVertx.open();
     OutputStream out = new BufferedOutputStream(output, OUTPUT_BUFFER_BYTES);
@@ -289,6 +310,10 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
     }
     if (topics.size() != 1 && !partitions.isEmpty()) {
       throw usageError("--partition is for one named topic");
+    }
+    if (schemaVersion != null
+        && (topics.size() != 1 || !schemaVersion.matches("latest|[1-9][0-9]*"))) {
+      throw usageError("--schema-version is latest or a number from 1, for one named topic");
     }
     String topic = topics.isEmpty() ? "" : topics.get(0);
     return new Subscription(topics, pattern, partitions, null, false, where, select)

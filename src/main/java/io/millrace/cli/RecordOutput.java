@@ -62,6 +62,15 @@ final class RecordOutput {
     schemas = decodes ? client.schemas(registry, settings, admin) : null;
   }
 
+  /** Decodes as with {@code --decode}, and returns the schemas for that. */
+  RegistrySchemas decoding(ClientOptions client, Map<String, String> settings, Admin admin)
+      throws InterruptedException {
+    if (schemas == null) {
+      schemas = client.schemas(registry, settings, admin);
+    }
+    return schemas;
+  }
+
   boolean decodes() {
     return decodes;
   }

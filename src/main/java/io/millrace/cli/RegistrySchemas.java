@@ -7,7 +7,9 @@ import io.millrace.schema.format.InvalidSchemaException;
 import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.RegisteredSchemas;
+import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
+import io.millrace.schema.format.VisibleFields;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -32,8 +34,29 @@ final class RegistrySchemas {
   /** Why values of a schema cannot be shown; by its path. */
   private final Map<String, String> problems = new HashMap<>();
 
+  /** The schema that values are shown as; null to show each as it was written. */
+  private @Nullable ParsedSchema reader;
+
   RegistrySchemas(RegistryOptions registry) {
     this.registry = registry;
+  }
+
+  /**
+   * Shows values as one version of a topic's schema from now on, and returns its number.
+   *
+   * @param version a number, or {@code latest}
+   */
+  int readAs(String topic, String version) throws InterruptedException {
+    String path =
+        "/subjects/%s/versions/%s".formatted(RegistryOptions.segment(topic + "-value"), version);
+    JsonObject found = get(version.equals("latest") ? path : path + "?deleted=true");
+    reader = parsed(path, found);
+    if (reader.format() != SchemaFormat.AVRO) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "only Avro is read as another version; use --decode for " + reader.format());
+    }
+    return found.getInteger("version");
   }
 
   /**
@@ -66,7 +89,11 @@ final class RegistrySchemas {
     }
     String path = RegisteredSchemas.path(prefix, record.topic() + (isKey ? "-key" : "-value"));
     try {
-      return known(path).toJson(prefix.indexes(), prefix.content(), MAX_BYTES).json();
+      ParsedSchema written = known(path);
+      ByteBuffer json = written.toJson(prefix.indexes(), prefix.content(), MAX_BYTES).json();
+      return isKey || reader == null
+          ? json
+          : reader.resolve(written, json, VisibleFields.ALL, MAX_BYTES);
     } catch (IOException e) {
       if (problems.putIfAbsent(path, String.valueOf(e.getMessage())) == null) {
         notes.accept(

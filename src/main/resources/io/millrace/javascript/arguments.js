@@ -39,8 +39,12 @@ const OF_QUEUES = { ...OF_STREAMS, fromEarliest: ofType('boolean'), onError: ofT
 /** @type {(least: number) => Kind} */
 const intFrom = (least) => ({ name: `a whole number from ${least} to 2147483647`, fits: (value) => typeof value === 'number' && INT.fits(value) && value >= least });
 const OF_JOBS = { ...OF_QUEUES, ...allOf(intFrom(1), 'concurrency jobTimeoutMs'), ...allOf(intFrom(0), 'backoffMs backoffMaxMs') };
+/** @type {Kind} */
+const VERSION = { name: '"latest" or a whole number from 1', fits: (value) => value === 'latest' || intFrom(1).fits(value) };
+const OF_READS = { decode: DECODING, schemaVersion: VERSION };
 const OF_SUBSCRIPTIONS = {
   ...OF_STREAMS,
+  ...OF_READS,
   partitions: listOf('whole numbers', INT.fits),
   offsets: listOf('positions', (each) => TEXT.fits(each?.topic) && INT.fits(each.partition) && WHOLE.fits(each.offset)),
   ...allOf(TEXT, 'pattern start where select resumeToken onSlow onOutOfRange memberId instanceId assignor'),
@@ -48,13 +52,13 @@ const OF_SUBSCRIPTIONS = {
   ...allOf(INT, 'memberEpoch autoCommitIntervalMs maxPollIntervalMs rebalanceTimeoutMs'),
   ...allOf(ofType('function'), 'onGap onCaughtUp onReset onErased'),
 };
-const OF_LOOKUPS = { partition: INT, select: TEXT, decode: DECODING };
+const OF_LOOKUPS = { partition: INT, select: TEXT, ...OF_READS };
 /** @type {Kind} */
 const DIRECTION = { name: '"backward" or "forward"', fits: (value) => value === 'backward' || value === 'forward' };
-const OF_HISTORY = { ...allOf(TEXT, 'before after select'), ...allOf(WHOLE, 'fromMs toMs'), direction: DIRECTION, limit: intFrom(1), decode: DECODING };
+const OF_HISTORY = { ...allOf(TEXT, 'before after select'), ...allOf(WHOLE, 'fromMs toMs'), direction: DIRECTION, limit: intFrom(1), ...OF_READS };
 /** @type {Kind} */
 export const BYTES = { name: 'a Uint8Array or a string of whole characters', fits: (value) => value instanceof Uint8Array || TEXT.fits(value) };
-const OF_ROWS = { prefix: BYTES, ...allOf(TEXT, 'after select'), limit: intFrom(1), decode: DECODING };
+const OF_ROWS = { prefix: BYTES, ...allOf(TEXT, 'after select'), limit: intFrom(1), ...OF_READS };
 
 /** The starts that use each kind of position; the first is meant if none is given. */
 const STARTS = { offsets: ['continue', 'offsets', 'table'], timestampMs: ['timestamp'], lastRecords: ['last'], resumeToken: ['resume', 'table'] };
@@ -123,6 +127,12 @@ export function refuseIgnored(members, known, misplaced) {
 /** @type {(paths?: string | string[]) => string | undefined} */
 const joined = (paths) => (Array.isArray(paths) ? paths.join(',') : paths);
 
+/**
+ * The decoding of a read. A schema version implies one by schema.
+ * @type {(options: Members) => string | undefined}
+ */
+const decodingOf = ({ decode, schemaVersion }) => decode ?? (schemaVersion == null ? undefined : 'schema');
+
 const OF_CLIENTS = 'lazyConnect ticket token user password clientId onDisconnected maxBlockMs timeoutMs bufferBytes WebSocket'.split(' ');
 const MAX_WARNINGS = 100;
 
@@ -187,7 +197,7 @@ export function subscriptionOptions(given) {
   const options = { ...given, select: joined(given.select) };
   check(options, OF_SUBSCRIPTIONS);
   const credit = { creditRecords: given.creditRecords ?? 1000, creditBytes: given.creditBytes ?? 1 << 20 };
-  return withoutNulls({ ...options, ...credit, start: startOf(given), offsets: given.offsets?.map(onlyPosition) });
+  return withoutNulls({ ...options, ...credit, decode: decodingOf(given), start: startOf(given), offsets: given.offsets?.map(onlyPosition) });
 }
 
 /** @type {(options: Members) => Members} */
@@ -226,7 +236,7 @@ export function lookupOptions(given) {
   requireKind('the options', given, OBJECT);
   refuseIgnored(given, Object.keys(OF_LOOKUPS), ['where', 'filter', 'fields', 'encode', 'encoding', ...Object.keys(CONDITIONS)]);
   warnIgnored('latest', given, Object.keys(OF_LOOKUPS));
-  const options = { partition: given.partition, select: joined(given.select), decode: given.decode };
+  const options = { partition: given.partition, select: joined(given.select), decode: decodingOf(given), schemaVersion: given.schemaVersion };
   check(options, OF_LOOKUPS);
   return options;
 }
@@ -239,12 +249,12 @@ export function historyOptions(given) {
   requireKind('the options', given, OBJECT);
   const select = joined(given.select);
   check({ ...given, select }, OF_HISTORY);
-  const { before, after, fromMs, toMs, limit, decode } = given;
+  const { before, after, fromMs, toMs, limit, schemaVersion } = given;
   // Taken for no cursor, it would repeat the records of the subscription.
   if (before === null || after === null) throw new TypeError('the cursor is null; a subscription has its startCursor from its first record or onCaughtUp on');
   const forward = given.direction ? given.direction === 'forward' : 'after' in given && before === undefined;
   if ((forward ? before : after) !== undefined) throw new TypeError('before reads backward and after reads forward; give only one direction');
-  return withoutNulls({ forward, cursor: before ?? after, fromMs, toMs, limit, select, decode: decode === 'schema' });
+  return withoutNulls({ forward, cursor: before ?? after, fromMs, toMs, limit, select, schemaVersion, decode: decodingOf(given) === 'schema' });
 }
 
 /** @type {Kind} */
@@ -258,7 +268,7 @@ export function rowOptions(given) {
   requireKind('the options', given, OBJECT);
   const select = joined(given.select);
   check({ ...given, select }, OF_ROWS);
-  return withoutNulls({ cursor: given.after, limit: given.limit, select, decode: given.decode === 'schema' });
+  return withoutNulls({ cursor: given.after, limit: given.limit, select, schemaVersion: given.schemaVersion, decode: decodingOf(given) === 'schema' });
 }
 
 const PLAIN_SEND = Object.freeze({ condition: Object.freeze({}), schemaId: null });

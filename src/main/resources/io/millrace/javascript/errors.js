@@ -23,6 +23,7 @@ const FEATURES = {
   rows: 'lists of rows',
   erasure: 'erasure',
   presence: 'presence',
+  schemaVersions: 'the option schemaVersion',
   recordSchemas: 'encode and decode for this client',
 };
 

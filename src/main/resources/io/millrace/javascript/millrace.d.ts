@@ -35,6 +35,11 @@ export interface Decoding {
   decode: 'schema' | 'json';
 }
 
+/** The option to read the values of one topic as a version of its Avro schema, also in where and select. It implies decode: 'schema'. */
+export interface Versioning {
+  schemaVersion: number | 'latest';
+}
+
 /**
  * The members that a record gets with decode: 'schema'. Its key and value are then the texts of keyJson and valueJson, where it has those.
  * The type parameters are the application's claim, and are not checked.
@@ -159,7 +164,7 @@ export interface Options {
 }
 
 /** What to read; each field is one of the message subscribeFiltered in docs/reference/stream-protocol.md, which has them all. */
-export interface Subscription {
+export interface Subscription extends Partial<Versioning> {
   topics?: string[];
   /** Instead of topics: a regular expression for their names. */
   pattern?: string;
@@ -206,7 +211,7 @@ export interface Subscription {
   onErased?: (erasure: Erasure) => void;
 }
 
-export interface HistoryOptions {
+export interface HistoryOptions extends Partial<Versioning> {
   /** Reads backward from a cursor: that of a page, or the startCursor of a subscription. With null the call fails. */
   before?: string | null;
   /** Reads forward from a cursor. */
@@ -237,7 +242,7 @@ export interface HistoryPage<Item = ReceivedRecord> {
   more: boolean;
 }
 
-export interface RowOptions {
+export interface RowOptions extends Partial<Versioning> {
   /** The bytes with which the stored keys begin: by default all keys are listed. Repeat it with each cursor. */
   prefix?: string | Uint8Array;
   /** The next of an earlier page. */
@@ -258,7 +263,7 @@ export interface RowPage<Item = ReceivedRecord> {
   more: boolean;
 }
 
-export interface LatestOptions {
+export interface LatestOptions extends Partial<Versioning> {
   /** By default all are asked; if several have the key, the error is KEY_IN_SEVERAL_PARTITIONS. */
   partition?: number;
   /** As in a Subscription. */
@@ -287,6 +292,8 @@ export interface Reader<Item = ReceivedRecord> extends AsyncIterable<Item> {
   readonly startCursor: string | null;
   /** How many records had no fields for where or select, being neither JSON nor of a known schema. */
   readonly undecodableRecords: number;
+  /** The number of the schemaVersion that it has asked for, from its start on; otherwise null. It stays the same on a new connection. */
+  readonly schemaVersion: number | null;
   /** Ends the loop; leaving the loop does the same. */
   close(): void;
 }
@@ -382,7 +389,7 @@ export class Millrace extends EventTarget {
   /** @param urls the HTTP address of a broker, or of several of a cluster: http://127.0.0.1:8080, https://example.com/events/ or, in a page, /events/ */
   constructor(urls: string | URL | (string | URL)[], options?: Options);
 
-  subscribe<Value = unknown, Key = unknown>(subscription: Subscription & Decoding): Reader<ReceivedRecord & Decoded<Value, Key>>;
+  subscribe<Value = unknown, Key = unknown>(subscription: Subscription & (Decoding | Versioning)): Reader<ReceivedRecord & Decoded<Value, Key>>;
   subscribe(subscription: Subscription): Reader;
 
   /** Works on a queue, whose workers share its records one by one: with a handler, or else in a loop. */
@@ -392,15 +399,15 @@ export class Millrace extends EventTarget {
   work(subscription: QueueSubscription): QueueWorker;
 
   /** The latest record of a key, in a topic with key.index.enable; null if the key is absent or deleted. */
-  latest<Value = unknown, Key = unknown>(topic: string, key: NonNullable<unknown>, options: LatestOptions & Decoding): Promise<(ReceivedRecord & Decoded<Value, Key>) | null>;
+  latest<Value = unknown, Key = unknown>(topic: string, key: NonNullable<unknown>, options: LatestOptions & (Decoding | Versioning)): Promise<(ReceivedRecord & Decoded<Value, Key>) | null>;
   latest(topic: string, key: string | Uint8Array, options?: LatestOptions): Promise<ReceivedRecord | null>;
 
   /** A page of the records of one key, from all partitions. */
-  history<Value = unknown, Key = unknown>(topic: string, key: NonNullable<unknown>, options: HistoryOptions & Decoding): Promise<HistoryPage<ReceivedRecord & Decoded<Value, Key>>>;
+  history<Value = unknown, Key = unknown>(topic: string, key: NonNullable<unknown>, options: HistoryOptions & (Decoding | Versioning)): Promise<HistoryPage<ReceivedRecord & Decoded<Value, Key>>>;
   history(topic: string, key: string | Uint8Array, options?: HistoryOptions): Promise<HistoryPage>;
 
   /** A page of the current rows of a topic with key.index.enable. */
-  rows<Value = unknown, Key = unknown>(topic: string, options: RowOptions & Decoding): Promise<RowPage<ReceivedRecord & Decoded<Value, Key>>>;
+  rows<Value = unknown, Key = unknown>(topic: string, options: RowOptions & (Decoding | Versioning)): Promise<RowPage<ReceivedRecord & Decoded<Value, Key>>>;
   rows(topic: string, options?: RowOptions): Promise<RowPage>;
 
   /**

@@ -13,7 +13,7 @@ import { readHistory, toCursor } from './history.js';
 import { PresenceRows } from './presence.js';
 import { QueueStream } from './queue.js';
 import { parseExactly, toLookup, toRecord } from './records.js';
-import { Requests, backoffDelayMs, sizeOf, tooLarge } from './requests.js';
+import { Requests, backoffDelayMs, sizeOf, tooLarge, useSchemaVersion } from './requests.js';
 import { readRows } from './rows.js';
 import { Tickets, describeTicket, personOf } from './tickets.js';
 import { JobWorker, QueueWorker } from './workers.js';
@@ -175,7 +175,7 @@ export class Millrace extends EventTarget {
     });
   }
 
-  #addReader(Kind, { decode, ...options }) {
+  #addReader(Kind, { decode, schemaVersion, ...options }) {
     this.connect();
     if (this.#closed) throw this.#closed;
     const streamId = ++this.#lastId;
@@ -187,8 +187,10 @@ export class Millrace extends EventTarget {
       send,
       has,
       open: (message) => {
+        if (schemaVersion && !has('schemaVersions')) return void reader.end(unsupported('schemaVersions'));
         const error = isDecoded && !has('recordSchemas') ? unsupported('recordSchemas') : tooLarge(sizeOf({ ...message, streamId }), this.#welcomed);
         if (error) return void reader.end(error);
+        if (schemaVersion) send(useSchemaVersion(reader.schemaVersion ?? schemaVersion));
         if (isDecoded) send({ type: 'decodeStream' });
         send(message);
       },
@@ -206,19 +208,19 @@ export class Millrace extends EventTarget {
     refuseSurplus(surplus);
     const { decode, ...rest } = lookupOptions(options);
     const isDecoded = decode === 'schema';
-    const reply = await this.#requests.add({ type: isDecoded ? 'getLatestDecoded' : 'getLatest', ...toLookup(topic, key, isDecoded), ...rest });
+    const reply = await this.#requests.read({ type: isDecoded ? 'getLatestDecoded' : 'getLatest', ...toLookup(topic, key, isDecoded), ...rest });
     const found = isDecoded ? parseExactly(reply.record ?? 'null') : { ...reply, key };
     return !found || found.offset < 0 ? null : toRecord({ topic, partition: found.partition, offset: BigInt(found.offset) }, found, isDecoded || decode === 'json');
   }
 
   async history(topic, key, options = {}, surplus = undefined) {
     refuseSurplus(surplus);
-    return readHistory((message) => this.#requests.add(message), topic, key, options);
+    return readHistory((message) => this.#requests.read(message), topic, key, options);
   }
 
   async rows(topic, options = {}, surplus = undefined) {
     refuseSurplus(surplus);
-    return readRows((message) => this.#requests.add(message), topic, options);
+    return readRows((message) => this.#requests.read(message), topic, options);
   }
 
   async send(topic, records, options = {}, surplus = undefined) {
@@ -561,6 +563,7 @@ class Reader {
   #start = null;
 
   /** Of all streams, and of the open one. */
+  schemaVersion = null;
   undecodableRecords = 0;
   #undecodableOfStream = 0;
 
@@ -649,6 +652,9 @@ class Reader {
         this.#isOpen = this.#wasOpen = true;
         this.#clusterId = this.#stream.clusterId();
         for (const position of message.positions) this.#begin(position);
+        break;
+      case 'schemaVersionUsed':
+        this.schemaVersion = message.version;
         break;
       case 'assigned':
         this.#assigned(message);

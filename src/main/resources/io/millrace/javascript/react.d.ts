@@ -4,7 +4,8 @@ export interface ViewOptions {
   topic: string;
   /** As in a Subscription. */
   select?: string | string[];
-  /** By default json. */
+  schemaVersion?: number | 'latest';
+  /** By default json, or schema with a schemaVersion. */
   decode?: 'json' | 'schema';
 }
 

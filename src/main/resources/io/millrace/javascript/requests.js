@@ -42,6 +42,7 @@ const REQUESTS = {
  * @property {boolean} [isIdempotent]
  * @property {boolean} [isHeld] true if hold has counted its records already
  * @property {boolean} [isInDoubt] true if it repeats a request that may have had its effect
+ * @property {number | 'latest'} [schemaVersion] as which a lookup reads values
  * @property {() => boolean} [isReady] whether the server has its stream; if not, it waits for resume
  * @property {(features: string[]) => Message | null} [adapt] the members that differ for a server with these features
  *
@@ -95,6 +96,12 @@ export function tooLarge({ bytes, items }, { maxFrameBytes }) {
  */
 export const backoffDelayMs = (firstMs, longestMs, failures) => Math.ceil(Math.min(longestMs, firstMs * 2 ** (failures - 1)) * (0.5 + Math.random() / 2));
 
+/**
+ * The message that precedes a subscription or lookup with a schema version.
+ * @type {(version: number | 'latest') => Message}
+ */
+export const useSchemaVersion = (version) => ({ type: 'useSchemaVersion', version: version === 'latest' ? -1 : version });
+
 export class Requests {
   #limits;
   #write;
@@ -145,6 +152,14 @@ export class Requests {
       this.#pending.set(requestId, request);
       this.#post(request);
     });
+  }
+
+  /**
+   * As add, for a lookup that may have a schemaVersion.
+   * @param {Message} lookup
+   */
+  read({ schemaVersion, ...message }) {
+    return this.add(message, performance.now(), { schemaVersion });
   }
 
   /**
@@ -272,10 +287,12 @@ export class Requests {
     if (leftMs <= 0) return this.#expire(request);
     request.expiry = setTimeout(() => this.#expire(request), Math.min(Math.ceil(leftMs), MAX_TIMER_MS));
     if (!welcome || request.kind.isReady?.() === false) return;
-    const { feature } = request.kind;
+    const { schemaVersion } = request.kind;
+    const feature = schemaVersion ? 'schemaVersions' : request.kind.feature;
     const error = feature && !welcome.features.includes(feature) ? unsupported(feature) : tooLarge(request.size, welcome);
     if (error) return this.#fail(request, error);
     request.isUnanswered = true;
+    if (schemaVersion) this.#write(toJson({ ...useSchemaVersion(schemaVersion), requestId: request.requestId }));
     const adapted = request.kind.adapt?.(welcome.features);
     this.#write(adapted ? toJson({ ...JSON.parse(request.text), ...adapted }) : request.text);
   }

@@ -59,7 +59,7 @@ function toView(empty, start) {
 }
 
 /** @type {(client: Millrace, options: import('./react.js').TableOptions) => View} */
-export const tableView = (client, { topic, decode = 'json', ...query }) => toView({ rows: [], isLoading: true, error: null }, (publish) => {
+export const tableView = (client, { topic, schemaVersion, decode = schemaVersion ? 'schema' : 'json', ...query }) => toView({ rows: [], isLoading: true, error: null }, (publish) => {
   const rows = new Map();
   let isLoading = true;
   /** @type {import('./millrace.js').Reader | undefined} */
@@ -76,7 +76,7 @@ export const tableView = (client, { topic, decode = 'json', ...query }) => toVie
     show();
   };
   const read = async () => {
-    reader = client.subscribe({ ...query, topics: [topic], start: 'table', decode, onReset, onCaughtUp });
+    reader = client.subscribe({ ...query, topics: [topic], start: 'table', decode, schemaVersion, onReset, onCaughtUp });
     for await (const record of reader) {
       const id = `${record.partition} ${typeof record.key} ${record.key}`;
       if (record.value === null) rows.delete(id);
@@ -106,7 +106,7 @@ export const tableView = (client, { topic, decode = 'json', ...query }) => toVie
  * loaded, since that page and the content that is still shown may have their records.
  * @type {(client: Millrace, options: import('./react.js').StreamOptions, publish: Publish, restart: () => void, onFailure: (error: unknown) => void, erased: Erasure[]) => () => void}
  */
-function followKey(client, { topic, key, start = 'last', pageSize = 50, decode = 'json', select }, publish, restart, onFailure, erased) {
+function followKey(client, { topic, key, start = 'last', pageSize = 50, schemaVersion, decode = schemaVersion ? 'schema' : 'json', select }, publish, restart, onFailure, erased) {
   /** @type {ReceivedRecord[]} */
   let records = [];
   /** @type {import('./millrace.js').Reader | undefined} */
@@ -137,7 +137,7 @@ function followKey(client, { topic, key, start = 'last', pageSize = 50, decode =
     const known = erased.length;
     try {
       do {
-        const page = await client.history(topic, key, { before: cursor ?? reader?.startCursor, limit: isWhole ? MAX_PAGE_RECORDS : pageSize, decode, select });
+        const page = await client.history(topic, key, { before: cursor ?? reader?.startCursor, limit: isWhole ? MAX_PAGE_RECORDS : pageSize, decode, select, schemaVersion: reader?.schemaVersion ?? schemaVersion });
         if (isStopped) return;
         [records, cursor, hasOlder, error] = [without(page.records.reverse(), erased.slice(known)).concat(records), page.next, page.more, null];
       } while (isWhole && hasOlder);
@@ -168,7 +168,7 @@ function followKey(client, { topic, key, start = 'last', pageSize = 50, decode =
   };
   const read = async () => {
     if (!isWhole && start !== 'last') throw new TypeError(`start is ${start}, expected "earliest" or "last"`);
-    reader = client.subscribe({ topics: [topic], where: `key = ${quoted(key)}`, decode, select, onGap, onErased, onCaughtUp: loadFirst });
+    reader = client.subscribe({ topics: [topic], where: `key = ${quoted(key)}`, decode, select, schemaVersion, onGap, onErased, onCaughtUp: loadFirst });
     for await (const record of reader) {
       // The history has no markers either.
       if (record.partition !== marker?.partition || record.offset !== marker.markerOffset) records.push(record);
@@ -187,7 +187,7 @@ function followKey(client, { topic, key, start = 'last', pageSize = 50, decode =
 
 /** @type {(client: Millrace, options: import('./react.js').StreamOptions) => View} */
 export const streamView = (client, options) => toView({ records: [], hasOlder: false, isLoading: true, error: null, loadOlder: async () => {} }, (publish) => {
-  warnIgnored('useStream', options, ['topic', 'key', 'start', 'pageSize', 'decode', 'select']);
+  warnIgnored('useStream', options, ['topic', 'key', 'start', 'pageSize', 'decode', 'select', 'schemaVersion']);
   let stop = () => {};
   /** @type {Erasure[]} */
   const erased = [];

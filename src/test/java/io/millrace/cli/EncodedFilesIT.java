@@ -41,6 +41,28 @@ class EncodedFilesIT {
   }
 
   @Test
+  void shouldConsumeAsASchemaVersion() throws Exception {
+    // given
+    String schema = "{'type':'record','name':'R','fields':[%s]}";
+    broker.done("topic", "create", "versions");
+    register("versions-value", file("1.avsc", schema.formatted("{'name':'a','type':'int'}")), "");
+    broker.done("produce", "versions", "--encode", file("1.jsonl", "{'a':1}\n{'a':2}\n"));
+    register(
+        "versions-value",
+        file("2.avsc", schema.formatted("{'name':'b','aliases':['a'],'type':'int'}")),
+        "");
+    broker.done("produce", "versions", "--encode", file("2.jsonl", "{'b':3}\n"));
+
+    // then
+    assertThat(broker.values("versions", "--schema-version=latest", "--where=value.b > 1"))
+        .isEqualTo("{\"b\":2}\n{\"b\":3}\n");
+    assertThat(broker.values("versions", "--schema-version=2", "--select=b"))
+        .startsWith("{\"b\":1}");
+    assertThat(broker.talk("consume", "versions", "--schema-version=1").err())
+        .contains("versions-0@2", "'a' is not written");
+  }
+
+  @Test
   void shouldReadCellsByTheSchema() throws Exception {
     // given
     String avro = "{'type':'record','name':'R','fields':[{'name':'a','type':['null','boolean']}]}";
