@@ -10,10 +10,11 @@ source scripts/lib/prerequisites.sh
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 read -ra flags <<<"${MAVEN_FLAGS:-}"
-mvn --batch-mode --quiet ${flags[@]+"${flags[@]}"} -f scripts/check/pom.xml dependency:build-classpath -Dmdep.outputFile="$work/libraries"
+mvn --batch-mode --quiet ${flags[@]+"${flags[@]}"} -f scripts/check/pom.xml generate-sources -Dgenerated="$work/generated" \
+  dependency:build-classpath -Dmdep.outputFile="$work/libraries"
 
 programs=()
-while IFS= read -r program; do programs+=("$program"); done < <(find scripts docs/examples -name '*.java' ! -path 'docs/*/src/test/*')
+while IFS= read -r program; do programs+=("$program"); done < <(find scripts docs/examples "$work/generated" -name '*.java' ! -path 'docs/*/target/*' ! -path 'docs/*/src/test/*')
 # ConsoleLoad drives the browser with a class of the tests.
 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -J-XX:TieredStopAtLevel=1 -nowarn -proc:none -encoding UTF-8 -d "$work" \
   -cp "target/millrace.jar:$(<"$work/libraries")" "${programs[@]}" src/test/java/io/millrace/testing/BrowserPage.java

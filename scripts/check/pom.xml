@@ -60,4 +60,26 @@
     </dependency>
     <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.20.5</version></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <!-- The generated classes of the shop. -->
+      <plugin>
+        <groupId>org.apache.avro</groupId>
+        <artifactId>avro-maven-plugin</artifactId>
+        <version>1.12.2</version>
+        <configuration>
+          <stringType>String</stringType>
+          <sourceDirectory>${project.basedir}/../../docs/examples/shop/src/main/avro</sourceDirectory>
+          <outputDirectory>${generated}</outputDirectory>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>schema</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

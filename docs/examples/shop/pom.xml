@@ -61,13 +61,39 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>.</directory>
+        <targetPath>webroot</targetPath>
+        <includes>
+          <include>index.html</include>
+          <include>page.js</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
+      <!-- Generates the class Order from src/main/avro. -->
+      <plugin>
+        <groupId>org.apache.avro</groupId>
+        <artifactId>avro-maven-plugin</artifactId>
+        <version>1.12.2</version>
+        <configuration>
+          <stringType>String</stringType>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>schema</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
           <compilerArgs>
-            <arg>-Xlint:all,-classfile</arg>
+            <arg>-Xlint:all,-classfile,-serial</arg>
             <arg>-Werror</arg>
           </compilerArgs>
         </configuration>

@@ -3,6 +3,7 @@ package example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.client.MillraceClient;
+import io.millrace.client.ProducerRecord;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
 import io.millrace.test.Millrace;
@@ -39,23 +40,25 @@ class ShopTest {
 
   @Test
   void shouldArchiveTheLabelOfAnOrder(VertxTestContext test) {
-    post("/orders/1", "{\"item\": \"lamp\"}")
+    post("/orders/1/lamp")
         .compose(stored -> firstValue("archive"))
         .andThen(label -> assertEquals("ship lamp", label.result()))
         .onComplete(test.succeedingThenComplete());
   }
 
   @Test
-  void shouldRejectAnOrderThatIsNotJson(VertxTestContext test) {
-    post("/orders/2", "a lamp, please")
+  void shouldRejectAnOrderThatIsNotAvro(VertxTestContext test) {
+    millrace
+        .producer()
+        .send(ProducerRecord.ofText("orders", "2", "a lamp, please"))
         .compose(stored -> firstValue("rejected"))
         .andThen(order -> assertEquals("a lamp, please", order.result()))
         .onComplete(test.succeedingThenComplete());
   }
 
-  private Future<?> post(String path, String body) {
+  private Future<?> post(String path) {
     return http.request(HttpMethod.POST, port, "127.0.0.1", path)
-        .compose(request -> request.send(body))
+        .compose(request -> request.send())
         .expecting(HttpResponseExpectation.SC_OK);
   }
 
