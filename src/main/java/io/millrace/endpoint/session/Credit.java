@@ -48,9 +48,12 @@ public final class Credit {
     return records > 0 && bytes > 0;
   }
 
-  /** Whether the client has returned all the credit of records that was used. */
-  public boolean isWhole() {
-    return records == mostRecords;
+  /**
+   * Whether over half of the credit of records is left. An idle client may keep the rest, to return
+   * it in one step.
+   */
+  public boolean isMostlyLeft() {
+    return records > mostRecords / 2;
   }
 
   /** Whether this much may be sent without debt. */

@@ -391,8 +391,8 @@ public final class RecordStream {
   boolean offer(StreamCursor cursor, TailBatch batch, boolean isPaced) {
     boolean fits = isReady() && credit.covers(batch.records(), batch.sizeBytes());
     if (!fits && batch.sizeBytes() > 0) {
-      // A reader with nothing outstanding is not slow, however large the burst.
-      cursor.slow |= !isReady() || !credit.isWhole();
+      // A reader with little outstanding is not slow, however large the burst.
+      cursor.slow |= !isReady() || !credit.isMostlyLeft();
       cursor.heldRounds = 1;
       return false;
     }

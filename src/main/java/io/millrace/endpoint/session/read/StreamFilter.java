@@ -248,7 +248,10 @@ final class StreamFilter {
     stream.leaveTail(cursor);
     cursor.scansAlone = scansAlone;
     // It has not been too slow for records that it has only just asked for.
-    cursor.slow &= cursor.position >= cursor.endOffset;
+    if (cursor.position < cursor.endOffset) {
+      cursor.slow = false;
+      cursor.heldRounds = 0;
+    }
     stream.pump();
   }
 

@@ -12,6 +12,7 @@ import io.millrace.protocol.stream.message.Subscribe;
 import java.util.Collections;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
@@ -44,12 +45,7 @@ final class SkippingStreamTest {
   @CsvSource({"0, 2000", "2, 1000"})
   void shouldSkipTheRestOnlyIfTheClientStaysBehind(int slowRounds, int expected) {
     // given
-    FilteredReader reader =
-        new FilteredReader(
-            fixture.another(),
-            FilteredReader.subscription("latest", "key = 'k'")
-                .setOnSlow("skip")
-                .setCreditRecords(1_000));
+    FilteredReader reader = open("latest");
     burst();
 
     // when
@@ -59,6 +55,44 @@ final class SkippingStreamTest {
 
     // then
     assertThat(reader.all()).hasSize(expected);
+  }
+
+  @Test
+  void shouldNotSkipForAClientThatReturnsItsCreditInSteps() {
+    // given
+    FilteredReader reader = open("latest");
+    fixture.tasks.runAll();
+    fixture.broker.appendKeyed(topic, 0, "k=earlier");
+    burst();
+
+    // when
+    reader.client.send(new Credit(1, 2_000L, 0L));
+    fixture.tasks.runAll();
+
+    // then
+    assertThat(reader.all().size()).isEqualTo(2_001);
+  }
+
+  @Test
+  void shouldNotSkipTheBacklogThatAReaderHasAskedFor() {
+    // given
+    burst();
+    FilteredReader reader = open("earliest");
+    fixture.tasks.runAll();
+
+    // when
+    IntStream.range(0, 3).forEach(round -> fixture.pass(SharedReads.PROGRESS_MS));
+    reader.client.send(new Credit(1, 1_000L, 0L));
+    fixture.tasks.runAll();
+
+    // then
+    assertThat(reader.all().size()).isEqualTo(2_000);
+  }
+
+  private FilteredReader open(String start) {
+    return new FilteredReader(
+        fixture.another(),
+        FilteredReader.subscription(start, "key = 'k'").setOnSlow("skip").setCreditRecords(1_000));
   }
 
   private void burst() {
