@@ -96,15 +96,23 @@ public final class ConnectionLimits {
    *     many
    */
   public Slot open(String address) {
-    return open(address, false, false);
+    return open(address, SocketMemory.Use.CLIENT, false, false);
+  }
+
+  /**
+   * Registers a new HTTP connection, which may be a health check, as {@link #open(String)} does.
+   */
+  public Slot openHttp(String address) {
+    return open(address, SocketMemory.Use.CONNECTION, false, false);
   }
 
   /** Registers a new connection of a Kafka client, as {@link #open(String)} does. */
   public Slot openKafka(String address, boolean mustLogIn) {
-    return open(address, true, !mustLogIn);
+    return open(address, SocketMemory.Use.CLIENT, true, !mustLogIn);
   }
 
-  private synchronized Slot open(String address, boolean isKafka, boolean isExempt) {
+  private synchronized Slot open(
+      String address, SocketMemory.Use use, boolean isKafka, boolean isExempt) {
     applySettings();
     int wanted = applied.get(ListenerSettings.MAX_CONNECTIONS);
     int maxTotal = maxTotal();
@@ -127,7 +135,7 @@ public final class ConnectionLimits {
           "half of " + totalLimit);
     }
     requireRoom(peer, isExempt);
-    if (!memory.hasRoomFor(SocketMemory.Use.CONNECTION)) {
+    if (!memory.hasRoomFor(use)) {
       throw memory.refusal();
     }
     memory.add(SocketMemory.CONNECTION_BYTES);
@@ -147,7 +155,7 @@ public final class ConnectionLimits {
    * Slot#serve serves}.
    */
   public Slot openProxied() {
-    return open(NO_CLIENT);
+    return openHttp(NO_CLIENT);
   }
 
   private void applySettings() {

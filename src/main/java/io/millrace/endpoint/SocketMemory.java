@@ -29,7 +29,12 @@ public final class SocketMemory {
     PAGE(100),
     /** A further subscription of a client that is connected. */
     SUBSCRIPTION(105),
-    /** Any connection. The room up to here is for health checks, commands and producers. */
+    /** A connection to the TCP or Kafka listener, such as that of a command or a producer. */
+    CLIENT(112),
+    /**
+     * Any connection. The last room is for HTTP, since a node that fails its health checks is
+     * killed.
+     */
     CONNECTION(115);
 
     private final int percent;
@@ -43,6 +48,12 @@ public final class SocketMemory {
   private final long heapBytes;
   private final LongSupplier otherBytes;
   private final AtomicLong usedBytes = new AtomicLong();
+
+  /**
+   * The use when it was last seen within the limit. Growing state can push the limit below it,
+   * which must not take the room for connections.
+   */
+  private volatile long admittedBytes;
 
   /**
    * @param otherBytes returns the heap that state and tables use now
@@ -73,7 +84,13 @@ public final class SocketMemory {
   }
 
   public boolean hasRoomFor(Use use) {
-    return usedBytes() * 100 / use.percent < limitBytes();
+    long used = usedBytes();
+    long limit = limitBytes();
+    if (used < limit) {
+      admittedBytes = used;
+    }
+    boolean isConnection = use == Use.CLIENT || use == Use.CONNECTION;
+    return used * 100 / use.percent < (isConnection ? Math.max(limit, admittedBytes) : limit);
   }
 
   /** Whether so little is left that other nodes should send it no clients. */

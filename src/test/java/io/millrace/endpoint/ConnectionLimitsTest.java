@@ -27,6 +27,26 @@ class ConnectionLimitsTest {
                     overrides)));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldAdmitAHealthCheckWhenClientsHaveFilledTheMemory(boolean isKafka) {
+    // given
+    ConnectionLimits limits =
+        new ConnectionLimits(() -> BrokerSettings.of(Map.of("socket.memory.bytes", "500000")));
+    var clients =
+        Stream.generate(
+            () -> isKafka ? limits.openKafka("10.0.0.1", false) : limits.open("10.0.0.1"));
+    assertThatThrownBy(() -> clients.limit(200).toList())
+        .hasMessageContaining("socket.memory.bytes");
+    int before = limits.openNow();
+
+    // when
+    limits.openHttp("10.0.0.2");
+
+    // then
+    assertThat(limits.openNow()).isEqualTo(before + 1);
+  }
+
   @Test
   void shouldLimitEachAddress() {
     // given

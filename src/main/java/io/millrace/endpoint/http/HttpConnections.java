@@ -125,7 +125,7 @@ final class HttpConnections implements AutoCloseable {
       if (!isProxied) {
         requireQuota(address);
       }
-      slot = isProxied ? limits.openProxied() : limits.open(address);
+      slot = isProxied ? limits.openProxied() : limits.openHttp(address);
     } catch (StreamException e) {
       refuse(connection, address, e);
       return;

@@ -8,6 +8,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,26 @@ final class SocketBudgetTest {
         .filteredOn(client -> client.session.isClosed())
         .hasSizeBetween(5, 15)
         .allMatch(client -> client.transport.take().toString().contains("THROTTLED"));
+  }
+
+  @Test
+  void shouldKeepRoomForCommandsWhenStateGrowsOnAFullNode() {
+    // given
+    AtomicLong stateBytes = new AtomicLong();
+    SocketMemory memory =
+        new SocketMemory(BrokerSettings.of(Map.of()), 247L << 20, stateBytes::get);
+    while (memory.hasRoomFor(SocketMemory.Use.PAGE)) {
+      memory.add(10_000);
+    }
+
+    // when
+    stateBytes.set(30L << 20);
+
+    // then
+    assertThat(memory.hasRoomFor(SocketMemory.Use.SUBSCRIPTION)).isFalse();
+    assertThat(memory.hasRoomFor(SocketMemory.Use.CONNECTION)).isTrue();
+    memory.add(20L << 20);
+    assertThat(memory.hasRoomFor(SocketMemory.Use.CONNECTION)).isFalse();
   }
 
   @ParameterizedTest
