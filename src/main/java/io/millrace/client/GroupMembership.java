@@ -12,6 +12,7 @@ import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.Revoked;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.vertx.core.Future;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -43,6 +44,7 @@ final class GroupMembership {
   private final OffsetCommitter offsets;
   private final WaitingCommits commits;
   private final Set<TopicPartition> assigned = new LinkedHashSet<>();
+  private final Set<TopicPartition> revoking = new HashSet<>();
   private RebalanceListener listener = NOBODY;
   private String memberId = "";
   private int memberEpoch;
@@ -125,6 +127,14 @@ final class GroupMembership {
   private void onAssigned(Assigned message) {
     memberId = message.getMemberId();
     memberEpoch = message.getMemberEpoch();
+    if (message.getPositions().stream()
+        .anyMatch(
+            each -> revoking.contains(TopicPartition.of(each.getTopic(), each.getPartition())))) {
+      // The broker has taken a late release for the answer to the present revocation. Finishing
+      // that one would drop the new assignment.
+      stream.connection().reset("a partition was assigned again before its release");
+      return;
+    }
     Map<TopicPartition, Long> positions = new LinkedHashMap<>();
     for (Position position : message.getPositions()) {
       TopicPartition partition = TopicPartition.of(position.getTopic(), position.getPartition());
@@ -151,6 +161,7 @@ final class GroupMembership {
       lose(gone);
       return;
     }
+    revoking.addAll(gone);
     int mine = life;
     target().whenIdle(gone, () -> tellRevoked(gone, mine));
   }
@@ -213,6 +224,7 @@ final class GroupMembership {
 
   private void drop(Set<TopicPartition> gone) {
     assigned.removeAll(gone);
+    revoking.removeAll(gone);
     offsets.drop(gone);
     target().drop(gone);
     stream.delivery().delivered().removeAll(gone);

@@ -6,6 +6,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.StreamPartition;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -17,6 +18,13 @@ import java.util.Set;
  */
 final class PausedPartitions {
   private final ConsumerStream stream;
+
+  /**
+   * Those whose last message was a pause. It may have arrived only after the partition was lost and
+   * assigned again, and would then hold for good.
+   */
+  private final Set<TopicPartition> unresumed = new HashSet<>();
+
   private Set<TopicPartition> paused = Set.of();
 
   PausedPartitions(ConsumerStream stream) {
@@ -33,7 +41,7 @@ final class PausedPartitions {
 
   /** The stream begins to read a partition. */
   void onBegun(TopicPartition partition) {
-    if (paused.contains(partition)) {
+    if (paused.contains(partition) || unresumed.contains(partition)) {
       tell(partition);
     }
   }
@@ -41,6 +49,11 @@ final class PausedPartitions {
   /** Each has its own message, since the broker refuses all of it for one that was just revoked. */
   private void tell(TopicPartition partition) {
     if (stream.isOpen() && stream.receiver().positions().place(partition) != null) {
+      if (paused.contains(partition)) {
+        unresumed.add(partition);
+      } else {
+        unresumed.remove(partition);
+      }
       List<StreamPartition> named = AdminGroupRequests.named(List.of(partition));
       stream
           .connection()

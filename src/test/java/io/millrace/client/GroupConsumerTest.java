@@ -496,6 +496,22 @@ class GroupConsumerTest {
   }
 
   @Test
+  void shouldStartOverIfAPartitionReturnsBeforeItsRelease() {
+    // given
+    member();
+    assign(1, 1, 0, 20);
+    revoke(0, false);
+
+    // when
+    assign(1, 2, 0, 20);
+    loop.runFor(1_000);
+
+    // then
+    assertThat(events).endsWith("revoked [flights-0]", "lost [flights-0]");
+    assertThat(broker.received(Subscribe.class)).hasSize(2);
+  }
+
+  @Test
   void shouldReleaseNothingThatIsLost() {
     // given
     member();
