@@ -111,7 +111,7 @@ public final class ClientSettings {
    *     that contradict each other
    */
   public static SettingValues of(Map<String, String> given) {
-    return checked(SettingValues.of(ALL, given));
+    return checked(KafkaCounterparts.parse(ALL, given));
   }
 
   /**

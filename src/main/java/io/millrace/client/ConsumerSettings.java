@@ -22,11 +22,11 @@ public final class ConsumerSettings {
           .doc("Maximum number of records in flight or buffered in this client.");
   public static final Setting<Integer> MAX_POLL_RECORDS =
       Setting.integer("max.poll.records", 500, 1, Integer.MAX_VALUE)
-          .doc("Maximum number of records in one poll, or in one batch of a GroupWorker.");
+          .doc("Maximum number of records in one poll or batch.");
   public static final Setting<Integer> MAX_POLL_BYTES =
       Setting.integer("max.poll.bytes", 4_194_304, 1, Integer.MAX_VALUE)
           .doc(
-              "Maximum bytes of keys, values and headers in one poll or batch; a larger"
+              "Maximum bytes of keys, values and headers in one poll, batch or transaction of transform; a larger"
                   + " record is delivered alone.");
   public static final Setting<Integer> DECOMPRESSION_MAX_BYTES =
       Setting.integer("decompression.max.bytes", 67_108_864, 1_024, Integer.MAX_VALUE)
@@ -58,7 +58,8 @@ public final class ConsumerSettings {
                   + " are revoked, and on close.");
   public static final Setting<Integer> AUTO_COMMIT_INTERVAL_MS =
       Setting.integer("auto.commit.interval.ms", 5_000, 1, Integer.MAX_VALUE)
-          .doc("The interval between offset commits with enable.auto.commit.");
+          .doc(
+              "The interval between offset commits with enable.auto.commit. For process, processBatches and GroupWorker, the default is 1000.");
   public static final Setting<Integer> MAX_POLL_INTERVAL_MS =
       Setting.integer("max.poll.interval.ms", 300_000, 1, Integer.MAX_VALUE)
           .doc(
@@ -92,7 +93,7 @@ public final class ConsumerSettings {
    *     that contradict each other
    */
   public static SettingValues of(Map<String, String> given) {
-    SettingValues values = ClientSettings.checked(SettingValues.of(ALL, given));
+    SettingValues values = ClientSettings.checked(KafkaCounterparts.parse(ALL, given));
     ClientSettings.requireOrdered(values, RETRY_BACKOFF_MS, RETRY_BACKOFF_MAX_MS);
     ClientSettings.requireOrdered(values, HANDLER_BACKOFF_MS, HANDLER_BACKOFF_MAX_MS);
     if (values.get(GROUP_ID).isEmpty() && !values.get(GROUP_INSTANCE_ID).isEmpty()) {

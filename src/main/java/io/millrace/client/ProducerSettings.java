@@ -97,7 +97,7 @@ public final class ProducerSettings {
    *     that contradict each other
    */
   public static SettingValues of(Map<String, String> given) {
-    SettingValues values = ClientSettings.checked(SettingValues.of(ALL, given));
+    SettingValues values = ClientSettings.checked(KafkaCounterparts.parse(ALL, given));
     ClientSettings.requireOrdered(values, RETRY_BACKOFF_MS, RETRY_BACKOFF_MAX_MS);
     acks(values);
     if (given.containsKey(ENABLE_IDEMPOTENCE.name()) && values.get(ENABLE_IDEMPOTENCE)) {

@@ -58,7 +58,7 @@ public final class QueueWorkerSettings {
    *     range, or settings that contradict each other
    */
   public static SettingValues of(Map<String, String> given) {
-    SettingValues values = ClientSettings.checked(SettingValues.of(ALL, given));
+    SettingValues values = ClientSettings.checked(KafkaCounterparts.parse(ALL, given));
     ClientSettings.requireOrdered(values, RETRY_BACKOFF_MS, RETRY_BACKOFF_MAX_MS);
     ClientSettings.requireOrdered(values, JOB_BACKOFF_MS, JOB_BACKOFF_MAX_MS);
     if (values.get(GROUP_ID).isBlank()) {

@@ -40,6 +40,7 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
   private final NetSocket socket;
   private final Events events;
   private final int closeTimeoutMs;
+  private boolean hasAnswered;
 
   private TcpWire(
       NetSocketInternal socket, ContextInternal context, Events events, int closeTimeoutMs) {
@@ -96,6 +97,13 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
     closeWithin(0);
   }
 
+  private String closeReason() {
+    return hasAnswered
+        ? "the broker closed the connection"
+        : "the broker closed the connection without an answer; if that is its Kafka port, use its"
+            + " TCP port (tcp.port, 7070 unless it was set)";
+  }
+
   private void closeWithin(int timeoutMs) {
     socket.close();
     CloseDeadline.set(vertxHandler.channel(), timeoutMs);
@@ -105,6 +113,7 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
   @Override
   public void channelRead(ChannelHandlerContext channel, Object message) {
     ByteBuf frame = (ByteBuf) message;
+    hasAnswered = true;
     try {
       context.dispatch(frame, bytes -> frames.receive(bytes.nioBuffer(), this, events));
     } finally {
@@ -172,7 +181,7 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
           .pipeline()
           .addBefore(handler.name(), "millrace-frames", frameDecoder())
           .addBefore(handler.name(), "millrace-messages", wire);
-      socket.closeHandler(ignored -> events.onClosed("the broker closed the connection"));
+      socket.closeHandler(ignored -> events.onClosed(wire.closeReason()));
       events.onOpen(wire);
     }
 

@@ -5,7 +5,9 @@ import io.millrace.net.CloseDeadline;
 import io.millrace.protocol.stream.WireFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.WebSocket;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
@@ -134,9 +136,19 @@ final class WebSocketWire implements Wire {
                 if (connected.succeeded()) {
                   new WebSocketWire(connected.result(), events, closeTimeoutMs).listen();
                 } else {
-                  events.onClosed(ClientExceptions.reason(connected.cause()));
+                  events.onClosed(reason(connected.cause()));
                 }
               });
+    }
+
+    private static String reason(Throwable failure) {
+      boolean isUnanswered =
+          failure instanceof WebSocketHandshakeException || failure instanceof HttpClosedException;
+      return ClientExceptions.reason(failure)
+          + (isUnanswered
+              ? "; if that is the broker's Kafka port or TCP port, use its HTTP port (http.port,"
+                  + " 8080 unless it was set)"
+              : "");
     }
 
     /** With a whole URL, because Vert.x makes one without the brackets of IPv6 addresses. */
