@@ -105,9 +105,13 @@ final class BrokerChannel {
             random);
   }
 
+  /** Counts as open while it waits for {@link #start}. */
+  void awaitStart() {
+    state = new Waiting(() -> {});
+  }
+
   /** Begins to connect, on the wire of the probe if there is one. */
   void start(@Nullable NodeProbe probe) {
-    MessageFrames.prepare(hello());
     earliestReopenNanos = loop.nanoTime();
     lastTickNanos = loop.nanoTime();
     nextWarningNanos = loop.nanoTime() + FIRST_WARNING_NANOS;

@@ -10,6 +10,7 @@ import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Goaway;
 import io.millrace.protocol.stream.message.MoveHint;
 import io.millrace.protocol.stream.message.Welcome;
+import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,7 @@ final class Connection {
   private long nextRequestId = 1;
   private boolean leaving; // The broker has asked to leave: answers may come, nothing is sent.
   private long leaveByNanos;
+  private @Nullable Promise<Void> starting;
   private boolean isRoute;
   private EventLoop.Timer tick = () -> {};
 
@@ -109,8 +111,21 @@ final class Connection {
 
   /** Begins to connect. */
   void start() {
-    tick = loop.repeat(TICK_MS, this::onTick);
-    channel.start(null);
+    channel.awaitStart();
+    Promise<Void> begun = Promise.promise();
+    starting = begun;
+    loop.codecLoaded()
+        .onComplete(
+            loaded -> {
+              if (loaded.failed()) {
+                loop.report(loaded.cause());
+              }
+              if (!channel.isClosed()) {
+                tick = loop.repeat(TICK_MS, this::onTick);
+                channel.start(null);
+              }
+              begun.tryComplete();
+            });
   }
 
   /** Begins as one of the {@link LeaderRoutes}, which shares its opener and ends with this wire. */
@@ -179,6 +194,11 @@ final class Connection {
   void request(LongFunction<SpecificRecord> message, long timeoutMs, Reply reply) {
     if (channel.isClosed()) {
       reply.onFailure(new StreamException(ErrorCode.CLOSED));
+      return;
+    }
+    if (starting != null && !starting.future().isComplete()) {
+      // Making the message would load its classes on the loop.
+      starting.future().onComplete(begun -> request(message, timeoutMs, reply));
       return;
     }
     if (pending.size() >= maxQueued) {
@@ -257,6 +277,9 @@ final class Connection {
       tick.cancel();
       pending.fail(true, new StreamException(ErrorCode.CLOSED));
       pending.fail(false, new StreamException(ErrorCode.CLOSED));
+      if (starting != null) {
+        starting.tryComplete();
+      }
     }
   }
 

@@ -1,5 +1,7 @@
 package io.millrace.client;
 
+import io.vertx.core.Future;
+
 /**
  * The event loop of a client: the one thread on which its inner parts run, and its clocks. Tasks
  * run one at a time, in the order in which they were handed over; a task that throws is reported
@@ -17,6 +19,11 @@ interface EventLoop {
   /** Runs a task once the loop has served its sockets and timers. */
   default void executeAfterIo(Runnable task) {
     execute(task);
+  }
+
+  /** Completes on the loop when messages can be made without a long wait for their classes. */
+  default Future<Void> codecLoaded() {
+    return Future.succeededFuture();
   }
 
   /** The place where the client of this loop calls its application. */

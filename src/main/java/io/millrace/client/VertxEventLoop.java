@@ -2,11 +2,13 @@ package io.millrace.client;
 
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
+import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +75,14 @@ final class VertxEventLoop implements EventLoop {
   @Override
   public boolean isOwnerClosing() {
     return lifetime.isClosed() || context.owner().closeFuture().isClosed();
+  }
+
+  @Override
+  public Future<Void> codecLoaded() {
+    CompletableFuture<Void> loaded = CodecLoading.begin();
+    return loaded.isDone() && !loaded.isCompletedExceptionally()
+        ? Future.succeededFuture()
+        : Future.fromCompletionStage(loaded, context);
   }
 
   @Override
