@@ -50,6 +50,7 @@ const OF_SUBSCRIPTIONS = {
   ...allOf(TEXT, 'pattern start where select resumeToken onSlow onOutOfRange memberId instanceId assignor'),
   ...allOf(WHOLE, 'timestampMs lastRecords'),
   ...allOf(INT, 'memberEpoch autoCommitIntervalMs maxPollIntervalMs rebalanceTimeoutMs'),
+  autoCommit: ofType('boolean'),
   ...allOf(ofType('function'), 'onGap onCaughtUp onReset onErased'),
 };
 const OF_LOOKUPS = { partition: INT, select: TEXT, ...OF_READS };
@@ -196,8 +197,18 @@ export function subscriptionOptions(given) {
   requireKind('the subscription', given, OBJECT);
   const options = { ...given, select: joined(given.select) };
   check(options, OF_SUBSCRIPTIONS);
+  if (given.autoCommit === false) {
+    if (!given.group || Number(given.autoCommitIntervalMs)) throw new TypeError('autoCommit: false needs a group, and no autoCommitIntervalMs');
+    Object.assign(options, { autoCommitIntervalMs: 0 });
+  }
   const credit = { creditRecords: given.creditRecords ?? 1000, creditBytes: given.creditBytes ?? 1 << 20 };
   return withoutNulls({ ...options, ...credit, decode: decodingOf(given), start: startOf(given), offsets: given.offsets?.map(onlyPosition) });
+}
+
+/** @type {(given: Members[]) => import('./millrace.js').Position[]} */
+export function committedPositions(given) {
+  requireKind('the positions', given, OF_SUBSCRIPTIONS.offsets);
+  return given.map(({ topic, partition, offset }) => ({ topic, partition: Number(partition), offset: BigInt(offset) }));
 }
 
 /** @type {(options: Members) => Members} */

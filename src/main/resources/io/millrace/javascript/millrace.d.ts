@@ -192,6 +192,8 @@ export interface Subscription extends Partial<Versioning> {
   group?: string;
   /** With a group: a permanent name, with which a new process gets the partitions of the last one back. */
   instanceId?: string;
+  /** With a group: false commits records only by the reader's commit. */
+  autoCommit?: boolean;
   /** With schema or json, records have the members of Decoded. */
   decode?: 'schema' | 'json' | 'none';
   /** How much may wait in this client: by default 1000 records or 1 MiB. */
@@ -294,6 +296,11 @@ export interface Reader<Item = ReceivedRecord> extends AsyncIterable<Item> {
   readonly undecodableRecords: number;
   /** The number of the schemaVersion that it has asked for, from its start on; otherwise null. It stays the same on a new connection. */
   readonly schemaVersion: number | null;
+  /**
+   * With autoCommit: false, commits these positions, or else all records that the loop has got. It waits through reconnections for timeoutMs, and
+   * resolves with what it has committed. That leaves out lost partitions, and positions before the group's or after the loop's.
+   */
+  commit(positions?: (Position | SavedPosition)[]): Promise<Position[]>;
   /** Ends the loop; leaving the loop does the same. */
   close(): void;
 }
@@ -444,6 +451,9 @@ export class Millrace extends EventTarget {
 
   /** Enters a room of a topic with presence.enable, and resolves when the row is committed. The data is JSON, by default {}. */
   enter<Data = unknown>(topic: string, room: string, data?: Data, options?: EnterOptions): Promise<Presence<Data>>;
+
+  /** Resolves when all earlier sends and transactions have succeeded or failed. Their own promises report failures. */
+  flush(): Promise<void>;
 
   /** Begins to connect a client with lazyConnect. Other calls do that too. */
   connect(): void;

@@ -5,7 +5,8 @@
  * In the sources it consists of several modules. A broker serves them as one file, /millrace.js, which can be copied on its own.
  */
 import { Addresses } from './addresses.js';
-import { clientOptions, jobOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, toJson } from './arguments.js';
+import { clientOptions, committedPositions, jobOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, toJson } from './arguments.js';
+import { ManualCommits } from './commits.js';
 import { describeErasure, erase, toErasure } from './erasure.js';
 import { MillraceError, unsupported } from './errors.js';
 import { gapLogger } from './gaps.js';
@@ -195,6 +196,7 @@ export class Millrace extends EventTarget {
         send(message);
       },
       request: (message, traits) => this.#requests.add({ ...message, streamId }, performance.now(), traits),
+      timeoutMs: this.#options.timeoutMs,
       clusterId: () => this.#welcomed.clusterId,
       resume: () => this.#requests.resume(),
       forget: () => this.#readers.delete(streamId),
@@ -231,6 +233,10 @@ export class Millrace extends EventTarget {
   async sendTransaction(recordsByTopic, options, surplus) {
     refuseSurplus(surplus);
     return this.#writes.sendTransaction(recordsByTopic, options);
+  }
+
+  flush() {
+    return this.#writes.flush();
   }
 
   async erase(topic, target, surplus = undefined) {
@@ -541,6 +547,9 @@ class Reader {
   #releasing = [];
   #committedMs = performance.now();
 
+  /** @type {ManualCommits | null} Null unless only the application commits. */
+  #manual = null;
+
   /** Whether the commit before a move is unconfirmed. */
   isCommitting = false;
 
@@ -568,12 +577,27 @@ class Reader {
   #undecodableOfStream = 0;
 
   /** @param {import('./queue.js').Stream} stream */
-  constructor(options, stream) {
+  constructor({ autoCommit = true, ...options }, stream) {
     this.#options = options;
     this.#stream = stream;
     this.#send = stream.send;
     this.#onGap = options.onGap?.bind(options) ?? gapLogger();
     if (options.group && !options.instanceId) this.#memberId = randomId();
+    if (autoCommit) return;
+    const { request, timeoutMs } = stream;
+    this.#manual = new ManualCommits({ request, timeoutMs, mayCommit: (position) => this.#mayCommit(position), onCommitted: (reply) => this.receive(reply) });
+  }
+
+  async commit(positions = [...this.#kept.values(), ...this.#positions.values()]) {
+    if (!this.#manual) throw new TypeError('commit needs a subscription with a group and autoCommit: false');
+    return this.#manual.commit(committedPositions(positions));
+  }
+
+  /** A position from an earlier assignment must undo neither the commit of another member nor a reset of the group. */
+  #mayCommit(position) {
+    const key = keyOf(position);
+    const reached = this.#positions.get(key)?.offset;
+    return position.offset === reached || (position.offset < reached && position.offset >= this.#committed.get(key));
   }
 
   get startCursor() {
@@ -611,6 +635,7 @@ class Reader {
   disconnected() {
     clearTimeout(this.#retry);
     this.#isOpen = false;
+    this.#manual?.onDisconnected();
     this.#queue = [];
     this.#releasing = [];
     if (this.#current) Object.assign(this.#current, { isDropped: true, isOfLostConnection: true });
@@ -625,7 +650,7 @@ class Reader {
   }
 
   commitBeforeMove() {
-    if (this.isOutsideGroups) return;
+    if (this.isOutsideGroups || this.#manual) return;
     this.isCommitting = this.#positions.size > 0;
     this.#commit(Array.from(this.#positions, ([key, position]) => (this.#inHand && keyOf(this.#inHand) === key ? this.#inHand : position)));
   }
@@ -650,6 +675,7 @@ class Reader {
       case 'subscribed':
         if (!this.#wasOpen && !this.#options.group) this.#start = { clusterId: this.#stream.clusterId(), positions: message.positions };
         this.#isOpen = this.#wasOpen = true;
+        this.#manual?.onSubscribed();
         this.#clusterId = this.#stream.clusterId();
         for (const position of message.positions) this.#begin(position);
         break;
@@ -736,6 +762,11 @@ class Reader {
       this.#committed.set(key, start);
       this.#kept.delete(key);
     }
+    if (!this.#manual || !positions.length) return;
+    this.#manual.onAssigned();
+    // The group may have no offset yet, and its next member would then begin at a later end. This commit passes no record.
+    const offsets = positions.map(({ topic, partition, nextOffset }) => ({ topic, partition, offset: nextOffset }));
+    if (this.#options.start !== 'earliest') this.#send({ type: 'commit', requestId: 0, offsets });
   }
 
   #revoked({ partitions, lost }) {
@@ -762,6 +793,7 @@ class Reader {
   }
 
   #commit(positions) {
+    if (this.#manual) return;
     const offsets = positions.filter((position) => position);
     if (offsets.length) this.#send({ type: 'commit', requestId: 0, offsets }); // without any it would commit all that was sent
   }
@@ -770,7 +802,8 @@ class Reader {
   #commitAtTimes() {
     if (!this.#options.group || performance.now() - this.#committedMs < COMMIT_MS) return;
     this.#committedMs = performance.now();
-    this.#commit([this.#positions.get(keyOf(this.#current))]);
+    if (this.#manual) this.#send({ type: 'credit', records: '0', bytes: '0' });
+    else this.#commit([this.#positions.get(keyOf(this.#current))]);
   }
 
   #failed({ name, message, retriable }) {
@@ -821,6 +854,7 @@ class Reader {
   end(error) {
     if (this.#isEnded) return;
     this.#isEnded = true;
+    this.#manual?.end();
     clearTimeout(this.#retry);
     // The record in hand may not be processed: the group continues with it.
     if (this.#options.group && this.#inHand) this.#commit([this.#inHand]);

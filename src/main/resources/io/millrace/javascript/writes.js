@@ -115,6 +115,11 @@ export class Writes {
     this.#ends = { ...this.#ends, deletions };
   }
 
+  async flush() {
+    await this.#earlier().writes;
+    await new Promise((resolve) => setTimeout(resolve, 0)); // The callers of those writes hear of them first.
+  }
+
   /** The ends of all writes so far. */
   #earlier() {
     this.#ends = { ...this.#ends, writes: allEnded([this.#ends.writes, ...this.#recent]) };

@@ -109,4 +109,14 @@ class JavaScriptClientIT {
           "http://127.0.0.1:" + server.port(Listener.HTTP));
     }
   }
+
+  @Test
+  void shouldCommitManuallyAndFlush() throws Exception {
+    Tools.requireNode();
+    try (Server server = Server.open(BrokerSettings.of(SettingPairs.ofBroker(data)))) {
+      run(
+          "src/test/resources/javascript/commits.mjs",
+          "http://127.0.0.1:" + server.port(Listener.HTTP));
+    }
+  }
 }
