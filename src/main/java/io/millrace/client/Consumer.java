@@ -11,11 +11,13 @@ import io.vertx.core.Vertx;
 import io.vertx.core.streams.Pipe;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +34,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Records come to {@link #handler} one by one, or to {@link #chunkHandler}, which is faster. The
  * broker sends no records before one of them is set. A record counts as handled when that handler
- * returns or throws. For work that finishes later, use {@link #process} or {@link #pipeTo}.
+ * returns or throws. For work that finishes later, use {@link #process}, {@link #processBatches},
+ * {@link #transform} or {@link #pipeTo}.
+ *
+ * <pre>{@code
+ * Consumer orders = millrace.consumer(Map.of("group.id", "shipping"));
+ * orders.process(order -> ship(order.valueText())).onFailure(Throwable::printStackTrace);
+ * Future<Void> joined = orders.subscribe(Subscription.topics("orders"));
+ * }</pre>
  *
  * <p>Threading: safe from any thread. Handlers and futures are called as {@link MillraceClient}
  * says. After {@link #create}, they are called on the consumer's event loop: the one it was made
@@ -45,16 +54,39 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   private final KeyRequests keys;
   private final SettingValues settings;
   private final RandomGenerator random;
+  private final Function<Map<String, String>, Producer> producers;
   private final Promise<Void> closed = Promise.promise();
   private volatile RecordTarget target; // The delivery gets it in order with the other calls.
   private volatile boolean hadHandler;
+  private volatile boolean isTransactional;
   private volatile boolean isPaused;
 
   Consumer(SettingValues settings, EventLoop loop, Wire.Opener opener, RandomGenerator random) {
+    this(settings, loop, () -> opener, random, Map.of());
+  }
+
+  /**
+   * @param ofProducers the settings with which {@link #transform} writes, beside the consumer's
+   */
+  private Consumer(
+      SettingValues settings,
+      EventLoop loop,
+      Supplier<Wire.Opener> openers,
+      RandomGenerator random,
+      Map<String, String> ofProducers) {
+    this.producers =
+        own -> {
+          SettingValues values =
+              SettingValues.of(ProducerSettings.all(), own)
+                  .orElse(SettingValues.of(ProducerSettings.all(), ofProducers));
+          Partitioner partitioner =
+              Partitioners.named(values.get(ProducerSettings.PARTITIONER_CLASS));
+          return new Producer(values, partitioner, loop, openers.get(), random);
+        };
     this.settings = settings;
     this.loop = loop;
     this.random = random;
-    this.stream = new ConsumerStream(settings, loop, opener, random);
+    this.stream = new ConsumerStream(settings, loop, openers.get(), random);
     this.delivery = stream.delivery();
     this.keys = new KeyRequests(settings, loop, stream.connection());
     this.target = delivery.plain();
@@ -69,11 +101,12 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    * @throws StreamException INVALID_CONFIG
    */
   public static Consumer create(Vertx vertx, Map<String, String> settings) {
-    return on(VertxEventLoop.of(vertx), ConsumerSettings.of(settings));
+    return on(VertxEventLoop.of(vertx), ConsumerSettings.of(settings), Map.of());
   }
 
-  static Consumer on(VertxEventLoop loop, SettingValues settings) {
-    Consumer consumer = new Consumer(settings, loop, loop.opener(settings), new Random());
+  static Consumer on(VertxEventLoop loop, SettingValues settings, Map<String, String> ofProducers) {
+    Consumer consumer =
+        new Consumer(settings, loop, () -> loop.opener(settings), new Random(), ofProducers);
     loop.closeWithOwner(
         new ClientOwner.Member(true, () -> consumer.close(true), consumer.closed()));
     return consumer;
@@ -104,10 +137,79 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    * @throws StreamException INVALID_REQUEST without {@code group.id}
    * @throws IllegalStateException if the consumer has had a handler or a pipe
    */
-  public synchronized Future<Void> process(
+  public Future<Void> process(
       ProcessOptions options, Function<ConsumerRecord, ? extends Future<?>> handler) {
     Objects.requireNonNull(handler, "handler");
-    if (!isInGroup()) {
+    return startRunner(
+        options, 1, records -> handler.apply(records.get(0)), GroupMembership::offsets);
+  }
+
+  /**
+   * As {@link #processBatches(ProcessOptions, Function)}, one batch at a time and without skipping.
+   */
+  public Future<Void> processBatches(Function<List<ConsumerRecord>, ? extends Future<?>> handler) {
+    return processBatches(new ProcessOptions(), handler);
+  }
+
+  /**
+   * As {@link #process(ProcessOptions, Function)}, with the records that have arrived for a
+   * partition, up to {@code max.poll.records} and {@code max.poll.bytes}. The list cannot be
+   * changed. A failed batch is retried whole. With a skip policy, its records are retried one by
+   * one.
+   */
+  public Future<Void> processBatches(
+      ProcessOptions options, Function<List<ConsumerRecord>, ? extends Future<?>> handler) {
+    return startRunner(
+        options,
+        settings.get(ConsumerSettings.MAX_POLL_RECORDS),
+        Objects.requireNonNull(handler, "handler"),
+        GroupMembership::offsets);
+  }
+
+  /** As {@link #transform(ProcessOptions, Function)}, one record at a time and without skipping. */
+  public Future<Void> transform(Function<ConsumerRecord, Future<List<ProducerRecord>>> handler) {
+    return transform(new ProcessOptions(), handler);
+  }
+
+  /**
+   * As {@link #process(ProcessOptions, Function)}, but exactly once: the handler returns the
+   * records to write, and they are committed in one transaction with the group's offsets. A
+   * transaction takes all that has finished since the last one, up to {@code max.poll.bytes}. After
+   * a crash or a lost partition the handler may be called again for a record, but only one call's
+   * results are written.
+   *
+   * <p>If a broker refuses a result, its input record has failed, and is retried or skipped. The
+   * later records of that partition are then handled again.
+   *
+   * <p>{@code enable.auto.commit} has no effect, and {@link #commit()} fails. The transactional id
+   * is {@code group.id}, a hyphen and a random suffix. Results are partitioned by the {@code
+   * partitioner.class} of the {@link MillraceClient}.
+   *
+   * @param handler returns an empty list to write nothing. The records' buffers must not change
+   *     afterwards
+   */
+  public Future<Void> transform(
+      ProcessOptions options, Function<ConsumerRecord, Future<List<ProducerRecord>>> handler) {
+    Objects.requireNonNull(handler, "handler");
+    Interception interception = delivery.handlers().interception();
+    return startRunner(
+        options,
+        1,
+        records -> interception.sendLater(handler.apply(records.get(0))),
+        group -> {
+          Committer committer = new ResultCommitter(settings, loop, stream, random, producers);
+          isTransactional = true;
+          return committer;
+        });
+  }
+
+  private synchronized Future<Void> startRunner(
+      ProcessOptions options,
+      int maxRecords,
+      Function<List<ConsumerRecord>, ? extends Future<?>> handler,
+      Function<GroupMembership, Committer> committer) {
+    GroupMembership group = stream.group();
+    if (group == null) {
       throw noGroup();
     } else if (hadHandler || target instanceof GroupRunner) {
       throw secondHandler();
@@ -121,7 +223,13 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
             stream,
             random,
             callbacks().executor(loop),
-            options.handling(handler, delivery.handlers(), loop));
+            options.handling(
+                handler,
+                maxRecords,
+                settings.get(ConsumerSettings.MAX_POLL_BYTES),
+                delivery.handlers(),
+                loop),
+            committer.apply(group));
     made.pause(isPaused);
     made.ended()
         .onFailure(failure -> delivery.handlers().tellEnd())
@@ -133,7 +241,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
 
   private static IllegalStateException secondHandler() {
     return new IllegalStateException(
-        "process must be the only handler of a consumer's records; create another consumer");
+        "process must be the only handler of a consumer's records, and so must processBatches or transform; create another consumer");
   }
 
   private synchronized void noteHandler(@Nullable Handler<?> handler) {
@@ -367,7 +475,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    */
   public Future<Map<TopicPartition, CommittedOffset>> commit() {
     delivery.plain().finishOwnCall();
-    return inGroup(GroupMembership::commit);
+    return commitAlone(GroupMembership::commit);
   }
 
   /**
@@ -377,7 +485,16 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   public Future<Map<TopicPartition, CommittedOffset>> commit(
       Map<TopicPartition, CommittedOffset> positions) {
     Map<TopicPartition, CommittedOffset> copy = Map.copyOf(positions);
-    return inGroup(group -> group.commits().commit(copy, group.commits().generation(), true));
+    return commitAlone(group -> group.commits().commit(copy, group.commits().generation(), true));
+  }
+
+  private <T> Future<T> commitAlone(Function<GroupMembership, Future<T>> commit) {
+    return isTransactional
+        ? Future.failedFuture(
+            new StreamException(
+                ErrorCode.INVALID_REQUEST,
+                "transform commits offsets together with their results: remove the call of commit"))
+        : inGroup(commit);
   }
 
   /** The positions after the last record that was handled, as those of this member. */
@@ -503,7 +620,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
 
   /**
    * Sets the interceptor that surrounds each call of the handler of {@link #handler} or {@link
-   * #process}.
+   * #process}, also for batches, and that sees the results of {@link #transform} as sends.
    */
   public Consumer interceptor(ClientInterceptor interceptor) {
     delivery.handlers().interception().set(interceptor);

@@ -47,9 +47,7 @@ final class GroupRunner implements RecordTarget {
   private final EventLoop loop;
   private final ConsumerStream stream;
   private final ConsumerDelivery delivery;
-  private final OffsetCommitter committer;
-  private final boolean commits;
-  private final int commitIntervalMs;
+  private final Committer committer;
   private final Executor threads;
   private final GroupHandling handling;
   private final JitteredBackoff backoff;
@@ -80,17 +78,13 @@ final class GroupRunner implements RecordTarget {
       ConsumerStream stream,
       RandomGenerator random,
       Executor threads,
-      GroupHandling handling) {
+      GroupHandling handling,
+      Committer committer) {
     this.settings = settings;
     this.loop = loop;
     this.stream = stream;
     this.delivery = stream.delivery();
-    this.committer = Objects.requireNonNull(stream.group()).offsets();
-    this.commits = settings.get(ConsumerSettings.ENABLE_AUTO_COMMIT);
-    this.commitIntervalMs =
-        settings.given().containsKey(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS.name())
-            ? settings.get(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS)
-            : COMMIT_INTERVAL_MS;
+    this.committer = committer;
     this.threads = threads;
     this.handling = handling;
     this.windowBytes = settings.get(ConsumerSettings.FETCH_MAX_BYTES);
@@ -114,7 +108,7 @@ final class GroupRunner implements RecordTarget {
   void attach() {
     delivery.target(this);
     delivery.handlers().divert(this::onEvent);
-    committer.commitEvery(commitIntervalMs, this::onCommit);
+    committer.attach(this);
     tick = loop.repeat(TICK_MS, this::onTick);
     Set<TopicPartition> assigned = delivery.delivered().offsets().keySet();
     if (!assigned.isEmpty()) {
@@ -150,7 +144,7 @@ final class GroupRunner implements RecordTarget {
   public void pause(boolean isOn) {
     isPaused = isOn;
     if (!isOn) {
-      offerAll();
+      scheduleAll();
     }
   }
 
@@ -159,16 +153,17 @@ final class GroupRunner implements RecordTarget {
     holds.incrementAndGet();
     return () -> {
       holds.decrementAndGet();
-      offerAll();
+      scheduleAll();
     };
   }
 
-  private void offerAll() {
+  /** Begins the turns that can begin. Any thread. */
+  void scheduleAll() {
     loop.execute(() -> List.copyOf(partitions.values()).forEach(this::schedule));
   }
 
   private boolean mayCall() {
-    return !isStopping && !isPaused && holds.get() == 0;
+    return !isStopping && !isPaused && holds.get() == 0 && committer.hasRoom();
   }
 
   @Override
@@ -199,6 +194,12 @@ final class GroupRunner implements RecordTarget {
     return ended.future();
   }
 
+  int commitIntervalMs() {
+    return settings.given().containsKey(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS.name())
+        ? settings.get(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS)
+        : COMMIT_INTERVAL_MS;
+  }
+
   ClientMetrics metrics() {
     return stream.lag().metrics();
   }
@@ -209,7 +210,7 @@ final class GroupRunner implements RecordTarget {
 
   @Override
   public CommittedOffset finishedOffset(TopicPartition name, ConsumerPositions.Place delivered) {
-    return partition(name).advance(delivered);
+    return partition(name).finishedOffset(delivered);
   }
 
   @Override
@@ -223,9 +224,12 @@ final class GroupRunner implements RecordTarget {
       Runnable release = hold();
       loop.execute(() -> loop.callbacks().inOrder(release));
     }
-    names.forEach(name -> partition(name).onAssigned(place(name)));
+    for (TopicPartition name : names) {
+      partition(name).onAssigned(place(name));
+      committer.onAssigned(name, partition(name));
+    }
     // The group may have no offset yet, and its next member would then begin at a later end.
-    committer.commitChanges(names);
+    committer.proceed(names);
     settle();
   }
 
@@ -241,6 +245,7 @@ final class GroupRunner implements RecordTarget {
   public void drop(Set<TopicPartition> names) {
     awaitsPartitions |= names.stream().anyMatch(name -> partition(name).isAssigned());
     names.forEach(name -> partition(name).toLost());
+    committer.drop(names);
   }
 
   private void onEvent(ConsumerEvent event) {
@@ -333,6 +338,8 @@ final class GroupRunner implements RecordTarget {
     schedule(partition);
     if (isStopping || partition.isLeaving()) {
       settle();
+    } else {
+      committer.proceed(Set.of());
     }
   }
 
@@ -414,7 +421,7 @@ final class GroupRunner implements RecordTarget {
             due.add(name);
           }
         });
-    committer.commitChanges(due);
+    committer.proceed(due);
     // A handler in System.exit waits for the shutdown hook, which waits for this worker.
     if (!isStopping
         || !running.values().stream()
@@ -428,7 +435,7 @@ final class GroupRunner implements RecordTarget {
     }
     boolean isCommitted =
         committer.isCommitted(due)
-            && !(commits
+            && !(committer.outlastsLoss()
                 && awaitsPartitions
                 && partitions.values().stream().anyMatch(WorkerPartition::isAhead));
     if (isCommitted
@@ -438,8 +445,7 @@ final class GroupRunner implements RecordTarget {
     }
   }
 
-  private void onCommit(
-      Map<TopicPartition, CommittedOffset> committed, @Nullable Throwable failure) {
+  void onCommit(Map<TopicPartition, CommittedOffset> committed, @Nullable Throwable failure) {
     if (failure == null) {
       committed.forEach((name, offset) -> partition(name).onCommitted(offset.offset()));
       loop.execute(this::settle);
@@ -473,7 +479,7 @@ final class GroupRunner implements RecordTarget {
     lastFailure = null;
   }
 
-  private void fail(Throwable cause) {
+  void fail(Throwable cause) {
     if (!isStopping) {
       LOG.error("A worker ends: {}", ClientExceptions.reason(cause));
       fatal = cause;
@@ -489,7 +495,7 @@ final class GroupRunner implements RecordTarget {
     isClosing = true;
     tick.cancel();
     partitions.values().forEach(WorkerPartition::toLost);
-    loop.execute(
-        () -> stream.afterMove(() -> stream.leaveAndClose(() -> ended.complete(null, fatal))));
+    Runnable leave = () -> stream.leaveAndClose(() -> ended.complete(null, fatal));
+    committer.close().onComplete(closed -> loop.execute(() -> stream.afterMove(leave)));
   }
 }

@@ -75,14 +75,11 @@ public final class GroupWorker implements AutoCloseable {
               return thread;
             });
     this.loop = VertxEventLoop.of(vertx);
-    this.runner =
-        new GroupRunner(
-            settings,
-            loop,
-            new ConsumerStream(settings, loop, Wire.Opener.of(vertx, settings), new Random()),
-            new Random(),
-            threads,
-            handling);
+    Random random = new Random();
+    ConsumerStream stream =
+        new ConsumerStream(settings, loop, Wire.Opener.of(vertx, settings), random);
+    Committer committer = Objects.requireNonNull(stream.group()).offsets();
+    this.runner = new GroupRunner(settings, loop, stream, random, threads, handling, committer);
     runner.ended().onComplete(ended -> onEnded(vertx, threads));
     Runtime.getRuntime().addShutdownHook(shutdownHook);
   }

@@ -4,6 +4,7 @@ import io.millrace.model.StreamException;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,11 +14,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of a client's {@link ClientInterceptor}, if it has one.
+ * The calls of a client's {@link ClientInterceptor} and of Vert.x's tracer, if they exist.
  *
  * <p>Threading: any.
  */
 final class Interception {
+  private static final String NO_FUTURE = "the handler has returned null, expected a future";
+
   private volatile @Nullable ClientInterceptor interceptor;
 
   /** A record as the interceptor has returned it, and the future that tells it the outcome. */
@@ -41,23 +44,55 @@ final class Interception {
     interceptor = chosen;
   }
 
-  /** Begins a send; null without an interceptor. */
+  /** Begins a send; null without an interceptor and a tracer. */
   @Nullable Send begin(ProducerRecord record) {
-    ClientInterceptor present = interceptor;
-    return present == null ? null : begin(present, record);
+    VertxTracing tracing = VertxTracing.ofCaller();
+    return interceptor == null && tracing == null ? null : begin(record, tracing);
   }
 
-  private static Send begin(ClientInterceptor present, ProducerRecord record) {
+  /** The tracer comes second, so that it sees which headers the interceptor has added. */
+  private Send begin(ProducerRecord record, @Nullable VertxTracing tracing) {
     CompletableFuture<RecordMetadata> outcome = new CompletableFuture<>();
     try {
-      RecordView view = new RecordView(record);
-      ProducerRecord returned =
-          Objects.requireNonNull(present.onSend(view.record(), outcome), "onSend returned null");
-      return new Send(returned.withBuffers(view::unread), outcome);
+      ProducerRecord sent = intercept(record, outcome);
+      return new Send(tracing == null ? sent : tracing.send(sent, outcome), outcome);
     } catch (RuntimeException e) {
       outcome.completeExceptionally(e);
       throw ClientExceptions.of(e);
     }
+  }
+
+  private ProducerRecord intercept(
+      ProducerRecord record, CompletableFuture<RecordMetadata> outcome) {
+    ClientInterceptor present = interceptor;
+    if (present == null) {
+      return record;
+    }
+    RecordView view = new RecordView(record);
+    return Objects.requireNonNull(present.onSend(view.record(), outcome), "onSend returned null")
+        .withBuffers(view::unread);
+  }
+
+  /**
+   * Begins the sends of a transform's results when they are made, in the trace of the calling
+   * handler.
+   */
+  Future<PendingResults.Output> sendLater(Future<List<ProducerRecord>> made) {
+    VertxTracing tracing = VertxTracing.ofCaller();
+    return Objects.requireNonNull(made, NO_FUTURE)
+        .compose(
+            records -> {
+              Objects.requireNonNull(records, "the handler's result is null, expected a list");
+              Promise<PendingResults.Output> begun = Promise.promise();
+              Function<List<ProducerRecord>, Future<List<RecordMetadata>>> keep =
+                  sent -> {
+                    var output = new PendingResults.Output(List.copyOf(sent), Promise.promise());
+                    begun.complete(output);
+                    return output.written().future();
+                  };
+              Future<?> outcome = sendAll(records, tracing, keep, written -> written);
+              return outcome.failed() ? Future.failedFuture(outcome.cause()) : begun.future();
+            });
   }
 
   /**
@@ -69,14 +104,21 @@ final class Interception {
       List<ProducerRecord> records,
       Function<List<ProducerRecord>, Future<T>> send,
       Function<T, List<RecordMetadata>> written) {
-    ClientInterceptor present = interceptor;
-    if (present == null) {
+    return sendAll(records, VertxTracing.ofCaller(), send, written);
+  }
+
+  private <T> Future<T> sendAll(
+      List<ProducerRecord> records,
+      @Nullable VertxTracing tracing,
+      Function<List<ProducerRecord>, Future<T>> send,
+      Function<T, List<RecordMetadata>> written) {
+    if (interceptor == null && tracing == null) {
       return send.apply(records);
     }
     List<Send> sends = new ArrayList<>();
     Future<T> result;
     try {
-      records.forEach(record -> sends.add(begin(present, record)));
+      records.forEach(record -> sends.add(begin(record, tracing)));
       result = send.apply(sends.stream().map(Send::record).toList());
     } catch (StreamException e) {
       result = Future.failedFuture(e);
@@ -101,11 +143,20 @@ final class Interception {
    *
    * @return fails also if the handler throws or returns null
    */
-  <T> Future<?> process(ConsumerRecord record, Function<T, ? extends Future<?>> handler, T value) {
+  <T> Future<?> process(
+      List<ConsumerRecord> records, Function<T, ? extends Future<?>> handler, T value) {
+    VertxTracing tracing = VertxTracing.ofCaller();
+    return tracing == null
+        ? outcome(records, handler, value)
+        : tracing.handle(records, () -> outcome(records, handler, value));
+  }
+
+  private <T> Future<?> outcome(
+      List<ConsumerRecord> records, Function<T, ? extends Future<?>> handler, T value) {
     AtomicReference<Future<?>> work = new AtomicReference<>(Future.succeededFuture());
     try {
-      handle(record, given -> work.set(handler.apply(given)), value);
-      return Objects.requireNonNull(work.get(), "the handler has returned null, expected a future");
+      call(records, given -> work.set(handler.apply(given)), value);
+      return Objects.requireNonNull(work.get(), NO_FUTURE);
     } catch (Throwable e) {
       return Future.failedFuture(e);
     }
@@ -113,11 +164,30 @@ final class Interception {
 
   /** Calls a reactive handler with the value that stands for a record. */
   <T> void handle(ConsumerRecord record, Handler<T> handler, T value) throws Exception {
+    if (interceptor == null && VertxTracing.ofCaller() == null) {
+      handler.handle(value);
+      return;
+    }
+    Function<T, Future<?>> finishing =
+        given -> {
+          handler.handle(given);
+          return Future.succeededFuture();
+        };
+    Throwable thrown = process(List.of(record), finishing, value).cause();
+    if (thrown instanceof Error error) {
+      throw error;
+    } else if (thrown != null) {
+      throw thrown instanceof Exception exception ? exception : ClientExceptions.of(thrown);
+    }
+  }
+
+  private <T> void call(List<ConsumerRecord> records, Handler<T> handler, T value)
+      throws Exception {
     ClientInterceptor present = interceptor;
     if (present == null) {
       handler.handle(value);
     } else {
-      present.onHandle(List.of(record), () -> handler.handle(value));
+      present.onHandle(records, () -> handler.handle(value));
     }
   }
 }

@@ -29,6 +29,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each client has a connection of its own, which it opens in the background.
  *
+ * <pre>{@code
+ * public class Billing extends VerticleBase {
+ *   public Future<?> start() {
+ *     var millrace = MillraceClient.create(vertx, Map.of("bootstrap.servers", "127.0.0.1:7070"));
+ *     Producer bills = millrace.producer();
+ *     Consumer orders = millrace.consumer(Map.of("group.id", "billing"));
+ *     orders.process(order -> bills.send(ProducerRecord.ofText("bills", order.keyText(), "due")));
+ *     return orders.subscribe(Subscription.topics("orders"));
+ *   }
+ * }
+ * }</pre>
+ *
  * <p>Threading: safe from any thread. A client that is created outside Vert.x's threads belongs to
  * the context that created this object.
  */
@@ -56,7 +68,7 @@ public final class MillraceClient {
     Stream.of(ProducerSettings.all(), ConsumerSettings.all(), QueueWorkerSettings.all())
         .flatMap(List::stream)
         .forEach(setting -> known.putIfAbsent(setting.name(), setting));
-    SettingValues unused = SettingValues.of(List.copyOf(known.values()), settings);
+    SettingValues unused = KafkaCounterparts.parse(List.copyOf(known.values()), settings);
     return new MillraceClient(Objects.requireNonNull(vertx, "vertx"), Map.copyOf(settings));
   }
 
@@ -96,7 +108,10 @@ public final class MillraceClient {
    */
   public Consumer consumer(Map<String, String> settings) {
     Consumer client =
-        Consumer.on(newLoop(), ConsumerSettings.of(merged(ConsumerSettings.all(), settings)));
+        Consumer.on(
+            newLoop(),
+            ConsumerSettings.of(merged(ConsumerSettings.all(), settings)),
+            merged(ProducerSettings.all(), Map.of()));
     client.fetchSchemasWith(this::fetchSchemas);
     clients.add(new ClientOwner.Member(true, client::close, client.closed()));
     return client;

@@ -30,15 +30,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the loop.
  */
-final class OffsetCommitter {
+final class OffsetCommitter implements Committer {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetCommitter.class);
 
   private final ConsumerStream stream;
   private final EventLoop loop;
-  private final boolean isAutomatic;
   private final int requestTimeoutMs;
   private final Set<TopicPartition> assigned;
   private final Map<TopicPartition, Sent> committed = new HashMap<>(); // Or about to be.
+  private boolean isAutomatic;
   private int intervalMs;
   private Completable<Map<TopicPartition, CommittedOffset>> listener = OffsetCommitter::logFailure;
   private EventLoop.Timer timer = () -> {};
@@ -66,10 +66,10 @@ final class OffsetCommitter {
     }
   }
 
-  /** Sets the interval of the automatic commits, and the listener for their outcomes. */
-  void commitEvery(int otherMs, Completable<Map<TopicPartition, CommittedOffset>> told) {
-    intervalMs = otherMs;
-    listener = told;
+  @Override
+  public void attach(GroupRunner runner) {
+    intervalMs = runner.commitIntervalMs();
+    listener = runner::onCommit;
     if (stream.isWanted()) {
       begin();
     }
@@ -87,8 +87,24 @@ final class OffsetCommitter {
     timer.cancel();
   }
 
-  /** Forgets partitions that the member does not have any more. */
-  void drop(Set<TopicPartition> partitions) {
+  /** Leaves all commits to transactions. */
+  void stopAutomaticCommits() {
+    isAutomatic = false;
+    end();
+  }
+
+  @Override
+  public boolean outlastsLoss() {
+    return isAutomatic;
+  }
+
+  @Override
+  public void proceed(Set<TopicPartition> urgent) {
+    commitChanges(urgent);
+  }
+
+  @Override
+  public void drop(Set<TopicPartition> partitions) {
     committed.keySet().removeAll(partitions);
   }
 
@@ -111,8 +127,8 @@ final class OffsetCommitter {
     return outcome.onComplete(listener).mapEmpty();
   }
 
-  /** True if no automatic commit of these partitions is needed or unanswered. */
-  boolean isCommitted(Set<TopicPartition> of) {
+  @Override
+  public boolean isCommitted(Set<TopicPartition> of) {
     return !isAutomatic
         || positions(of).entrySet().stream().allMatch(each -> isSent(each, Future::succeeded));
   }

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ final class PartitionBacklog {
   private final GroupHandling handling;
   private final ClientMetrics metrics;
   private final Map<Long, Long> checksums;
+  private final PendingResults.@Nullable Assignment results;
   private final ArrayDeque<ConsumerEvent> events = new ArrayDeque<>();
   private RecordChunk.@Nullable Records reading; // Of the first event.
   private @Nullable ConsumerGap damage; // In the first event.
@@ -45,12 +47,15 @@ final class PartitionBacklog {
    * @param handled the position up to which an earlier assignment has handled the partition
    * @param checksums those of the uncommitted batches of all assignments, by their end offsets;
    *     safe from any thread
+   * @param results null unless the handler returns a {@link PendingResults.Output}
    */
   PartitionBacklog(
       GroupHandling handling,
       ClientMetrics metrics,
       CommittedOffset handled,
-      Map<Long, Long> checksums) {
+      Map<Long, Long> checksums,
+      PendingResults.@Nullable Assignment results) {
+    this.results = results;
     this.checksums = checksums;
     this.handling = handling;
     this.metrics = metrics;
@@ -95,6 +100,9 @@ final class PartitionBacklog {
    * @throws StreamException if this client cannot read a batch
    */
   Future<Boolean> callNext() {
+    if (results != null && results.hasRefusal()) {
+      return goBack(results.takeRefusal());
+    }
     if (batch.isEmpty()) {
       batch = nextBatch();
       isSplit = false;
@@ -106,17 +114,45 @@ final class PartitionBacklog {
     return Future.succeededFuture(next instanceof ConsumerGap gap && tell(gap));
   }
 
+  /** Returns to a record whose output was refused, which counts as its first failure. */
+  private Future<Boolean> goBack(PendingResults.Refusal refusal) {
+    batch = Stream.concat(refusal.inputs().stream(), batch.stream()).toList();
+    batch.forEach(ConsumerRecord::rewind);
+    isSplit = true;
+    failures = 0;
+    return onFailed(batch.subList(0, 1), refusal.cause());
+  }
+
   private Future<Boolean> handle(List<ConsumerRecord> records) {
     if (failures > 0) {
       metrics.retries.incrementAndGet();
       records.forEach(ConsumerRecord::rewind);
     }
-    Future<?> work = handling.handler().apply(records);
+    Future<?> work = keepOutput(records, handling.handler().apply(records));
     return work.succeeded()
         ? onHandled(records)
-        : work.compose(
-            done -> onHandled(records),
-            failure -> isSkipped(records, failure).map(skips -> skips && pass(records)));
+        : work.compose(done -> onHandled(records), failure -> onFailed(records, failure));
+  }
+
+  private Future<?> keepOutput(List<ConsumerRecord> records, Future<?> work) {
+    PendingResults.Assignment kept = results;
+    if (kept == null) {
+      return work;
+    }
+    // There is no output if an interceptor has left the handler out.
+    return work.compose(
+        made ->
+            made instanceof PendingResults.Output output
+                ? kept.add(records.get(0), output, after(records))
+                : Future.succeededFuture());
+  }
+
+  private CommittedOffset after(List<ConsumerRecord> records) {
+    return new CommittedOffset(records.get(records.size() - 1).offset() + 1, decodedEpoch, "");
+  }
+
+  private Future<Boolean> onFailed(List<ConsumerRecord> records, Throwable failure) {
+    return isSkipped(records, failure).map(skips -> skips && pass(records));
   }
 
   private Future<Boolean> onHandled(List<ConsumerRecord> records) {
@@ -126,7 +162,10 @@ final class PartitionBacklog {
 
   private boolean pass(List<ConsumerRecord> records) {
     failures = 0;
-    handled = new CommittedOffset(records.get(records.size() - 1).offset() + 1, decodedEpoch, "");
+    handled = after(records);
+    if (results != null) {
+      results.moveTo(handled);
+    }
     batch = records.size() == batch.size() ? List.of() : batch.subList(1, batch.size());
     return true;
   }

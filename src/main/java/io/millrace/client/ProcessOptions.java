@@ -2,12 +2,14 @@ package io.millrace.client;
 
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of {@link Consumer#process(ProcessOptions, java.util.function.Function)}.
+ * The options of {@link Consumer#process(ProcessOptions, java.util.function.Function)}, and of
+ * {@code processBatches} and {@code transform}.
  *
  * <p>Threading: one thread; the consumer reads them once.
  */
@@ -46,18 +48,18 @@ public final class ProcessOptions {
 
   /** The calls of a handler with these options. */
   GroupHandling handling(
-      Function<ConsumerRecord, ? extends Future<?>> handler,
+      Function<List<ConsumerRecord>, ? extends Future<?>> handler,
+      int maxRecords,
+      int maxBytes,
       ConsumerHandlers handlers,
       EventLoop loop) {
     Executor context = loop.callbacks().executor(loop);
     SkipPolicy policy = skipPolicy;
     return new GroupHandling(
-        records ->
-            continuing(
-                context, handlers.interception().process(records.get(0), handler, records.get(0))),
+        records -> continuing(context, handlers.interception().process(records, handler, records)),
         concurrency,
-        1,
-        Integer.MAX_VALUE,
+        maxRecords,
+        maxBytes,
         policy == null
             ? null
             // A record is not at fault if Vert.x closes the clients that its handler uses.
@@ -71,7 +73,7 @@ public final class ProcessOptions {
   /**
    * The application's future, whose listeners run on the handlers' context whichever completes it.
    */
-  private static <T> Future<T> continuing(Executor context, Future<T> work) {
+  static <T> Future<T> continuing(Executor context, Future<T> work) {
     if (work.isComplete()) {
       return work.succeeded()
           ? Future.succeededFuture(work.result())

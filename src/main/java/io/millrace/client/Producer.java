@@ -28,6 +28,14 @@ import org.slf4j.LoggerFactory;
  * each record. An idempotent producer (the default) writes each record once, in the order in which
  * it was given for its partition, whatever happens to connections and brokers meanwhile.
  *
+ * <pre>{@code
+ * Producer producer = millrace.producer();
+ * producer
+ *     .send(ProducerRecord.ofText("orders", "ann", "lamp"))
+ *     .onSuccess(stored -> System.out.println(stored.partition() + "@" + stored.offset()))
+ *     .onFailure(Throwable::printStackTrace);
+ * }</pre>
+ *
  * <p>The future of a record succeeds when the record is written as {@code acks} asks. It fails with
  * UNKNOWN_OUTCOME if the record may or may not be written, and with any other error if it is not
  * written.
@@ -250,7 +258,10 @@ public final class Producer {
     return loop.callbacks().forCaller(result);
   }
 
-  private Future<List<RecordMetadata>> write(Transaction transaction) {
+  /**
+   * As {@link #sendTransaction}, for records whose sends the interceptor and the tracer have seen.
+   */
+  Future<List<RecordMetadata>> write(Transaction transaction) {
     GroupPositions positions = transaction.positions();
     boolean hasPositions = positions != null && !positions.offsets().isEmpty();
     if (closing.get()) {

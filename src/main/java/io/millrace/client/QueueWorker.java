@@ -87,7 +87,7 @@ public final class QueueWorker {
                   stream,
                   random,
                   loop.callbacks().executor(loop),
-                  job -> interception.process(job.record(), handler, job),
+                  job -> interception.process(List.of(job.record()), handler, job),
                   new Handlers(job -> {}));
           if (stream.isUnused()) {
             runner = jobs;

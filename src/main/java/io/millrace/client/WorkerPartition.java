@@ -37,6 +37,7 @@ final class WorkerPartition {
   private CommittedOffset handled = CommittedOffset.NONE;
   private long committedOffset = -1;
   private @Nullable PartitionBacklog backlog;
+  private PendingResults.@Nullable Assignment results; // Null unless the handler has results.
   private @Nullable Turn turn;
   private boolean isInBackoff;
   private long passedOffset; // Up to here, the present assignment has left its backlog.
@@ -72,6 +73,15 @@ final class WorkerPartition {
     passedOffset = start.nextOffset();
     topicId = start.topicId();
     committedOffset = start.nextOffset();
+  }
+
+  /**
+   * Sets the place for this assignment's results. Those of the last one are gone, so it starts
+   * over.
+   */
+  void writeTo(PendingResults.Assignment assignment, ConsumerPositions.Place start) {
+    onSought(start);
+    results = assignment;
   }
 
   /** Continues at the position of a seek, whatever was handled before. */
@@ -135,17 +145,26 @@ final class WorkerPartition {
     return turn == null && !isInBackoff && hasWork();
   }
 
+  /** True if all that was delivered is handled. */
+  boolean isIdle() {
+    return state instanceof Reading && turn == null && !hasWork();
+  }
+
   boolean isInBackoff() {
     return isInBackoff;
   }
 
   private boolean hasWork() {
-    return !arrived.isEmpty() || (backlog != null && !backlog.isEmpty());
+    return !arrived.isEmpty()
+        || (backlog != null && !backlog.isEmpty())
+        || (state instanceof Reading && results != null && results.hasRefusal());
   }
 
   Turn beginTurn(GroupHandling handling, ClientMetrics metrics, long nowNanos) {
     PartitionBacklog work =
-        backlog == null ? new PartitionBacklog(handling, metrics, handled, checksums) : backlog;
+        backlog == null
+            ? new PartitionBacklog(handling, metrics, handled, checksums, results)
+            : backlog;
     backlog = work;
     work.moveTo(handled);
     arrived.forEach(work::add);
@@ -184,13 +203,15 @@ final class WorkerPartition {
   CommittedOffset advance(ConsumerPositions.Place delivered) {
     if (turn != null && turn.backlog == backlog) {
       handled = turn.backlog.handled();
-    } else if (state instanceof Reading
-        && turn == null
-        && !hasWork()
-        && delivered.nextOffset() > handled.offset()) {
+    } else if (isIdle() && delivered.nextOffset() > handled.offset()) {
       handled = new CommittedOffset(delivered.nextOffset(), delivered.leaderEpoch(), "");
     }
     return handled;
+  }
+
+  /** A record with results is finished only when they are committed. */
+  CommittedOffset finishedOffset(ConsumerPositions.Place delivered) {
+    return results == null ? advance(delivered) : results.committed();
   }
 
   /** True if records were handled that the group does not know of. */

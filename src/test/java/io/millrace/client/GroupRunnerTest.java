@@ -90,15 +90,17 @@ class GroupRunnerTest {
         ConsumerSettings.of(
             Map.of("group.id", "g", "auto.commit.interval.ms", "5000", "fetch.max.bytes", "1kB"));
     Random random = new Random(1);
+    ConsumerStream stream = new ConsumerStream(settings, loop, broker, random);
     runner =
         new GroupRunner(
             settings,
             loop,
-            new ConsumerStream(settings, loop, broker, random),
+            stream,
             random,
             turns::add,
             GroupHandling.blocking(
-                handler, 1, maxRecords, 4, policy, gap -> handled.add(gap.cause())));
+                handler, 1, maxRecords, 4, policy, gap -> handled.add(gap.cause())),
+            stream.group().offsets());
     runner.start(Subscription.topics("t"));
     loop.runFor(1);
     assign(0, 10);
@@ -236,6 +238,23 @@ class GroupRunnerTest {
         }
       }
     }
+  }
+
+  @Test
+  void shouldResumeAPartitionWhosePauseHasCrossedItsLoss() {
+    // given
+    start(1, null);
+    failAt("a");
+    send(0, 10, "a");
+    workFor(110);
+
+    // when
+    tell(new Revoked(streamId, List.of(new StreamPartition("t", 0)), 0, true));
+    workFor(200);
+    assign(0, 10);
+
+    // then
+    assertThat(broker.received(Resume.class)).hasSize(1);
   }
 
   @Test

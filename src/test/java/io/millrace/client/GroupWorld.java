@@ -2,6 +2,8 @@ package io.millrace.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +27,8 @@ import java.util.stream.Stream;
  *   <li>OnlyAssigned: the listener has been told of each partition that is read, and of its loss
  *   <li>InOrder: process begins a record when those before it have finished
  *   <li>NothingTwice: without faults, each record is finished once
+ *   <li>ExactlyOnce: transform writes each record's results once and in order, unless they are
+ *       always refused and the record is skipped
  *   <li>Progress: when the faults end, everything is committed, and every member closes
  * </ul>
  */
@@ -31,18 +36,31 @@ final class GroupWorld {
   private static final int MAX_POLL_INTERVAL_MS = 1_000;
   private static final Map<String, String> SETTINGS =
       Map.of(
-          "group.id", "g",
-          "fetch.max.bytes", "600",
-          "auto.commit.interval.ms", "70",
-          "max.poll.interval.ms", "" + MAX_POLL_INTERVAL_MS,
-          "handler.backoff.ms", "10",
-          "reconnect.backoff.ms", "5",
-          "reconnect.backoff.max.ms", "100");
+          "group.id",
+          "g",
+          "fetch.max.bytes",
+          "600",
+          "auto.commit.interval.ms",
+          "70",
+          "max.poll.interval.ms",
+          "" + MAX_POLL_INTERVAL_MS,
+          "handler.backoff.ms",
+          "10",
+          "max.poll.records",
+          "4",
+          "max.poll.bytes",
+          "2000",
+          "reconnect.backoff.ms",
+          "5",
+          "reconnect.backoff.max.ms",
+          "100");
 
   enum Mode {
     HANDLER,
     PIPE,
-    PROCESS
+    PROCESS,
+    BATCHES,
+    TRANSFORM
   }
 
   private final long seed;
@@ -81,6 +99,9 @@ final class GroupWorld {
     require(loop.runUntil(group::isAllCommitted, 60_000), "Progress of commits");
     instances.forEach(each -> closes.add(each.consumer.close()));
     require(loop.runUntil(Future.all(closes)::succeeded, 60_000), "Progress of closes");
+    require(
+        instances.stream().noneMatch(each -> each.host.isConnected()),
+        "Progress: a connection is left");
     assertThat(loop.reported()).as("%s, seed %s", mode, seed).isEmpty();
     assertThat(violations).as("%s, seed %s", mode, seed).isEmpty();
   }
@@ -114,11 +135,29 @@ final class GroupWorld {
 
   private void onCommit(int partition, long offset) {
     require(offset <= finished.get(partition).nextClearBit(0), "CommittedIsFinished");
+    if (mode == Mode.TRANSFORM) {
+      List<String> expected =
+          LongStream.range(0, offset)
+              .filter(each -> !isAlwaysRefused(each))
+              .mapToObj(GroupWorld::resultsOf)
+              .flatMap(List::stream)
+              .toList();
+      require(
+          expected.equals(group.outputs.getOrDefault("" + partition, List.of())), "ExactlyOnce");
+    }
+  }
+
+  private boolean isAlwaysRefused(long offset) {
+    return hasFaults && offset % 37 == 20;
+  }
+
+  private static List<String> resultsOf(long offset) {
+    return List.of(offset + "a", offset + "b").subList(0, (int) (offset % 3));
   }
 
   /** One process with one member. */
   private final class Instance implements RebalanceListener {
-    final ModelGroup.Host host = group.new Host();
+    final ModelGroup.Host host = group.new Host(() -> isFault(20));
     final Consumer consumer = new Consumer(ConsumerSettings.of(SETTINGS), loop, host, random);
     private final Set<TopicPartition> assigned = new HashSet<>();
     private final Set<Integer> busy = new HashSet<>();
@@ -130,8 +169,31 @@ final class GroupWorld {
         case HANDLER -> consumer.handler(record -> finish(begin(record)));
         case PIPE -> pipe();
         case PROCESS -> consumer.process(options, record -> process(List.of(record)));
+        case BATCHES -> consumer.processBatches(options, this::process);
+        case TRANSFORM ->
+            consumer.transform(
+                options.skipIf(this::skips),
+                record -> process(List.of(record)).map(done -> results(record)));
       }
       consumer.subscribe(Subscription.topics(ModelGroup.TOPIC));
+    }
+
+    private List<ProducerRecord> results(ConsumerRecord input) {
+      List<String> values =
+          isAlwaysRefused(input.offset()) || isFault(50)
+              ? List.of("unwritten", ModelGroup.INVALID)
+              : resultsOf(input.offset());
+      return values.stream()
+          .map(value -> ProducerRecord.ofText("out", "" + input.partition(), value))
+          .toList();
+    }
+
+    private Future<Boolean> skips(ConsumerRecord record, Throwable failure, int attempts) {
+      return Future.succeededFuture(
+          isAlwaysRefused(record.offset())
+              && failure instanceof StreamException e
+              && e.code() == ErrorCode.INVALID_REQUEST
+              && attempts >= 3);
     }
 
     private void pipe() {

@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Assigned;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.CommitPosition;
@@ -14,8 +15,10 @@ import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.OffsetsListed;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.Ping;
+import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Position;
+import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.Resume;
@@ -25,6 +28,7 @@ import io.millrace.protocol.stream.message.Sought;
 import io.millrace.protocol.stream.message.StreamPartition;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.Subscribed;
+import io.millrace.protocol.stream.message.TransactionProduced;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.Welcome;
 import io.millrace.record.BatchHeader;
@@ -35,6 +39,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +48,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.avro.specific.SpecificRecord;
 
@@ -52,16 +58,25 @@ import org.apache.avro.specific.SpecificRecord;
  */
 final class ModelGroup {
   static final String TOPIC = "events";
+
+  /** The value for which a transaction is refused. */
+  static final String INVALID = "invalid";
+
   private static final String TOPIC_ID = ModelStreams.TOPIC_ID.toString();
   private static final int SESSION_MS = 600;
 
   final List<ModelLog> logs = new ArrayList<>();
   final long[] committed;
+
+  /** The values that transactions have written, by key. */
+  final Map<String, List<String>> outputs = new TreeMap<>();
+
   private final SimulatedLoop loop;
   private final Random random;
   private final BiConsumer<Integer, Long> onCommit;
   private final Map<String, Member> members = new LinkedHashMap<>();
   private final List<Link> links = new ArrayList<>();
+  private final Map<String, String> lastCommitIds = new HashMap<>();
   private int lastEpoch;
 
   private final class Member {
@@ -73,6 +88,10 @@ final class ModelGroup {
 
     Member(String id) {
       this.id = id;
+    }
+
+    boolean owns(List<CommitPosition> offsets) {
+      return offsets.stream().allMatch(each -> owned.contains(each.getPartition()));
     }
   }
 
@@ -129,14 +148,54 @@ final class ModelGroup {
     }
   }
 
+  private SpecificRecord transact(ProduceTransaction request) {
+    long id = request.getRequestId();
+    String last = lastCommitIds.getOrDefault(request.getTransactionalId(), "");
+    Member member = members.get(request.getMemberId());
+    List<PlainRecord> records =
+        request.getTopics().stream().flatMap(topic -> topic.getRecords().stream()).toList();
+    if (request.getCommitId().isEmpty() || request.getCommitId().equals(last)) {
+      return new TransactionProduced(id, List.of(), !request.getCommitId().isEmpty(), last);
+    } else if (!last.equals(request.getPreviousCommitId())) {
+      return refusal(id, ErrorCode.PRODUCER_FENCED);
+    } else if (records.stream().anyMatch(record -> text(record.getValue()).equals(INVALID))) {
+      return refusal(id, ErrorCode.INVALID_RECORD);
+    } else if (member == null) {
+      return refusal(id, ErrorCode.UNKNOWN_MEMBER_ID);
+    } else if (member.epoch != request.getMemberEpoch() || !member.owns(request.getOffsets())) {
+      return refusal(id, ErrorCode.ILLEGAL_GENERATION);
+    }
+    records.forEach(
+        record ->
+            outputs
+                .computeIfAbsent(text(record.getKey()), key -> new ArrayList<>())
+                .add(text(record.getValue())));
+    commit(request.getOffsets());
+    lastCommitIds.put(request.getTransactionalId(), request.getCommitId());
+    return new TransactionProduced(id, List.of(), false, request.getCommitId());
+  }
+
+  private static String text(ByteBuffer bytes) {
+    return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
+  }
+
   /** The network of one process. */
   final class Host implements Wire.Opener {
+    private final BooleanSupplier stalls;
     private long downUntilMs;
 
-    /** Cuts its connections, and refuses new ones for a time. */
+    Host(BooleanSupplier stalls) {
+      this.stalls = stalls;
+    }
+
+    boolean isConnected() {
+      return !own().isEmpty();
+    }
+
+    /** Cuts its connections and refuses new ones for a time; with 0, only cuts some. */
     void disconnect(long forMs) {
       downUntilMs = loop.wallClockMs() + forMs;
-      own().forEach(Link::cut);
+      own().stream().filter(link -> forMs > 0 || random.nextInt(3) > 0).forEach(Link::cut);
     }
 
     /** Removes its member from the group, which it learns only later. */
@@ -212,7 +271,7 @@ final class ModelGroup {
 
     private void receive(SpecificRecord message) {
       if (message instanceof Hello) {
-        tell(new Welcome(1, "model", 0, "test", 1 << 20, List.of()));
+        tell(new Welcome(1, "model", 0, "test", 1 << 20, List.of(Features.TRANSACTIONS)));
       } else if (message instanceof Ping ping) {
         tell(new Pong(ping.getNonce()));
       } else if (message instanceof ListOffsets request) {
@@ -238,6 +297,10 @@ final class ModelGroup {
             .forEach(member.owned::remove);
       } else if (message instanceof Commit request) {
         tell(answer(request));
+      } else if (message instanceof ProduceTransaction request) {
+        // A broker that stalls carries it out late, even if the connection is gone by then.
+        loop.schedule(
+            random.nextInt(host.stalls.getAsBoolean() ? 1_500 : 40), () -> tell(transact(request)));
       } else if (message instanceof Seek request) {
         tell(answer(request));
       }
@@ -251,8 +314,7 @@ final class ModelGroup {
     }
 
     private SpecificRecord answer(Commit request) {
-      if (!request.getOffsets().stream()
-          .allMatch(each -> member.owned.contains(each.getPartition()))) {
+      if (!member.owns(request.getOffsets())) {
         return refusal(request.getRequestId(), ErrorCode.ILLEGAL_GENERATION);
       }
       commit(request.getOffsets());
