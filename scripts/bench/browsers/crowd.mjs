@@ -8,6 +8,9 @@ import { BrowserSocket } from './socket.mjs';
 
 const PATIENCE_MS = 120_000;
 const TICKETS_AT_ONCE = 12;
+
+/** One process cannot make thousands of handshakes within a client's timeout, so further clients wait for their ticket. */
+const HANDSHAKES_AT_ONCE = 400;
 const [clients, rate, downSeconds] = process.argv.slice(2, 5).map(Number);
 const urls = process.argv.slice(5);
 const login = { user: 'admin', password: process.env.PASSWORD };
@@ -15,6 +18,12 @@ const headers = { Authorization: `Basic ${btoa(`${login.user}:${login.password}`
 
 /** @type {Set<number>} the keys whose clients have not caught up on their present connection */
 const behind = new Set();
+
+/** @type {Set<number>} the keys whose clients are connecting */
+const connecting = new Set();
+
+/** @type {Map<number, () => void>} by key */
+const waiting = new Map();
 
 /** @type {Record<string, number>} by the name of their error */
 const disconnections = {};
@@ -34,7 +43,7 @@ async function awaitThat(what, holds) {
   for (; !(await holds()); await sleep(100)) {
     assert(Date.now() - beganMs < PATIENCE_MS, `not seen: ${what}; ${behind.size} are behind, and ${received} of ${sent} records have arrived`);
   }
-  console.log(`${what} after ${((Date.now() - beganMs) / 1000).toFixed(1)} s`);
+  console.log(`${what} after ${((Date.now() - beganMs) / 1000).toFixed(1)} s; the clients have used ${(process.cpuUsage().user / 1e6).toFixed()} s of CPU time`);
 }
 
 /** @returns {Promise<string[]>} */
@@ -49,14 +58,31 @@ async function issueTickets() {
   return tickets;
 }
 
+function admit() {
+  for (const [key, giveTicket] of waiting) {
+    if (connecting.size >= HANDSHAKES_AT_ONCE) return;
+    waiting.delete(key);
+    connecting.add(key);
+    giveTicket();
+  }
+}
+
 /** @type {(ticket: string, key: number) => Promise<never>} */
 async function read(ticket, key) {
+  const getTicket = () => new Promise((resolve) => {
+    waiting.set(key, () => resolve(ticket));
+    admit();
+  });
+  const onAttemptEnded = () => connecting.delete(key) && admit();
   const onDisconnected = ({ name }) => {
+    waiting.delete(key);
+    onAttemptEnded();
     behind.add(key);
     disconnections[name] = (disconnections[name] ?? 0) + 1;
   };
   behind.add(key);
-  const client = new Millrace(urls, { ticket, onDisconnected, WebSocket: BrowserSocket.bind(null, `127.1.${key >> 8}.${key & 255}`) });
+  const client = new Millrace(urls, { ticket: getTicket, onDisconnected, WebSocket: BrowserSocket.bind(null, `127.1.${key >> 8}.${key & 255}`) });
+  client.addEventListener('connectionstatechange', onAttemptEnded);
   let expected = 0;
   for await (const { value } of client.subscribe({ topics: ['events'], onCaughtUp: () => behind.delete(key) })) {
     assert.equal(parseInt(value), expected++, `a record of key ${key}`);
@@ -78,7 +104,7 @@ async function write() {
 
 /** @type {(node: number) => Promise<never>} */
 async function watchLease(node) {
-  for (; ; await sleep(500)) {
+  for (; ; await sleep(1000)) {
     const [, lapsedSeconds] = (await call(node, '/metrics')).match(/^millrace_controller_lease_lapsed_seconds (.*)/m);
     assert.equal(Number(lapsedSeconds), 0, `node ${node} has lost its lease`);
   }
@@ -92,13 +118,13 @@ const { controller } = await call(1, '/v1/cluster');
 const victim = (controller % 3) + 1;
 for (const node of [1, 2, 3]) if (node !== victim) watchLease(node);
 for (const [key, ticket] of tickets.entries()) {
-  // One process cannot make all these handshakes within a client's timeout.
-  while (behind.size >= clients / 9) await sleep(10);
+  while (waiting.size) await sleep(10);
   read(ticket, key);
+  if (key % 1000 === 999) console.log(`${key + 1} clients have started`);
 }
-await awaitThat(`the last of ${clients} clients is connected`, () => behind.size === 0);
+await awaitThat('the last is connected', () => behind.size === 0);
 const writes = write();
-await sleep(10_000);
+await sleep(5_000);
 
 console.log(`kill ${victim}`);
 const caughtUp = awaitThat('all have caught up', () => disconnections.CONNECTION_LOST > clients / 6 && behind.size === 0);

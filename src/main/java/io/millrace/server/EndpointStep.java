@@ -15,7 +15,10 @@ import io.vertx.core.Future;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.Proxy;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -35,6 +38,7 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
   private static final int NO_LISTENER = -1;
   private static final long STOP_MS = 10_000;
   private static final long NO_TIMER = -1;
+  private static final int PREPARE_MS = 2_000;
 
   /** A port that is free on one address may be in use on the next one. */
   private static final int FREE_PORT_ATTEMPTS = 20;
@@ -132,9 +136,29 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
     }
     boundPort = known;
     if (settings.get(listener.tlsEnable())) {
+      hosts.forEach(this::prepareTls);
       certificateTimer =
           CertificateReload.of(settings, listener, name(), addresses, loops.metrics())
               .start(loops.vertx());
+    }
+  }
+
+  /**
+   * Connects to the listener once. Vert.x sets TLS up for the first connection, which stops an
+   * event loop for half a second. A crowd would pile up meanwhile.
+   */
+  private void prepareTls(String host) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      InetAddress address = InetAddress.getByName(host);
+      socket.connect(
+          new InetSocketAddress(
+              address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address, boundPort),
+          PREPARE_MS);
+      socket.setSoTimeout(PREPARE_MS);
+      socket.shutdownOutput();
+      var unused = socket.getInputStream().read();
+    } catch (IOException e) {
+      LOG.debug("the first client of {} sets its TLS up", name(), e);
     }
   }
 
