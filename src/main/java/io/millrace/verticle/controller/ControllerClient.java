@@ -93,7 +93,7 @@ final class ControllerClient implements ControllerChannel {
             : request.deadlineNanos();
     peers
         .send(target, request.command(), attemptEnd)
-        .onSuccess(reply -> onReply(request, reply))
+        .onSuccess(reply -> onReply(request, target, reply))
         .onFailure(
             lost -> {
               hint = Optional.empty();
@@ -105,8 +105,10 @@ final class ControllerClient implements ControllerChannel {
             });
   }
 
-  private void onReply(Request request, ControllerReply reply) {
+  private void onReply(Request request, NodeId from, ControllerReply reply) {
     if (reply instanceof ControllerReply.Answered answered) {
+      // A heartbeat that asked a busy node first could come too late for the lease.
+      hint = Optional.of(from);
       request.promise().complete(answered.result());
     } else if (reply instanceof ControllerReply.Refused refused) {
       hint = refused.controller();
@@ -143,17 +145,15 @@ final class ControllerClient implements ControllerChannel {
   }
 
   /**
-   * The node to try next: the one that the last reply named, this node, the controller in the
-   * image, or a guess.
+   * The node to try next: the one that gave the last answer or that the last refusal named, this
+   * node, the controller in the image, or a guess.
    */
   private NodeId target() {
     if (own.isLeading()) {
       return self;
     }
     if (hint.isPresent() && !hint.get().equals(self)) {
-      NodeId hinted = hint.get();
-      hint = Optional.empty();
-      return hinted;
+      return hint.get();
     }
     List<NodeId> some = new ArrayList<>();
     image.get().controller().ifPresent(some::add);

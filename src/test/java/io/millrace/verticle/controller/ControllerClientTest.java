@@ -64,6 +64,21 @@ class ControllerClientTest {
   }
 
   @Test
+  void shouldKeepAskingTheNodeThatAnswersUntilItIsSilent() {
+    // when
+    for (int i = 0; i < 4; i++) {
+      controller.send(DRAIN, 10_000);
+      replies.get(i).complete(new ControllerReply.Answered(1, DONE));
+    }
+    controller.send(DRAIN, 10_000);
+    replies.get(4).fail(new StreamException(ErrorCode.REQUEST_TIMED_OUT));
+    runTimer();
+
+    // then
+    assertThat(asked).containsExactly(TWO, TWO, TWO, TWO, TWO, THREE);
+  }
+
+  @Test
   void shouldLookFurtherWhereNobodyKnows() {
     // when
     controller.send(DRAIN, 10_000);
