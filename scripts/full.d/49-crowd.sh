@@ -3,7 +3,7 @@
 # The other two must keep running and keep their leases, and each record must arrive once. Prints the time until all have caught up.
 #
 #   scripts/full.d/49-crowd.sh
-#   HEAP=128m scripts/full.d/49-crowd.sh    two nodes cannot hold all clients, so some wait for the third
+#   HEAP=112m scripts/full.d/49-crowd.sh    two nodes cannot hold all clients, so some wait for the third
 #
 # Environment:  CLIENTS (9000)   RATE (1000 records/s)   HEAP (256m)   DOWN_SECONDS (30)
 set -euo pipefail

@@ -1,5 +1,6 @@
 package io.millrace.endpoint;
 
+import io.millrace.model.TimeSource;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.DelegatingSslContext;
 import io.netty.handler.ssl.SslContext;
@@ -14,6 +15,8 @@ import io.vertx.core.net.SSLEngineOptions;
 import io.vertx.core.spi.tls.DefaultSslContextFactory;
 import io.vertx.core.spi.tls.SslContextFactory;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -26,8 +29,8 @@ import javax.net.ssl.SSLException;
  *
  * <p>A connection's first delegated task runs on a worker. With the JDK's engine, that is the key
  * exchange and the signature. BoringSSL signs on the event loop once its task is done. So each loop
- * has one task at a time, and reads its sockets before the next. A connection has at most one
- * waiting task.
+ * has one task at a time, and reads its sockets before the next. A busy loop reads them less often,
+ * so it takes a few tasks together. A connection has at most one waiting task.
  *
  * <p>Turns alternate between the oldest task and the newest. So a health check need not wait for a
  * crowd that came before it, and some handshakes finish even if the queue is longer than clients
@@ -36,6 +39,14 @@ import javax.net.ssl.SSLException;
  * <p>Threading: thread-safe; each line belongs to its event loop.
  */
 final class HandshakeTurns {
+  /**
+   * A turn gets one task for each such time that the last turn took, which is about twice what a
+   * cold handshake costs.
+   */
+  private static final long NANOS_PER_TASK = TimeUnit.MILLISECONDS.toNanos(4);
+
+  private static final int MAX_TASKS = 6;
+
   private final Map<EventExecutor, Line> lines = new ConcurrentHashMap<>();
 
   private final SocketMemory memory;
@@ -72,27 +83,34 @@ final class HandshakeTurns {
     public void execute(Runnable task) {
       tasks.add(task);
       if (!isBusy) {
-        next();
+        next(1);
       }
     }
 
-    private void start(Runnable task) {
+    private void start(List<Runnable> turn) {
+      long beganNanos = TimeSource.SYSTEM.monotonicNanos();
+      Runnable next =
+          () -> next((TimeSource.SYSTEM.monotonicNanos() - beganNanos) / NANOS_PER_TASK);
       workers.execute(
           () -> {
             try {
-              task.run();
+              turn.forEach(Runnable::run);
             } finally {
               // Netty runs tasks before it reads again; timers wait for that.
-              var unused = loop.schedule(this::next, 1, TimeUnit.NANOSECONDS);
+              var unused = loop.schedule(next, 1, TimeUnit.NANOSECONDS);
             }
           });
     }
 
-    private void next() {
+    private void next(long wanted) {
       isBusy = !tasks.isEmpty();
       if (isBusy) {
-        takesNewest = !takesNewest;
-        start(takesNewest ? tasks.removeLast() : tasks.removeFirst());
+        List<Runnable> turn = new ArrayList<>();
+        do {
+          takesNewest = !takesNewest;
+          turn.add(takesNewest ? tasks.removeLast() : tasks.removeFirst());
+        } while (turn.size() < Math.min(wanted, MAX_TASKS) && !tasks.isEmpty());
+        start(turn);
       }
     }
   }
