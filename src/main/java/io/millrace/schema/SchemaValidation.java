@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * confluent.value.schema.validation}). The content of the records is not read.
  *
  * <p>A schema that this node's image lacks may have been registered just now. So the batch is
- * refused for the moment, which makes clients send it again, and only refused for good once the
- * image has all that was registered before.
+ * refused for the moment, which makes the shard or the client try again, and only refused for good
+ * once the image has all that was registered before.
  *
  * <p>Threading: thread-safe.
  */
@@ -92,6 +92,20 @@ public final class SchemaValidation {
 
   /** Why a batch cannot be appended to the topic; null if it can. */
   public @Nullable BatchResult refuse(TopicName topic, SettingValues settings, ByteBuffer batch) {
+    return check(topic, settings, batch, false);
+  }
+
+  /**
+   * As {@link #refuse}, but never THROTTLED. The caller has awaited {@link LatestSchemas#newest}
+   * since the batch arrived.
+   */
+  public @Nullable BatchResult refuseFinally(
+      TopicName topic, SettingValues settings, ByteBuffer batch) {
+    return check(topic, settings, batch, true);
+  }
+
+  private @Nullable BatchResult check(
+      TopicName topic, SettingValues settings, ByteBuffer batch, boolean isFinal) {
     boolean checksKeys = settings.get(TopicSettings.KEY_SCHEMA_VALIDATION);
     boolean checksValues = settings.get(TopicSettings.VALUE_SCHEMA_VALIDATION);
     if (!checksKeys && !checksValues) {
@@ -102,7 +116,7 @@ public final class SchemaValidation {
     Subject ofValues =
         new Subject(
             settings.get(TopicSettings.VALUE_SUBJECT_NAME_STRATEGY), topic.value(), "-value");
-    Check check = new Check(latest.get());
+    Check check = new Check(latest.get(), isFinal);
     try (RecordReader reader =
         RecordReader.of(batch, batch.position(), DECOMPRESSION_BUDGET_BYTES)) {
       while (reader.advance()) {
@@ -123,12 +137,14 @@ public final class SchemaValidation {
   /** The check of one batch. */
   private final class Check {
     private final SchemaImage image;
+    private final boolean isFinal;
     private final List<RecordError> errors = new ArrayList<>(0);
     private int index;
     private @Nullable WantedSchema known;
     private boolean isUnsure;
 
-    Check(SchemaImage image) {
+    Check(SchemaImage image, boolean isFinal) {
+      this.isFinal = isFinal;
       this.image = image;
     }
 
@@ -151,7 +167,8 @@ public final class SchemaValidation {
       }
       if (wanted.isIn(image)) {
         known = wanted;
-      } else if (isMissing(wanted)) {
+      } else if (isFinal || isMissing(wanted)) {
+        missing.remove(wanted); // It may be registered before the next batch.
         refuse("has " + wanted + ", which the registry does not have for this topic");
       } else {
         isUnsure = true;

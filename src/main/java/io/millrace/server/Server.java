@@ -63,6 +63,7 @@ import io.millrace.verticle.coordinator.NodeEnvironment;
 import io.millrace.verticle.diagnosis.DiagnosisEnvironment;
 import io.millrace.verticle.diagnosis.NodeDiagnosis;
 import io.millrace.verticle.restore.NodeRestores;
+import io.millrace.verticle.shard.BatchCheck;
 import io.millrace.verticle.shard.NodeLoad;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ShareEnvironment;
@@ -150,7 +151,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             metadataLog,
             this::replication,
             this::transactions,
-            new SchemaValidation(schemas)::refuse,
+            schemaCheck(schemas),
             links.mirrors(),
             new ShareEnvironment(memory, this::clients),
             store);
@@ -549,5 +550,10 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
       logLevels.follow(Map.of());
       exitCode.complete(clean ? code : 1);
     }
+  }
+
+  private static BatchCheck schemaCheck(LatestSchemas schemas) {
+    SchemaValidation validation = new SchemaValidation(schemas);
+    return BatchCheck.of(validation::refuse, schemas::newest, validation::refuseFinally);
   }
 }

@@ -49,6 +49,7 @@ public class InMemoryPartitions implements PartitionClient {
 
   private final Map<PartitionId, List<ByteBuffer>> logs = new HashMap<>();
   private final Map<PartitionId, Long> starts = new HashMap<>();
+  private volatile boolean isCrowded;
   private final Set<Waiter> waiters = new HashSet<>();
   private final Set<RecordSlice> slices = new HashSet<>();
   private ErrorCode failure = ErrorCode.NONE;
@@ -75,6 +76,16 @@ public class InMemoryPartitions implements PartitionClient {
   /** From now on everything is answered with this error; NONE to end it. */
   public synchronized void failWith(ErrorCode error) {
     failure = error;
+  }
+
+  /** From now on every shard is crowded. */
+  public void crowd() {
+    isCrowded = true;
+  }
+
+  @Override
+  public boolean isCrowded(PartitionId partition) {
+    return isCrowded;
   }
 
   /** From now on writes throw, as if there was a mistake in the code. */

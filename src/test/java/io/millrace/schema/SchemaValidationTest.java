@@ -95,6 +95,24 @@ class SchemaValidationTest {
   }
 
   @Test
+  void shouldAskAgainAfterAFinalRefusal() {
+    // given
+    committedEnd.complete(2L);
+    check(value(NOWHERE));
+    RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 128);
+    batch.append(1, null, ByteBuffer.wrap(value(NOWHERE)), List.of());
+    var settings = TopicSettings.of(Map.of("confluent.value.schema.validation", "true"));
+
+    // when
+    BatchResult refused =
+        validation.refuseFinally(new TopicName("flights"), settings, batch.build());
+
+    // then
+    assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_RECORD);
+    assertThat(check(value(NOWHERE))).isEqualTo(ErrorCode.THROTTLED);
+  }
+
+  @Test
   void shouldAcceptASchemaThatArrivesMeanwhile() {
     // given
     assertThat(check(value(3))).isEqualTo(ErrorCode.THROTTLED);

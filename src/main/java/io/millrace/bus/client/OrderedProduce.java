@@ -4,10 +4,7 @@ import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
-import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TopicSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -45,14 +42,6 @@ public final class OrderedProduce {
             Collections.nCopies(
                 request.entries().size(),
                 BatchResult.failed(ErrorCode.THROTTLED, ErrorCode.THROTTLED.sentence())));
-  }
-
-  /** Whether a healthy leader may throttle a batch: for its load, or for a schema that is new. */
-  public static boolean mayBeThrottled(
-      PartitionClient partitions, PartitionId partition, SettingValues topic) {
-    return partitions.isCrowded(partition)
-        || topic.get(TopicSettings.KEY_SCHEMA_VALIDATION)
-        || topic.get(TopicSettings.VALUE_SCHEMA_VALIDATION);
   }
 
   /**

@@ -32,6 +32,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +55,11 @@ final class AppendHandler {
   private static final long DECOMPRESS_NANOS = 8;
   private static final long COMPRESS_NANOS = 32;
 
+  /** Clients give up after 30 s and resend, so a later append could be a duplicate. */
+  private static final long MAX_SCHEMA_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
+
   private final AppendTurns turns;
+  private final RegistryReads registry;
   private final ShardPartitions partitions;
   private final FlushScheduler flushes;
   private final Outbox outbox;
@@ -62,6 +68,7 @@ final class AppendHandler {
   private final NodeKeyIndexes keyIndexes;
   private final LongConsumer onWrite;
   private final long maxErasureBytes;
+  private boolean isStopping;
 
   /**
    * @param onWrite receives the duration of each write in nanoseconds
@@ -72,6 +79,7 @@ final class AppendHandler {
       FlushScheduler flushes,
       Outbox outbox,
       AppendTurns turns,
+      Consumer<Runnable> handBack,
       LongConsumer onWrite) {
     this.turns = turns;
     this.partitions = partitions;
@@ -79,6 +87,7 @@ final class AppendHandler {
     this.outbox = outbox;
     this.time = environment.time();
     this.check = environment.check();
+    this.registry = new RegistryReads(check, handBack, turns::resume);
     this.keyIndexes = environment.keyIndexes();
     this.onWrite = onWrite;
     this.maxErasureBytes = environment.settings().get(LogSettings.LOG_ERASURE_PENDING_BYTES);
@@ -93,6 +102,12 @@ final class AppendHandler {
     }
   }
 
+  /** Ends all waiting for the schema registry. */
+  void stop() {
+    isStopping = true;
+    turns.resume();
+  }
+
   /** A batch of a request. It owns the batch's memory from {@link #begin} on. */
   private final class Write implements AppendTurns.Write {
     private final PendingResults gather;
@@ -100,6 +115,8 @@ final class AppendHandler {
     private final ProduceRequest.Entry entry;
     private final boolean isBulk;
     private boolean isOwned;
+    private boolean isPrepared;
+    private long costNanos = -1;
     private @Nullable Preparation preparation;
     private @Nullable EarlyCheck earlyCheck;
     private @Nullable KeyRecall recall;
@@ -118,6 +135,16 @@ final class AppendHandler {
 
     @Override
     public long begin() {
+      if (costNanos < 0) {
+        costNanos = take();
+      }
+      if (earlyCheck != null) {
+        earlyCheck.use(registry.checkFor(gather.registryRead));
+      }
+      return costNanos;
+    }
+
+    private long take() {
       isOwned = entry.batch().take();
       HostedPartition hosted = partitions.get(entry.partition()).orElse(null);
       if (!isOwned
@@ -163,20 +190,59 @@ final class AppendHandler {
 
     @Override
     public boolean readsDisk() {
-      return recall != null;
+      return recall != null && !isPrepared;
     }
 
     @Override
     public void prepare() {
-      if (recall != null) {
+      if (recall != null && !isPrepared) {
         recall.run();
       }
       if (isOwned && earlyCheck != null) {
         earlyCheck.run(entry.batch().bytes());
       }
-      if (isOwned && preparation != null) {
+      if (isOwned && preparation != null && !isPrepared) {
         preparation.run();
       }
+      isPrepared = true;
+    }
+
+    /** A batch without a sequence waits for a new schema, since a resend would be overtaken. */
+    @Override
+    public boolean postpones() {
+      if (!isOwned || earlyCheck == null || entry.origin() == AppendOrigin.DEAD_LETTERS) {
+        return false;
+      }
+      ByteBuffer bytes = entry.batch().bytes();
+      if (BatchHeader.producerId(bytes, bytes.position()) >= 0 || !mayWait()) {
+        return false;
+      }
+      try {
+        earlyCheck.run(bytes);
+        if (earlyCheck.isUnsure()) {
+          registry.ask();
+        }
+        return earlyCheck.isUnsure();
+      } catch (RuntimeException e) {
+        fail(e);
+        return false;
+      }
+    }
+
+    @Override
+    public boolean canResume() {
+      if (registry.hasCompleted(gather.registryRead) || !mayWait()) {
+        return true;
+      }
+      registry.ask();
+      return false;
+    }
+
+    private boolean mayWait() {
+      long nowNanos = time.monotonicNanos();
+      return !isStopping
+          && nowNanos - gather.arrivalNanos < MAX_SCHEMA_WAIT_NANOS
+          && gather.request.deadlineNanos() - nowNanos >= 0;
     }
 
     @Override
@@ -235,10 +301,14 @@ final class AppendHandler {
     }
   }
 
-  /** The check of one batch on a worker, whose verdict holds while the topic keeps its settings. */
+  /**
+   * The check of one batch before its append, whose verdict holds while the topic keeps its
+   * settings.
+   */
   private final class EarlyCheck implements BatchCheck {
     private final TopicName checkedTopic;
     private final SettingValues checkedSettings;
+    private BatchCheck current = check;
     private boolean hasRun;
     private @Nullable BatchResult verdict;
 
@@ -247,16 +317,28 @@ final class AppendHandler {
       this.checkedSettings = partition.settings();
     }
 
+    /** Sets the check for the next run, and drops a verdict that was not final. */
+    void use(BatchCheck next) {
+      current = next;
+      hasRun &= !isUnsure();
+    }
+
     void run(ByteBuffer batch) {
-      verdict = check.refuse(checkedTopic, checkedSettings, batch);
-      hasRun = true;
+      if (!hasRun) {
+        verdict = current.refuse(checkedTopic, checkedSettings, batch);
+        hasRun = true;
+      }
+    }
+
+    boolean isUnsure() {
+      return verdict != null && verdict.error() == ErrorCode.THROTTLED;
     }
 
     @Override
     public @Nullable BatchResult refuse(TopicName topic, SettingValues settings, ByteBuffer batch) {
       return hasRun && settings.equals(checkedSettings)
           ? verdict
-          : check.refuse(topic, settings, batch);
+          : current.refuse(topic, settings, batch);
     }
   }
 
@@ -418,6 +500,8 @@ final class AppendHandler {
   private final class PendingResults {
     private final ShardRequest.Append request;
     private final @Nullable BatchResult[] results;
+    private final long arrivalNanos = time.monotonicNanos();
+    private final long registryRead = registry.next();
     private int missing;
 
     PendingResults(ShardRequest.Append request) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The order in which a shard appends batches. Within a partition it is the order of arrival. Most
- * batches are appended at once, but two kinds let the shard's other events pass:
+ * batches are appended at once, but three kinds let the shard's other events pass:
  *
  * <ul>
  *   <li>A batch whose records take long to validate or compress goes to a worker first. A partition
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *       condition needs a key from disk.
  *   <li>Large requests get {@link #TURN_BYTES} at a time. Then the events that have arrived
  *       meanwhile run, and the next partition continues.
+ *   <li>A batch that postpones its append stays first in its partition until {@link #resume}.
  * </ul>
  *
  * <p>Waiting batches keep their admission, which limits their number and size.
@@ -45,6 +46,7 @@ final class AppendTurns {
   private final TimeSource time;
   private final Map<PartitionId, Line> lines = new HashMap<>();
   private final ArrayDeque<Line> awaitingTurn = new ArrayDeque<>();
+  private final ArrayDeque<Line> postponed = new ArrayDeque<>();
   private long turnBytes;
   private long periodStartNanos;
   private long spentNanos;
@@ -69,12 +71,25 @@ final class AppendTurns {
     /** Does the work on the records, on a worker. Without this call, {@link #append} does it. */
     void prepare();
 
+    /**
+     * Whether the append has to wait. If so, this batch and those behind it start again with {@link
+     * #begin}.
+     */
+    default boolean postpones() {
+      return false;
+    }
+
+    /** Whether a postponed batch can start again. */
+    default boolean canResume() {
+      return true;
+    }
+
     void append();
 
     void fail(Exception cause);
   }
 
-  /** The waiting batches of a partition, which either has a task or is in {@link #awaitingTurn}. */
+  /** The waiting batches of a partition, which has a task, awaits its turn or is postponed. */
   private record Line(PartitionId partition, ArrayDeque<Write> writes) {}
 
   /**
@@ -97,12 +112,33 @@ final class AppendTurns {
       awaitingTurn.add(line);
     } else {
       long costNanos = write.begin();
-      if (!write.readsDisk() && trySpend(costNanos)) {
-        append(write);
-      } else {
+      if (write.readsDisk() || !trySpend(costNanos)) {
         prepare(open(partition), write, costNanos);
+      } else if (write.postpones()) {
+        postpone(open(partition), List.of(write));
+      } else {
+        append(write);
       }
     }
+  }
+
+  /** Continues the partitions whose postponed batch can start again. */
+  void resume() {
+    for (int left = postponed.size(); left > 0; left--) {
+      Line line = postponed.remove();
+      if (line.writes().element().canResume()) {
+        advance(line);
+      } else {
+        postponed.add(line);
+      }
+    }
+  }
+
+  private void postpone(Line line, List<Write> begun) {
+    for (int i = begun.size() - 1; i >= 0; i--) {
+      line.writes().addFirst(begun.get(i));
+    }
+    postponed.add(line);
   }
 
   /** Runs the action as soon as no batch waits. */
@@ -166,6 +202,9 @@ final class AppendTurns {
       if (write.readsDisk() || !trySpend(costNanos)) {
         prepare(line, write, costNanos);
         return;
+      } else if (write.postpones()) {
+        postpone(line, List.of(write));
+        return;
       }
       append(write);
     }
@@ -191,7 +230,13 @@ final class AppendTurns {
           return true;
         },
         done -> {
-          writes.forEach(this::append);
+          for (int i = 0; i < writes.size(); i++) {
+            if (writes.get(i).postpones()) {
+              postpone(line, writes.subList(i, writes.size()));
+              return;
+            }
+            append(writes.get(i));
+          }
           advance(line);
         },
         failure -> {

@@ -102,7 +102,8 @@ final class Shard {
         new ReplicaFetcher(
             environment.ofFetcher(), peers, partitions::imageVersion, partitions::latestImage);
     this.turns = new AppendTurns(tasks, afterOthers, time);
-    this.appends = new AppendHandler(environment, partitions, flushes, outbox, turns, onWrite);
+    this.appends =
+        new AppendHandler(environment, partitions, flushes, outbox, turns, handBack, onWrite);
     this.reads =
         new ReadHandler(partitions, tasks, outbox, afterwards::add, time, environment.settings());
     this.sessions =
@@ -119,14 +120,11 @@ final class Shard {
     this.rows = new RowsHandler(partitions, keyIndexes, decompressionBytes, tasks, outbox);
     LeaderLogs leaderLogs = new ShardLeaderLogs(partitions, tasks);
     PendingDeletions pendingDeletions = new PendingDeletions(leaderLogs, outbox, time);
+    boolean hasSelector =
+        !environment.settings().get(KafkaSettings.REPLICA_SELECTOR_CLASS).isEmpty();
     this.replicaFetches =
         new ReplicaFetchHandler(
-            leaderLogs,
-            pendingDeletions,
-            outbox,
-            time,
-            afterwards::add,
-            !environment.settings().get(KafkaSettings.REPLICA_SELECTOR_CLASS).isEmpty());
+            leaderLogs, pendingDeletions, outbox, time, afterwards::add, hasSelector);
     this.deletions = new DeletionHandler(partitions, logs, flushes, pendingDeletions, time);
     this.descriptions = new DescriptionHandler(partitions, outbox);
     // Tiers come first: a tiered partition needs its host before another part uses it.
@@ -313,6 +311,7 @@ final class Shard {
 
   /** Called at each tick of the {@link ShardTicker}. */
   void onFlushTick() {
+    turns.resume();
     flushes.run();
     if (!stopping) {
       partitions.retryPostponed();
@@ -339,6 +338,7 @@ final class Shard {
    */
   void stop(Consumer<List<String>> whenStopped) {
     stopping = true;
+    appends.stop();
     turns.whenIdle(() -> close(whenStopped));
   }
 

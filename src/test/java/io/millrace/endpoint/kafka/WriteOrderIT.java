@@ -72,13 +72,13 @@ final class WriteOrderIT {
   }
 
   @Test
-  void shouldResendABatchWhoseSchemaIsNewBeforeTheNext() throws Exception {
+  void shouldResendAThrottledBatchBeforeTheNext() throws Exception {
     // given
-    Map<String, String> settings = Map.of("confluent.value.schema.validation", "true");
-    node.metadata.createTopic(new TopicName("typed"), 1, settings, false).await();
+    node.partitions.crowd();
+    node.metadata.createTopic(new TopicName("busy"), 1, Map.of(), false).await();
     node.partitions.failWith(ErrorCode.THROTTLED);
     try (RawKafkaClient client = node.connect()) {
-      send(client, "typed", 1, 1);
+      send(client, "busy", 1, 1);
       Await.until("two attempts", () -> node.partitions.origins().size() >= 2);
 
       // when

@@ -144,6 +144,9 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
   public final AtomicInteger fetches = new AtomicInteger();
   public long fetchedBytes;
 
+  /** Whether every shard is crowded. */
+  public boolean isCrowded;
+
   /** What happens to the next produce requests, before they are looked at. */
   public final ArrayDeque<ErrorCode> refusals = new ArrayDeque<>();
 
@@ -445,6 +448,11 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
                 new CountedSlice(BufferSlice.of(ByteBuffer.wrap(bytes.toByteArray())), heldSlices));
     return new ReadResult(ErrorCode.NONE, "", slice, log.end, log.start, log.leaderEpoch)
         .committed(end, log.aborted, log.hasMarkers);
+  }
+
+  @Override
+  public boolean isCrowded(PartitionId partition) {
+    return isCrowded;
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.millrace.log.ManualTime;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.model.Acks;
+import io.millrace.model.BatchResult;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -36,6 +37,7 @@ import io.millrace.testing.TestImage;
 import io.millrace.verticle.Outbox;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Vertx;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,6 +61,9 @@ final class ShardPair implements AutoCloseable {
   final List<ReplicaFetchRequest> fetches = new ArrayList<>();
 
   final List<ReplicaFetchReply> replies = new ArrayList<>();
+
+  /** The answers to appends. */
+  final List<BatchResult> appended = new ArrayList<>();
 
   /** The answers to deletions of records. */
   final List<ShardReply.RecordsDeleted> deleted = new ArrayList<>();
@@ -86,18 +91,28 @@ final class ShardPair implements AutoCloseable {
   }
 
   ShardPair(int partitions, Map<String, String> brokerSettings, boolean isFollowerInSync) {
-    this(brokerSettings, image(partitions, isFollowerInSync, List.of(), List.of()));
+    this(
+        brokerSettings,
+        image(partitions, isFollowerInSync, List.of(), List.of(), Map.of()),
+        BatchCheck.NONE);
   }
 
   /** A pair with one partition, which is being moved to the follower. */
   static ShardPair moving(Map<String, String> brokerSettings) {
-    return new ShardPair(brokerSettings, image(1, false, List.of(FOLLOWER), List.of()));
+    return new ShardPair(
+        brokerSettings, image(1, false, List.of(FOLLOWER), List.of(), Map.of()), BatchCheck.NONE);
   }
 
-  private ShardPair(Map<String, String> brokerSettings, ClusterImage image) {
+  /** A pair with two partitions of a topic with schema validation. */
+  static ShardPair validating(BatchCheck check) {
+    Map<String, String> topic = Map.of("confluent.value.schema.validation", "true");
+    return new ShardPair(Map.of(), image(2, true, List.of(), List.of(), topic), check);
+  }
+
+  private ShardPair(Map<String, String> brokerSettings, ClusterImage image, BatchCheck check) {
     SettingValues settings = BrokerSettings.of(brokerSettings);
-    leader = shard(LEADER, new InMemoryLogs(), settings);
-    follower = shard(FOLLOWER, followerLogs, settings);
+    leader = shard(LEADER, new InMemoryLogs(), settings, check);
+    follower = shard(FOLLOWER, followerLogs, settings, check);
     ImageUpdate update = new ImageUpdate(0, Addresses.loop(0), image);
     for (Shard shard : List.of(leader, follower)) {
       shard.run(() -> shard.onImage(update));
@@ -108,7 +123,7 @@ final class ShardPair implements AutoCloseable {
     runFollowersTasks();
   }
 
-  private Shard shard(NodeId self, InMemoryLogs logs, SettingValues settings) {
+  private Shard shard(NodeId self, InMemoryLogs logs, SettingValues settings, BatchCheck check) {
     int shards = Math.max(1, settings.get(ServerSettings.LOG_SHARDS));
     ShardEnvironment environment =
         new ShardEnvironment(
@@ -128,7 +143,7 @@ final class ShardPair implements AutoCloseable {
                 () -> ReplicaNode.BROKER_EPOCH,
                 (proposal, whenRefused) -> proposals.add(proposal)),
             SlowTransactions::new,
-            BatchCheck.NONE,
+            check,
             new UnservedPartitions(),
             new Mirrors(null),
             NoQueues.environment(),
@@ -146,12 +161,16 @@ final class ShardPair implements AutoCloseable {
         (node, question, listener) -> sendFetch(question, listener),
         (request, deadlineNanos, whenAnswered) -> {},
         new BusSharePeers(environment, messages::add, messages::add),
-        messages::add,
+        event -> messages.add(() -> (self.equals(LEADER) ? leader : follower).run(event)),
         appendTurns::add);
   }
 
   private static ClusterImage image(
-      int count, boolean isFollowerInSync, List<NodeId> adding, List<NodeId> eligible) {
+      int count,
+      boolean isFollowerInSync,
+      List<NodeId> adding,
+      List<NodeId> eligible,
+      Map<String, String> topic) {
     List<NodeId> both = List.of(LEADER, FOLLOWER);
     int version = eligible.isEmpty() ? 1 : 2;
     List<PartitionImage> partitions =
@@ -177,7 +196,7 @@ final class ShardPair implements AutoCloseable {
         both.stream().map(node -> TestImage.broker(node, ReplicaNode.BROKER_EPOCH, false)).toList(),
         List.of(
             new TopicImage(
-                TOPIC, new TopicName("flights"), partitions, TopicSettings.of(Map.of()), false)));
+                TOPIC, new TopicName("flights"), partitions, TopicSettings.of(topic), false)));
   }
 
   private void sendFetch(ReplicaClient.Question question, ReplicaClient.Listener listener) {
@@ -200,6 +219,8 @@ final class ShardPair implements AutoCloseable {
   private void sendReply(BusReply reply) {
     if (reply instanceof ShardReply.RecordsDeleted answer) {
       deleted.add(answer);
+    } else if (reply instanceof ShardReply.Appended answer) {
+      appended.addAll(answer.results());
     } else if (reply instanceof ReplicaFetchReply fetched) {
       messages.add(
           () -> {
@@ -222,14 +243,26 @@ final class ShardPair implements AutoCloseable {
 
   /** Appends a batch of so many records on the leader. */
   void produce(int partition, int records) {
+    produce(partition, TestBatches.of(records), 0);
+  }
+
+  void produce(int partition, ByteBuffer batch, long timeoutMs) {
     ProduceRequest.Entry entry =
         new ProduceRequest.Entry(
-            new PartitionId(TOPIC, partition),
-            new OwnedBuffer(Unpooled.wrappedBuffer(TestBatches.of(records))));
+            new PartitionId(TOPIC, partition), new OwnedBuffer(Unpooled.wrappedBuffer(batch)));
     ShardRequest.Append append =
         new ShardRequest.Append(
-            0, Addresses.loop(0), Acks.LEADER, List.of(entry), 1, time.monotonicNanos());
+            0,
+            Addresses.loop(0),
+            Acks.LEADER,
+            List.of(entry),
+            1,
+            time.monotonicNanos() + timeoutMs * 1_000_000);
     leader.run(() -> leader.onRequest(append));
+    runAppendTurns();
+  }
+
+  void runAppendTurns() {
     while (!appendTurns.isEmpty()) {
       leader.run(appendTurns.remove());
     }
@@ -237,7 +270,7 @@ final class ShardPair implements AutoCloseable {
 
   /** Tells the leader of one partition that its follower is out of sync, but may be elected. */
   void makeFollowerEligible() {
-    ClusterImage next = image(1, false, List.of(), List.of(FOLLOWER));
+    ClusterImage next = image(1, false, List.of(), List.of(FOLLOWER), Map.of());
     leader.run(() -> leader.onImage(new ImageUpdate(0, Addresses.loop(0), next)));
   }
 
@@ -253,6 +286,14 @@ final class ShardPair implements AutoCloseable {
             1,
             deadlineNanos);
     leader.run(() -> leader.onRequest(request));
+    runLeadersTasks();
+  }
+
+  void stopLeader() {
+    leader.run(() -> leader.stop(failures -> {}));
+  }
+
+  void runLeadersTasks() {
     while (tasks.waiting() > 0) {
       leader.run(tasks::runNext);
     }

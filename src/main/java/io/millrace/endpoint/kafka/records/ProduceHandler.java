@@ -166,8 +166,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
   private boolean couldBeOvertaken(
       KafkaCall call, TopicImage topic, int partition, RecordRange range) {
     return BatchHeader.producerId(KafkaCall.bytes(call.frame()), range.offset()) < 0
-        && OrderedProduce.mayBeThrottled(
-            loop.partitions(), topic.partitionId(partition), topic.settings());
+        && loop.partitions().isCrowded(topic.partitionId(partition));
   }
 
   private void send(

@@ -61,9 +61,7 @@ final class ProduceHandler implements MessageHandler<Produce> {
     session.routing.onProduce(message.getTopic(), partition);
     long deadline = Request.deadline(loop, message.getTimeoutMs());
     Request request = Request.begin(session, message, frame.readableBytes());
-    boolean isResentHere =
-        producerId < 0
-            && OrderedProduce.mayBeThrottled(loop.partitions(), partition, topic.settings());
+    boolean isResentHere = producerId < 0 && loop.partitions().isCrowded(partition);
     new Write(session, message, frame.retain(), partition, acks, deadline, isResentHere, request)
         .send();
   }

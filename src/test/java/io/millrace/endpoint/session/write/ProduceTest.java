@@ -66,11 +66,12 @@ final class ProduceTest {
   @Test
   void shouldReadNothingUntilAThrottledBatchWithoutSequenceIsTaken() {
     // given
-    broker.topic("typed", 1, Map.of("confluent.value.schema.validation", "true"));
+    broker.topic("busy", 1, Map.of());
+    broker.isCrowded = true;
     broker.refusals.add(ErrorCode.THROTTLED);
 
     // when
-    fixture.send(new Produce(1L, "typed", 0, -1, 0, batch("a")));
+    fixture.send(new Produce(1L, "busy", 0, -1, 0, batch("a")));
     broker.answerProduces();
 
     // then
@@ -82,11 +83,26 @@ final class ProduceTest {
   }
 
   @Test
-  void shouldStopResendingBeforeTheClientGivesUp() {
+  void shouldKeepReadingBatchesForATopicWithSchemaValidation() {
     // given
     broker.topic("typed", 1, Map.of("confluent.value.schema.validation", "true"));
-    broker.refusals.add(ErrorCode.THROTTLED);
+
+    // when
     fixture.send(new Produce(1L, "typed", 0, -1, 0, batch("a")));
+
+    // then
+    boolean wasReading = fixture.transport.reading;
+    broker.answerProduces();
+    assertThat(wasReading).isTrue();
+  }
+
+  @Test
+  void shouldStopResendingBeforeTheClientGivesUp() {
+    // given
+    broker.topic("busy", 1, Map.of());
+    broker.isCrowded = true;
+    broker.refusals.add(ErrorCode.THROTTLED);
+    fixture.send(new Produce(1L, "busy", 0, -1, 0, batch("a")));
 
     // when
     fixture.pass(20_000);
