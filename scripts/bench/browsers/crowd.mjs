@@ -92,7 +92,7 @@ async function read(ticket, key) {
 }
 
 async function write() {
-  const producer = new Millrace(urls, login);
+  const producer = new Millrace(urls[controller - 1], login);
   const calls = [];
   for (const beganMs = Date.now(); isWriting; await sleep(50)) {
     const [nowMs, records] = [Date.now(), []];

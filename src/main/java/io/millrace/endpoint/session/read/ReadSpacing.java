@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  * that collects several deliveries for each. At a lower rate, no record waits.
  */
 final class ReadSpacing {
-  static final long DISTANCE_NANOS = Long.getLong("dist", 1_000_000);
+  static final long DISTANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /** The deliveries that a distance must collect, on average: 4,000 a second. */
   private static final int MIN_DELIVERIES = 4;
