@@ -7,6 +7,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.Goaway;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.protocol.stream.message.UseSchemaVersion;
 import io.vertx.core.Future;
@@ -29,6 +30,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its session's.
  */
 public final class SessionStreams {
+  /**
+   * The pause of a client that a full node sends away. Its own backoff starts again with each
+   * handshake.
+   */
+  private static final int FULL_DELAY_MS = 500;
+
   private final StreamSession session;
   private final Map<Integer, OpenStream> open = new LinkedHashMap<>(2);
   private final Map<Integer, Future<Void>> ending = new HashMap<>();
@@ -97,26 +104,36 @@ public final class SessionStreams {
    */
   private void refuse(SpecificRecord subscribe, boolean isMember) {
     if (open.isEmpty() || isMember) {
-      refuseAsFull();
+      sendElsewhere();
     } else {
       session.fail(subscribe, memory().refusal());
     }
   }
 
   /**
-   * Ends the connection, once its requests are answered, because the node has no memory for its
-   * streams.
+   * Ends an open connection once its requests are answered. After an error alone, a client would
+   * give those up, and return to this node.
    */
+  private void sendElsewhere() {
+    String reason = String.valueOf(memory().refusal().getMessage());
+    if (session.hasRequests()) {
+      session.loop().services().journal().refusals().onConnection(session.peer(), reason);
+      session.goaway(reason);
+      return;
+    }
+    if (session.urlOptions() == null) {
+      session.send(new Goaway(FULL_DELAY_MS, reason));
+    }
+    refuseAsFull();
+  }
+
+  /** Ends the connection because the node has no memory for its streams. */
   public void refuseAsFull() {
     StreamException refusal = memory().refusal();
     String reason = String.valueOf(refusal.getMessage());
     session.loop().services().journal().refusals().onConnection(session.peer(), reason);
     session.sendError(null, null, refusal.code(), reason);
-    if (session.hasRequests()) {
-      session.goaway(reason);
-    } else {
-      session.close(CloseCode.LIMIT_EXCEEDED, reason);
-    }
+    session.close(CloseCode.LIMIT_EXCEEDED, reason);
   }
 
   /** Counts the heap of its streams again; returns whether that has grown. */
@@ -344,7 +361,7 @@ public final class SessionStreams {
       stream.onImage();
     }
     if (recount() && !hasMemory()) {
-      refuseAsFull();
+      sendElsewhere();
     }
   }
 

@@ -6,6 +6,7 @@ import io.millrace.endpoint.SocketMemory;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.ProduceRecords;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -76,6 +77,29 @@ final class SocketBudgetTest {
     assertThat(memory.hasRoomFor(SocketMemory.Use.CONNECTION)).isTrue();
     memory.add(20L << 20);
     assertThat(memory.hasRoomFor(SocketMemory.Use.CONNECTION)).isFalse();
+  }
+
+  @Test
+  void shouldAnswerTheWriteOfAClientThatItSendsAway() {
+    // given
+    fixture.loop.services().socketMemory().add(110_000);
+    fixture.send(
+        ProduceRecords.newBuilder()
+            .setRequestId(1)
+            .setTopic("t")
+            .setRecords(List.of(SessionFixture.plain("k", "v")))
+            .build());
+
+    // when
+    fixture.send(SessionFixture.subscribe(1, "t", "latest"));
+    fixture.pass(SessionLoop.TICK_MS);
+    fixture.broker.answerProduces();
+
+    // then
+    assertThat(fixture.transport.take())
+        .map(message -> message.getSchema().getName())
+        .startsWith("Goaway", "Produced");
+    fixture.loop.services().socketMemory().add(-110_000);
   }
 
   @ParameterizedTest

@@ -53,16 +53,16 @@ final class FullNodeIT {
     }
   }
 
-  /** Half of them begin at the full node, which has room for the subscriptions of a few. */
+  /** They know only the address of the full node, which has room for the subscriptions of a few. */
   private static void requireConsumersServed(TestNodes nodes) throws InterruptedException {
     List<BlockingConsumer> consumers = new ArrayList<>();
     try {
-      for (int i = 0; i < 16; i++) {
+      for (int i = 0; i < 5; i++) {
         BlockingConsumer consumer =
             BlockingConsumer.open(
                 Map.of(
                     "bootstrap.servers",
-                    nodes.addresses(Listener.TCP),
+                    nodes.address(1, Listener.TCP),
                     "auto.offset.reset",
                     "earliest"));
         consumers.add(consumer);
