@@ -14,10 +14,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -42,14 +43,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AsyncSchemaRegistry {
   private static final long IDLE_SECONDS = 10;
+  private static final long REFRESH_MS = 10_000;
 
   private final EventLoop loop;
   private final AdminRequests connection;
   private final AdminRequests.OfFeature requests;
   private final PrefetchedSchemas schemas;
 
-  /** The parts of records for which a serde was made: keys, values or both. */
-  private final Set<Subjects> decoded = new CopyOnWriteArraySet<>();
+  /** The numbers of serdes for keys and for values, with those that are being made. */
+  private final Map<Subjects, Long> decoded = new ConcurrentHashMap<>();
 
   AsyncSchemaRegistry(EventLoop loop, AdminRequests connection) {
     this.loop = loop;
@@ -65,6 +67,11 @@ public final class AsyncSchemaRegistry {
             new LinkedBlockingQueue<>(),
             AsyncSchemaRegistry::newThread);
     this.schemas = new PrefetchedSchemas(new RegistrySchemas(this::get), fetcher, loop::nanoTime);
+    loop.execute(
+        () -> {
+          EventLoop.Timer refreshes = loop.repeat(REFRESH_MS, schemas::refresh);
+          connection.closed().onComplete(closed -> refreshes.cancel());
+        });
   }
 
   private static Thread newThread(Runnable work) {
@@ -115,12 +122,19 @@ public final class AsyncSchemaRegistry {
   private <T> Future<Serde<T>> serde(
       String topic, boolean ofKeys, Supplier<Serde<T>> json, @Nullable String avroSchema) {
     Subjects subjects = new Subjects(schemas, ofKeys);
-    decoded.add(subjects);
+    decoded.merge(subjects, 1L, Long::sum);
     return loop.callbacks()
         .forCaller(
             schemas
                 .run(() -> subjects.serde(json.get(), avroSchema))
-                .compose(serde -> schemas.fetchVersions(subjects.of(topic)).map(serde)));
+                .compose(serde -> schemas.fetchVersions(subjects.of(topic)).map(serde))
+                .andThen(
+                    made -> {
+                      if (made.failed()) {
+                        decoded.computeIfPresent(
+                            subjects, (same, count) -> count > 1 ? count - 1 : null);
+                      }
+                    }));
   }
 
   /**
@@ -151,7 +165,7 @@ public final class AsyncSchemaRegistry {
 
   Future<?> fetch(Iterable<ConsumerRecord> records) {
     List<Future<?>> fetches = new ArrayList<>();
-    for (Subjects subjects : decoded) {
+    for (Subjects subjects : decoded.keySet()) {
       Set<Subjects.Named> seen = new HashSet<>();
       for (ConsumerRecord record : records) {
         ByteBuffer content = subjects.ofKeys() ? record.key() : record.value();

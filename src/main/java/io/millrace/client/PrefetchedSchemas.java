@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,9 @@ final class PrefetchedSchemas implements Schemas {
   private final Map<String, Entry<List<Version>>> subjects = leastRecentlyUsed(MAX_SUBJECTS);
   private final Map<Key, Entry<ParsedSchema>> named = leastRecentlyUsed(MAX_NAMED);
 
+  /** The last round of {@link #refresh}. */
+  private Future<?> refreshed = Future.succeededFuture();
+
   private record Key(String subject, int id, @Nullable UUID guid) {}
 
   /**
@@ -68,6 +72,8 @@ final class PrefetchedSchemas implements Schemas {
 
     /** A failure is a refusal, and never an outage. */
     private volatile @Nullable Future<V> answer;
+
+    private volatile boolean isFollowed;
 
     // Guarded by this.
     private Future<?> fetching = Future.succeededFuture();
@@ -134,7 +140,31 @@ final class PrefetchedSchemas implements Schemas {
 
   /** Fetches the versions that a subject has from now on. */
   Future<?> fetchVersions(String subject) {
-    return run(entry(subject)::ask).compose(answer -> answer);
+    Entry<List<Version>> entry = entry(subject);
+    entry.isFollowed = true;
+    return run(entry::ask).compose(answer -> answer);
+  }
+
+  /**
+   * Fetches the subjects of {@link #fetchVersions} again, since a serde cannot wait for a new
+   * version when a value needs it. Other fetches pass between two of them. An outage ends the
+   * round, and the known versions stay in use.
+   */
+  synchronized void refresh() {
+    if (refreshed.isComplete()) {
+      Promise<Void> round = Promise.promise();
+      refreshed = round.future();
+      refresh(
+          List.copyOf(subjects.values()).stream().filter(one -> one.isFollowed).iterator(), round);
+    }
+  }
+
+  private void refresh(Iterator<Entry<List<Version>>> rest, Promise<Void> round) {
+    if (rest.hasNext()) {
+      rest.next().fetch().onComplete(fetched -> refresh(rest, round), round::fail);
+    } else {
+      round.complete();
+    }
   }
 
   /**

@@ -61,6 +61,28 @@ final class PrefetchedSchemasTest {
   }
 
   @Test
+  void shouldWriteTheFirstValueThatNeedsALaterVersion() throws IOException {
+    // given
+    schemas.fetchVersions("t-value");
+    runFetches();
+    registry.isDown = true;
+    schemas.refresh();
+    runFetches();
+    assertThat(serde.serialize("t", 7L)).containsExactly(0, 0, 0, 0, 1, 14);
+    registry.isDown = false;
+
+    // when
+    registry.add("'long'");
+    schemas.refresh();
+    schemas.refresh();
+    assertThat(fetches).hasSize(1);
+    runFetches();
+
+    // then
+    assertThat(serde.serialize("t", Long.MAX_VALUE)).startsWith(0, 0, 0, 0, 2);
+  }
+
+  @Test
   void shouldNotTakeAnOutageForAnAnswer() throws IOException {
     // given
     registry.add("'long'");
