@@ -143,16 +143,25 @@ public final class HttpEndpoint extends ListenerVerticle {
   private void admit(
       HttpServerRequest request, HttpConnections book, SessionLoop loop, Router router) {
     SocketMemory memory = listener.limits().memory();
-    if (!StreamOpenings.opensStream(request) || !memory.hasRoomFor(SocketMemory.Use.PAGE)) {
+    boolean isFull = !memory.hasRoomFor(SocketMemory.Use.PAGE);
+    // The refusal of an event stream needs the router's headers for other origins.
+    if (!StreamOpenings.opensStream(request)
+        || (isFull && !StreamOpenings.wantsWebSocket(request))) {
       router.handle(request);
+      return;
+    }
+    Turns queue =
+        request.uri().contains("/v1/topics/") ? loop.queues().arrivals : loop.queues().upgrades;
+    if (isFull && queue.waiting() > 0) {
+      // An upgrade only to name the cause would cost as much as serving the client.
+      HttpErrors.refuse(request, memory.refusal());
+      request.connection().close();
       return;
     }
     int sizeBytes = StreamOpenings.heapBytes(request);
     memory.add(sizeBytes);
     request.pause();
     book.setQueued(request.connection(), true);
-    Turns queue =
-        request.uri().contains("/v1/topics/") ? loop.queues().arrivals : loop.queues().upgrades;
     queue.hold(
         turn -> {
           memory.add(-sizeBytes);
