@@ -45,6 +45,7 @@ final class Connection {
   private final PendingRequests pending = new PendingRequests();
 
   private final ClientMetrics metrics = new ClientMetrics();
+  private final RepeatedGoaways goaways = new RepeatedGoaways();
   private long nextRequestId = 1;
   private boolean leaving; // The broker has asked to leave: answers may come, nothing is sent.
   private long leaveByNanos;
@@ -300,6 +301,9 @@ final class Connection {
 
   private void onGoaway(Goaway goaway) {
     LOG.info("The broker asks to leave: {}", goaway.getCause());
+    if (goaways.add(loop.nanoTime())) {
+      LOG.warn("No broker keeps this client, which keeps trying: {}", goaway.getCause());
+    }
     long delayNanos = TimeUnit.MILLISECONDS.toNanos(goaway.getDelayMs());
     channel.onGoaway(loop.nanoTime() + delayNanos);
     long timeoutNanos = Math.max(delayNanos, TimeUnit.MILLISECONDS.toNanos(requestTimeoutMs));
