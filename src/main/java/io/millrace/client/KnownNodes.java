@@ -90,6 +90,11 @@ final class KnownNodes {
     return isSame;
   }
 
+  boolean isFenced(int nodeId) {
+    Node node = nodes.get(nodeId);
+    return node != null && node.listed.getFenced();
+  }
+
   boolean isFencedOrDraining(int nodeId) {
     Node node = nodes.get(nodeId);
     return node != null && (node.listed.getFenced() || node.listed.getDraining());

@@ -87,13 +87,18 @@ final class LeaderRoutes {
     }
   }
 
-  /** Closes the routes that are not used any more. */
+  /**
+   * Closes the routes that are not used any more. A fenced node may still answer, so only batches
+   * with a sequence are taken from it.
+   */
   void expire() {
     for (Route route : List.copyOf(routes.values())) {
       if (route.connection.isIdle()
           && (!nodes.isUsable(route.nodeId) || loop.nanoTime() - route.usedNanos >= IDLE_NANOS)) {
         route.close();
         sender.onWritable();
+      } else if (nodes.isFenced(route.nodeId) && SendSettings.of(settings).idempotent()) {
+        route.connection.reset("the node is fenced");
       }
     }
   }

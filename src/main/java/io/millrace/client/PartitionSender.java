@@ -68,7 +68,12 @@ final class PartitionSender {
     return queue;
   }
 
+  /** A new leader ends the backoff. */
   void onLeader(int nodeId) {
+    if (leader != nodeId && leader != LeaderRoutes.NO_LEADER) {
+      notBeforeNanos = loop.nanoTime();
+      sender.pumpAt(this, notBeforeNanos);
+    }
     leader = nodeId;
   }
 

@@ -101,7 +101,8 @@ final class PartitionAppender {
     }
     LeaderReplica current = leading.replica();
     BatchResult ofMirror = partition.mirror().refuse(origin);
-    BatchResult refused = ofMirror != null ? ofMirror : refuse(acks, origin, condition, current);
+    BatchResult refused =
+        ofMirror != null ? unlessStale(ofMirror) : refuse(acks, origin, condition, current);
     if (refused != null) {
       listener.onProduced(refused);
       return true;
@@ -144,7 +145,8 @@ final class PartitionAppender {
     } else if (outcome instanceof AppendOutcome.Conflict conflict) {
       listener.onProduced(BatchResult.conflict(conflict.reason(), conflict.actualOffset()));
     } else if (outcome instanceof AppendOutcome.Refused wrong) {
-      listener.onProduced(BatchResult.failed(wrong.error(), wrong.reason(), wrong.recordErrors()));
+      listener.onProduced(
+          unlessStale(BatchResult.failed(wrong.error(), wrong.reason(), wrong.recordErrors())));
       partition.checkHealth();
     }
     return !(outcome instanceof AppendOutcome.Unverified);
@@ -256,6 +258,11 @@ final class PartitionAppender {
             condition.endOffset(),
             partition.leaderEpoch(),
             partition.log().endOffset()));
+  }
+
+  /** Without a lease, another node may lead and have a longer log, so no refusal is final. */
+  private BatchResult unlessStale(BatchResult refusal) {
+    return refusal.error().retriable() || partition.hasLease() ? refusal : unavailable();
   }
 
   private BatchResult unavailable() {

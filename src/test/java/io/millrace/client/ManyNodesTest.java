@@ -159,6 +159,24 @@ class ManyNodesTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"all, true", "1, false"})
+  void shouldTakeOnlyNumberedBatchesFromAFencedLeader(String acks, boolean isResent) {
+    // given
+    Producer producer = producer("acks", acks);
+    cluster.leaders.put(0, 2);
+    sendSteadily(producer);
+    cluster.set(2, Fault.SILENT);
+    Future<RecordMetadata> waiting = send(producer);
+    loop.runFor(100);
+
+    // when
+    cluster.fence(2);
+
+    // then
+    assertThat(loop.runUntil(waiting::succeeded, 300)).isEqualTo(isResent);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"acks", "retries"})
   void shouldUseNoRouteWithout(String setting) {
     // given

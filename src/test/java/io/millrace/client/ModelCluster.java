@@ -64,6 +64,18 @@ final class ModelCluster implements Wire.Opener {
     with(Features.MOVES).forEach(wire -> wire.inner.toClient(new MoveHint(List.of(node)), 0));
   }
 
+  void fence(int node) {
+    with(Features.NODES).forEach(wire -> wire.inner.toClient(list(node), 0));
+  }
+
+  private NodeList list(int fenced) {
+    return new NodeList(
+        Stream.of(1, 2, 3)
+            .map(id -> new ListedNode(id, "n" + id, 7070, id == fenced, id == draining))
+            .toList(),
+        requiredAddress);
+  }
+
   int batchesTo(int node) {
     return wiresTo(node).stream().mapToInt(wire -> wire.batches).sum();
   }
@@ -157,12 +169,7 @@ final class ModelCluster implements Wire.Opener {
       }
       events.onMessage(new Welcome(1, clusterId(), node, "test", 1 << 20, List.of()));
       if (features.contains(Features.NODES)) {
-        events.onMessage(
-            new NodeList(
-                Stream.of(1, 2, 3)
-                    .map(id -> new ListedNode(id, "n" + id, 7070, false, id == draining))
-                    .toList(),
-                requiredAddress));
+        events.onMessage(list(0));
       }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.Batches;
 import io.millrace.log.Journal;
 import io.millrace.log.ManualTime;
 import io.millrace.log.ReadOutcome;
@@ -125,6 +126,32 @@ class PartitionReplicationTest {
 
   private void sync() throws IOException {
     partition.onFlushed(partition.beginFlush(Journal.TailSink.NONE).run());
+  }
+
+  @Test
+  void shouldGiveAFinalRefusalOnlyWithALease() {
+    // given
+    follow(SELF, 1);
+    partition.append(marker(), Acks.ALL, AppendOrigin.MARKER, Optional.empty(), answers::add);
+
+    // when
+    appendInOldEpoch();
+    leased = false;
+    appendInOldEpoch();
+
+    // then
+    assertThat(answers)
+        .extracting(BatchResult::error)
+        .containsExactly(ErrorCode.INVALID_PRODUCER_EPOCH, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  private void appendInOldEpoch() {
+    partition.append(
+        Batches.transactional(1, 9, 0, 0, "v"),
+        Acks.ALL,
+        AppendOrigin.CLIENT,
+        Optional.empty(),
+        answers::add);
   }
 
   @Test

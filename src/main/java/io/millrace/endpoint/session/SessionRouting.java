@@ -118,14 +118,17 @@ public final class SessionRouting {
     }
   }
 
-  /** Tells the client the leader of a partition that it writes to, if that is another node. */
+  /**
+   * Tells the client the leader of a partition that it writes to. A first connection also names its
+   * own node, which ends the route to the former leader.
+   */
   public void onProduce(String topic, PartitionId partition) {
     if (!learnsNodes && !isRoute) {
       return;
     }
     SessionLoop loop = session.loop();
     NodeId leader = loop.image().partition(partition).flatMap(PartitionImage::leader).orElse(null);
-    if (leader == null || leader.value() == self()) {
+    if (leader == null || (leader.value() == self() && listed.getNodes().size() < 2)) {
       return;
     }
     if (hinted.isEmpty() || loop.nowNanos() - hintsExpireNanos >= 0) {
