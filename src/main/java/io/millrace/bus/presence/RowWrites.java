@@ -4,6 +4,7 @@ import io.millrace.bus.client.LatestRecord;
 import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
+import io.millrace.model.BatchResult;
 import io.millrace.model.Buffers;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
@@ -46,21 +47,34 @@ public record RowWrites(NodeClients clients, TimeSource time) {
             });
   }
 
-  /** Deletes a row if its latest record is at this offset, and completes with whether it was. */
-  public Future<Boolean> deleteAt(PartitionId partition, ByteBuffer key, long offset) {
+  /**
+   * Writes a row if its latest record is at this offset. Completes with the result if the record is
+   * committed or the condition has failed.
+   */
+  public Future<BatchResult> putAt(
+      PartitionId partition,
+      ByteBuffer key,
+      @Nullable ByteBuffer value,
+      List<RecordHeader> headers,
+      long offset) {
     ClientCondition condition = new ClientCondition.KeyOffset(offset);
     return clients
         .append(
-            new ProduceRequest.Entry(partition, batch(key, null, List.of()), condition),
+            new ProduceRequest.Entry(partition, batch(key, value, headers), condition),
             deadlineNanos())
         .map(
             result -> {
-              if (result.error() == ErrorCode.APPEND_CONDITION_FAILED) {
-                return false;
+              if (result.error() != ErrorCode.APPEND_CONDITION_FAILED) {
+                requireNone(result.error(), result.reason());
               }
-              requireNone(result.error(), result.reason());
-              return true;
+              return result;
             });
+  }
+
+  /** Deletes a row if its latest record is at this offset, and completes with whether it was. */
+  public Future<Boolean> deleteAt(PartitionId partition, ByteBuffer key, long offset) {
+    return putAt(partition, key, null, List.of(), offset)
+        .map(result -> result.error() == ErrorCode.NONE);
   }
 
   /** Deletes a row whose offset is unknown, if its latest record has this owner. */
@@ -85,7 +99,8 @@ public record RowWrites(NodeClients clients, TimeSource time) {
   private OwnedBuffer batch(
       ByteBuffer key, @Nullable ByteBuffer value, List<RecordHeader> headers) {
     try (RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 256)) {
-      batch.append(time.wallClockMs(), key.duplicate(), value, headers);
+      batch.append(
+          time.wallClockMs(), key.duplicate(), value == null ? null : value.duplicate(), headers);
       return new OwnedBuffer(Unpooled.wrappedBuffer(Buffers.toArray(batch.build())));
     }
   }

@@ -2,15 +2,26 @@ package io.millrace.endpoint.session.presence;
 
 import io.millrace.bus.presence.RowOwner;
 import io.millrace.bus.presence.RowWrites;
+import io.millrace.model.BatchResult;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.KeyOffsets;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
+import io.millrace.record.RecordHeader;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A row that this node has to delete. Its value is not kept, since the client can send it again.
+ *
+ * <p>Each write names the record that it replaces. So one that is delayed cannot replace the write
+ * of the client's next connection. After a conflict, the client has to repeat its update, which
+ * proves that it still uses this connection.
  */
 final class HeldRow {
   private static final int OVERHEAD_BYTES = 512;
@@ -27,6 +38,8 @@ final class HeldRow {
   private Future<Long> last = Future.succeededFuture(-1L);
 
   private boolean isInDoubt;
+  private boolean isNew = true;
+  private long expectedOffset = KeyOffsets.ABSENT;
 
   HeldRow(RowName name, TopicImage topic, RowOwner owner, boolean isAnonymous) {
     this.person = isAnonymous ? "" : name.person();
@@ -41,17 +54,48 @@ final class HeldRow {
   }
 
   /** Writes a value, or a tombstone for null. */
-  Future<Long> write(RowWrites writes, @Nullable ByteBuffer value) {
+  Future<Long> write(RowWrites writes, @Nullable ByteBuffer value, BooleanSupplier isConnected) {
+    boolean isFirst = isNew;
+    isNew = false;
+    List<RecordHeader> headers = value == null ? List.of() : name.headers(owner);
+    LongFunction<Future<BatchResult>> put =
+        offset -> writes.putAt(partition, name.key(), value, headers, offset);
     last =
-        last.transform(
-                before ->
-                    writes.put(
-                        partition,
-                        name.key(),
-                        value,
-                        value == null ? List.of() : name.headers(owner)))
+        last.transform(before -> put.apply(expectedOffset))
+            .compose(
+                result ->
+                    mayTakeOver(result, isFirst) && isConnected.getAsBoolean()
+                        ? put.apply(result.actualOffset())
+                        : Future.succeededFuture(result))
+            .map(result -> onResult(result, value == null))
+            .recover(
+                cause ->
+                    lacksIndex(cause)
+                        ? writes.put(partition, name.key(), value, headers)
+                        : Future.failedFuture(cause))
             .andThen(done -> isInDoubt |= done.failed());
     return last;
+  }
+
+  /** A new connection replaces the row of the last one, and any connection a missing row. */
+  private static boolean mayTakeOver(BatchResult result, boolean isFirst) {
+    return result.error() != ErrorCode.NONE && (isFirst || result.actualOffset() < 0);
+  }
+
+  private long onResult(BatchResult result, boolean isTombstone) {
+    if (result.error() != ErrorCode.NONE) {
+      expectedOffset = result.actualOffset();
+      throw new StreamException(
+          ErrorCode.THROTTLED, "another write has changed the presence row; send it again");
+    }
+    expectedOffset = isTombstone ? KeyOffsets.ABSENT : result.baseOffset();
+    return result.baseOffset();
+  }
+
+  /** Whether the leader cannot check a condition, which must not end the row. */
+  private static boolean lacksIndex(Throwable cause) {
+    ErrorCode code = StreamException.of(cause).code();
+    return code == ErrorCode.KEY_INDEX_FULL || code == ErrorCode.KEY_INDEX_INCOMPLETE;
   }
 
   Future<Long> lastChange() {

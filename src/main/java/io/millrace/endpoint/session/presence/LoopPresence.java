@@ -100,14 +100,15 @@ public final class LoopPresence {
       row = null;
     }
     if (value != null) {
-      return (row == null ? hold(session, name, topic) : row).write(writes, value);
+      return (row == null ? hold(session, name, topic) : row)
+          .write(writes, value, () -> !session.isClosed());
     }
     // Without a row here, the client's last connection may have left one.
     return row == null ? writes.put(partition, name.key(), null, List.of()) : leave(session, row);
   }
 
   private Future<Long> leave(StreamSession session, HeldRow row) {
-    Future<Long> tombstone = row.write(writes, null);
+    Future<Long> tombstone = row.write(writes, null, () -> !session.isClosed());
     return tombstone.andThen(
         done -> {
           if (!row.lastChange().equals(tombstone)) {
