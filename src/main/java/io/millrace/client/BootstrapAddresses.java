@@ -5,29 +5,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The configured addresses in random order. Each has its turn before any has a second one. */
+/** The configured addresses, at first in random order. The one that was used last comes last. */
 final class BootstrapAddresses {
   private final List<BrokerAddress> all;
-  private final RandomGenerator random;
-  private final List<BrokerAddress> untried = new ArrayList<>();
+  private final List<BrokerAddress> order = new ArrayList<>();
 
   BootstrapAddresses(SettingValues settings, RandomGenerator random) {
     this.all = BrokerAddress.listOf(settings);
-    this.random = random;
+    all.forEach(each -> order.add(order.isEmpty() ? 0 : random.nextInt(order.size() + 1), each));
   }
 
   BrokerAddress next() {
-    if (untried.isEmpty()) {
-      untried.addAll(all);
-    }
-    return untried.remove(untried.size() == 1 ? 0 : random.nextInt(untried.size()));
+    BrokerAddress first = order.get(0);
+    putLast(first);
+    return first;
   }
 
-  /** Begins a new round, in which this address has had its turn. */
-  void onConnected(BrokerAddress address) {
-    untried.clear();
-    untried.addAll(all);
-    untried.remove(address);
+  List<BrokerAddress> round() {
+    return List.copyOf(order);
+  }
+
+  void putLast(BrokerAddress address) {
+    if (order.remove(address)) {
+      order.add(address);
+    }
   }
 
   int size() {

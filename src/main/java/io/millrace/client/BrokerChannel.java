@@ -3,6 +3,7 @@ package io.millrace.client;
 import io.millrace.client.ChannelState.Closed;
 import io.millrace.client.ChannelState.Greeting;
 import io.millrace.client.ChannelState.Opening;
+import io.millrace.client.ChannelState.Searching;
 import io.millrace.client.ChannelState.Up;
 import io.millrace.client.ChannelState.Waiting;
 import io.millrace.client.ClientSettings.IsolationLevel;
@@ -15,17 +16,16 @@ import io.millrace.protocol.stream.message.Authentication;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.NodeList;
+import io.millrace.protocol.stream.message.NodeStatus;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Welcome;
-import io.vertx.core.Future;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a {@link Wire} to a broker open: connects, does the handshake, detects a dead peer, and
  * reconnects after a wait that grows with every failure, until it is closed. If it has reached
  * {@link KnownNodes}, each round first gives the configured addresses a short try, and then those
- * nodes.
+ * nodes. It leaves an isolated node once another one has answered.
  *
  * <p>All phases are in one class, since silence or a closed wire can end any of them.
  *
@@ -55,8 +55,8 @@ final class BrokerChannel {
   /** The most silence that is counted between two ticks. */
   private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The longest that an address delays the next one while there are learned nodes to try. */
-  private static final int LEARNED_TIMEOUT_MS = 1_000;
+  private static final int SEARCH_MS = 500;
+  private static final int SEARCH_MAX_MS = 5_000;
 
   private final SettingValues settings;
   private final EventLoop loop;
@@ -64,13 +64,14 @@ final class BrokerChannel {
   private final Connection connection;
   private final BootstrapAddresses addresses;
   private final KnownNodes nodes;
-  private final Set<Integer> triedNodes = new HashSet<>(); // Since the last configured address.
+  private final NodeSearch search;
+  private final JitteredBackoff searchBackoff;
   private final JitteredBackoff backoff;
 
   private ChannelState state = new Closed();
   private int generation; // Events of wires of earlier generations are ignored.
   private @Nullable NodeProbe adopted; // The origin of the wire, until its handshake is complete.
-  private int probedAddresses; // The configured ones, in this round.
+  private @Nullable Isolation isolation; // Null while the node of the wire serves.
   private OptionalInt sentAwayBy = OptionalInt.empty(); // A node's id, until the next handshake.
   private int failures;
   private long lastHeardNanos;
@@ -98,6 +99,14 @@ final class BrokerChannel {
     this.connection = connection;
     this.addresses = new BootstrapAddresses(settings, random);
     this.nodes = new KnownNodes(settings, loop, opener, random);
+    this.search =
+        new NodeSearch(
+            loop,
+            opener,
+            addresses,
+            nodes,
+            settings.get(ClientSettings.CONNECTION_SETUP_TIMEOUT_MS));
+    this.searchBackoff = new JitteredBackoff(SEARCH_MS, SEARCH_MAX_MS, random);
     this.backoff =
         new JitteredBackoff(
             settings.get(ClientSettings.RECONNECT_BACKOFF_MS),
@@ -201,65 +210,53 @@ final class BrokerChannel {
   }
 
   private void toOpening() {
-    state = new Opening(setupDeadlineNanos());
+    state = new Searching();
     int mine = ++generation;
-    OptionalInt node = nodes.choose(id -> !triedNodes.contains(id));
-    if (node.isEmpty()) {
-      triedNodes.clear();
-      probedAddresses = 0;
-      BrokerAddress address = addresses.next();
-      opener.open(address, new WireEvents(mine, address));
+    BooleanSupplier isWanted = () -> mine == generation;
+    if (search.hasUntriedNodes()) {
+      search
+          .identifyNext(sentAwayBy, isWanted)
+          .onComplete(
+              this::adopt,
+              failure -> {
+                if (mine == generation) {
+                  toOpening();
+                }
+              });
       return;
     }
-    Future<NodeProbe> next;
-    if (probedAddresses < addresses.size()) {
-      probedAddresses++;
-      next = probeConfigured();
+    search.beginRound();
+    if (addresses.size() == 1) {
+      state = new Opening(setupDeadlineNanos());
+      BrokerAddress address = addresses.next();
+      opener.open(address, new WireEvents(mine, address, false));
     } else {
-      triedNodes.add(node.getAsInt());
-      next = nodes.open(node.getAsInt(), LEARNED_TIMEOUT_MS);
+      search
+          .greetConfigured(hello(), isWanted)
+          .onComplete(
+              this::use,
+              failure -> {
+                failures = Math.max(failures, addresses.size() - 1);
+                onClosed(mine, ClientExceptions.reason(failure));
+              });
     }
-    next.onComplete(
-        probe -> {
-          if (mine == generation && probe.succeeded()) {
-            adopt(probe.result());
-          } else if (mine == generation) {
-            toOpening();
-          } else if (probe.succeeded()) {
-            probe.result().close();
-          }
-        });
-  }
-
-  /**
-   * Tries a configured address, which may lead to another cluster by now. Fails if it leads to a
-   * node that the client should leave.
-   */
-  private Future<NodeProbe> probeConfigured() {
-    NodeProbe probe = new NodeProbe(addresses.next());
-    return probe
-        .start(loop, opener, LEARNED_TIMEOUT_MS)
-        .compose(
-            peer -> {
-              boolean isSameCluster = nodes.retainCluster(peer.getClusterId());
-              int nodeId = peer.getNodeId();
-              if (isSameCluster
-                  && (nodes.isFencedOrDraining(nodeId)
-                      || sentAwayBy.equals(OptionalInt.of(nodeId)))) {
-                probe.close();
-                return Future.failedFuture("the address leads to a node that wants no clients");
-              }
-              return Future.succeededFuture(probe);
-            });
   }
 
   /**
    * Does the handshake on the wire of a probe. If that fails, the next address is tried at once.
    */
   private void adopt(NodeProbe probe) {
-    state = new Opening(setupDeadlineNanos());
+    if (probe.isIdentified()) {
+      nodes.retainCluster(probe.identity().getClusterId());
+    }
     adopted = probe;
-    probe.handTo(new WireEvents(++generation, probe.address()));
+    use(probe);
+  }
+
+  private void use(NodeProbe probe) {
+    state = new Opening(setupDeadlineNanos());
+    addresses.putLast(probe.address());
+    probe.handTo(new WireEvents(++generation, probe.address(), probe.hasGreeted()));
   }
 
   private long setupDeadlineNanos() {
@@ -267,12 +264,15 @@ final class BrokerChannel {
     return loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
   }
 
-  private void onOpen(Wire wire) {
+  private void onOpen(Wire wire, boolean hasGreeted) {
+    isolation = null;
     login = ClientLogin.of(settings);
     state = new Greeting(wire, setupDeadlineNanos());
     lastHeardNanos = loop.nanoTime();
     lastSignNanos = lastHeardNanos;
-    wire.send(hello());
+    if (!hasGreeted) {
+      wire.send(hello());
+    }
   }
 
   private Hello hello() {
@@ -281,7 +281,7 @@ final class BrokerChannel {
     if (settings.get(ClientSettings.ISOLATION_LEVEL) == IsolationLevel.READ_UNCOMMITTED) {
       features.add(Features.UNCOMMITTED);
     }
-    if (login != null) {
+    if (ClientLogin.of(settings) != null) {
       features.add(Features.AUTH);
     }
     features.addAll(connection.features());
@@ -301,6 +301,8 @@ final class BrokerChannel {
       onAuthentication(step);
     } else if (message instanceof Welcome welcome) {
       onWelcome(welcome, from);
+    } else if (message instanceof NodeStatus status) {
+      isolation = status.getServing() ? null : new Isolation();
     } else if (message instanceof NodeList list) {
       nodes.onList(list);
     } else if (message instanceof Error error
@@ -348,10 +350,9 @@ final class BrokerChannel {
       failures = 0;
       wasAccepted = true;
       adopted = null;
-      triedNodes.clear();
-      probedAddresses = 0;
+      search.beginRound();
       sentAwayBy = OptionalInt.empty();
-      addresses.onConnected(from);
+      addresses.putLast(from);
       nodes.onWelcome(welcome);
       state = new Up(greeting.wire(), welcome);
       connection.onUp(welcome);
@@ -402,7 +403,9 @@ final class BrokerChannel {
     }
     generation++;
     if (adopted != null) {
-      nodes.onFailed(adopted.identity().getNodeId(), reason);
+      if (adopted.isIdentified()) {
+        nodes.onFailed(adopted.identity().getNodeId(), reason);
+      }
       adopted = null;
       state = new Waiting(loop.schedule(0, this::onWaited));
       connection.onDown(new StreamException(ErrorCode.CONNECTION_LOST, reason), false);
@@ -462,6 +465,9 @@ final class BrokerChannel {
       if (renewal != null) {
         up.wire().send(renewal);
       }
+      if (isolation != null) {
+        isolation.tick(up);
+      }
       checkSilence(up.wire(), TimeUnit.NANOSECONDS.toMillis(now - lastHeardNanos));
     }
   }
@@ -477,12 +483,48 @@ final class BrokerChannel {
     }
   }
 
+  /** A time in which the wire's node cannot reach its cluster, with its searches for another. */
+  private final class Isolation {
+    private final int mine = generation;
+    private long dueNanos = loop.nanoTime();
+    private int searches;
+    private boolean isSearching;
+
+    void tick(Up up) {
+      if (!isSearching && loop.nanoTime() - dueNanos >= 0) {
+        isSearching = true;
+        search
+            .greetServing(
+                up.welcome().getNodeId(), hello(), () -> mine == generation && equals(isolation))
+            .onComplete(this::onFound, this::onNotFound);
+      }
+    }
+
+    private void onFound(NodeProbe probe) {
+      reset("the node cannot reach its cluster");
+      if (state instanceof Waiting waiting) {
+        waiting.timer().cancel();
+        adopt(probe);
+      } else {
+        probe.close();
+      }
+    }
+
+    private void onNotFound(Throwable cause) {
+      LOG.debug("Staying on an isolated node: {}", ClientExceptions.reason(cause));
+      isSearching = false;
+      dueNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(searchBackoff.delayMs(++searches));
+    }
+  }
+
   /** Events of one wire; those that come after it was given up are dropped. */
   private final class WireEvents implements Wire.Events {
     private final int mine;
     private final BrokerAddress address;
+    private final boolean hasGreeted;
 
-    private WireEvents(int mine, BrokerAddress address) {
+    private WireEvents(int mine, BrokerAddress address, boolean hasGreeted) {
+      this.hasGreeted = hasGreeted;
       this.mine = mine;
       this.address = address;
     }
@@ -490,7 +532,7 @@ final class BrokerChannel {
     @Override
     public void onOpen(Wire wire) {
       if (mine == generation && state instanceof Opening) {
-        BrokerChannel.this.onOpen(wire);
+        BrokerChannel.this.onOpen(wire, hasGreeted);
       } else {
         wire.close();
       }

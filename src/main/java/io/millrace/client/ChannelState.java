@@ -18,6 +18,9 @@ sealed interface ChannelState {
   /** Waits for the next attempt to connect. */
   record Waiting(EventLoop.Timer timer) implements ChannelState {}
 
+  /** Several addresses are tried before {@link Opening}, each with its own timeout. */
+  record Searching() implements ChannelState {}
+
   /** The transport is being opened. */
   record Opening(long deadlineNanos) implements ChannelState {}
 

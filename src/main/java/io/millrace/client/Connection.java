@@ -70,6 +70,11 @@ final class Connection {
     /** The broker has refused the log-in, and will always. */
     default void onLockedOut(StreamException refusal) {}
 
+    /** False for a client that an isolated node can serve, as it does an admin's diagnoses. */
+    default boolean needsCluster() {
+      return false;
+    }
+
     /** True if this kind of client moves to another node when it is asked to. */
     default boolean isMovable() {
       return false;
@@ -160,6 +165,9 @@ final class Connection {
       features.add(Features.ROUTE);
     } else if (learnsNodes) {
       features.add(Features.NODES);
+    }
+    if (listener.needsCluster()) {
+      features.add(Features.NODE_STATUS);
     }
     if (mayMove && listener.isMovable()) {
       features.add(Features.MOVES);

@@ -81,13 +81,15 @@ final class KnownNodes {
     reported = null;
   }
 
-  /** Forgets the nodes unless they are of this cluster, and returns whether they are. */
-  boolean retainCluster(String id) {
-    boolean isSame = id.equals(clusterId);
-    if (!isSame) {
+  /** Forgets the nodes unless they are of this cluster. */
+  void retainCluster(String id) {
+    if (!isOfCluster(id)) {
       nodes.clear();
     }
-    return isSame;
+  }
+
+  boolean isOfCluster(String id) {
+    return id.equals(clusterId);
   }
 
   boolean isFenced(int nodeId) {

@@ -215,6 +215,55 @@ class ManyNodesTest {
     assertThat(read).isEqualTo(sent);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1,2,3", "1,3,2", "2,1,3", "2,3,1", "3,1,2", "3,2,1"})
+  void shouldStartBesideASilentAndAnIsolatedNode(int silent, int isolated, int healthy) {
+    // given
+    cluster.set(silent, Fault.SILENT);
+    cluster.isolate(isolated, true);
+
+    // when
+    Producer producer = producer("bootstrap.servers", "n1,n2,n3");
+
+    // then
+    assertThat(sendsWithin(producer, 300)).isTrue();
+    assertThat(cluster.batchesTo(healthy)).isOne();
+    assertThat(cluster.connected(Features.NODES)).containsExactly(healthy);
+  }
+
+  @Test
+  void shouldHaveAtMostTwoSlowHandshakes() {
+    // given
+    List.of(1, 2, 3).forEach(node -> cluster.set(node, Fault.SILENT));
+
+    // when
+    producer("bootstrap.servers", "n1,n2,n3");
+    loop.runFor(9_000);
+
+    // then
+    assertThat(cluster.attempts).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1, tcp", "'n1,n2,n3', websocket"})
+  void shouldStayOnAnIsolatedNodeUntilAnotherServes(String servers, String via) {
+    // given
+    List.of(1, 2, 3).forEach(node -> cluster.isolate(node, true));
+    Producer producer = producer("bootstrap.servers", servers, "via", via);
+    int other = cluster.connected(Features.MOVES).get(0) % 3 + 1;
+    var first = cluster.with(Features.MOVES).get(0);
+    loop.runFor(30_000);
+    assertThat(cluster.with(Features.MOVES)).contains(first);
+
+    // when
+    cluster.isolate(other, false);
+    loop.runFor(6_000);
+
+    // then
+    assertThat(cluster.connected(Features.MOVES)).containsExactly(other);
+    assertThat(sendsWithin(producer, 100)).isTrue();
+  }
+
   @Test
   void shouldStayForAnHourBehindAStickyProxy() {
     // given

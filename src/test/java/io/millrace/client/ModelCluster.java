@@ -10,10 +10,12 @@ import io.millrace.protocol.stream.message.LeaderHint;
 import io.millrace.protocol.stream.message.ListedNode;
 import io.millrace.protocol.stream.message.MoveHint;
 import io.millrace.protocol.stream.message.NodeList;
+import io.millrace.protocol.stream.message.NodeStatus;
 import io.millrace.protocol.stream.message.NodesReached;
 import io.millrace.protocol.stream.message.Welcome;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,8 @@ final class ModelCluster implements Wire.Opener {
   String requiredAddress = "";
   int behindProxy = 1;
   int draining;
+  int attempts;
+  private final BitSet isolated = new BitSet();
   private final EventLoop loop;
   private final ModelBroker broker;
   private final Map<Integer, Fault> faults = new HashMap<>();
@@ -62,6 +66,13 @@ final class ModelCluster implements Wire.Opener {
 
   void askToMove(int node) {
     with(Features.MOVES).forEach(wire -> wire.inner.toClient(new MoveHint(List.of(node)), 0));
+  }
+
+  void isolate(int node, boolean isIsolated) {
+    isolated.set(node, isIsolated);
+    with(Features.NODE_STATUS).stream()
+        .filter(wire -> wire.node == node)
+        .forEach(wire -> wire.inner.toClient(new NodeStatus(!isIsolated), 0));
   }
 
   void fence(int node) {
@@ -95,6 +106,7 @@ final class ModelCluster implements Wire.Opener {
   @Override
   public void open(BrokerAddress address, Wire.Events events) {
     int node = address.host().matches("n\\d") ? address.host().charAt(1) - '0' : behindProxy;
+    attempts++;
     if (has(node, Fault.DOWN)) {
       loop.execute(() -> events.onClosed("connection refused"));
     } else if (!has(node, Fault.SILENT)) {
@@ -128,6 +140,9 @@ final class ModelCluster implements Wire.Opener {
       received.add(message);
       if (message instanceof Hello hello) {
         features = hello.getFeatures();
+        if (isolated.get(node) && features.contains(Features.NODE_STATUS)) {
+          inner.toClient(new NodeStatus(false), 0);
+        }
       }
       if (message instanceof Identify) {
         inner.toClient(

@@ -153,6 +153,9 @@ public final class Features {
   /** The client can move to another node, and wants moveHint. */
   public static final String MOVES = "moves";
 
+  /** The client leaves an isolated node by itself, and wants nodeStatus. */
+  public static final String NODE_STATUS = "nodeStatus";
+
   /** The server knows countClients. */
   public static final String CLIENT_COUNTS = "clientCounts";
 

@@ -111,6 +111,7 @@ import io.millrace.protocol.stream.message.MovesPlanned;
 import io.millrace.protocol.stream.message.NodeChanged;
 import io.millrace.protocol.stream.message.NodeList;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
+import io.millrace.protocol.stream.message.NodeStatus;
 import io.millrace.protocol.stream.message.NodeStopChecked;
 import io.millrace.protocol.stream.message.NodesReached;
 import io.millrace.protocol.stream.message.OffsetsDeleted;
@@ -408,6 +409,7 @@ public enum MessageType {
   NODES_REACHED(NodesReached.class, 0x64d7ea01c2f075a3L),
   LEADER_HINT(LeaderHint.class, 0xfb46ef38895dae5cL),
   MOVE_HINT(MoveHint.class, 0xd0f389247e7a0090L),
+  NODE_STATUS(NodeStatus.class, 0x682bdda05ca6801dL),
   COUNT_CLIENTS(CountClients.class, 0xcac47f1852bedeffL),
   CLIENTS_COUNTED(ClientsCounted.class, 0x981eecf0ae117a92L),
   GOAWAY(Goaway.class, 0xfe2c054bddf06220L),
