@@ -448,6 +448,10 @@ paths:
           in: query
           description: Whether subscribed and each records message have a resumeToken.
           schema: {type: boolean, default: false}
+        - name: heartbeatMs
+          in: query
+          description: The time between two nodeStatus messages. By default there are none.
+          schema: {type: integer, minimum: 1000, maximum: 300000}
         - name: maxMessageBytes
           in: query
           description: The largest message of several records. The default for JSON over WebSocket is 8192.
@@ -1818,6 +1822,23 @@ paths:
             application/json: {schema: {$ref: '#/components/schemas/Health'}}
         default: {$ref: '#/components/responses/Failure'}
 
+  /health/serving:
+    get:
+      operationId: serving
+      tags: [monitoring]
+      summary: Check whether a load balancer should send clients here
+      security: []
+      responses:
+        '200':
+          description: The node is ready, and reaches its cluster.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Health'}}
+        '503':
+          description: The node is starting, stopping or isolated.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Health'}}
+        default: {$ref: '#/components/responses/Failure'}
+
   /health/caught-up:
     get:
       operationId: caughtUp
@@ -2244,7 +2265,7 @@ components:
       type: object
       required: [status]
       properties:
-        status: {type: string, enum: [live, ready, caught-up, catching-up, starting, stopping]}
+        status: {type: string, enum: [live, ready, caught-up, catching-up, isolated, starting, stopping]}
         leaseLapsedMs: {$ref: '#/components/schemas/Long', description: Only on a node without a lease.}
     Link:
       type: object

@@ -50,6 +50,8 @@ import java.util.function.BooleanSupplier;
 
 /** An endpoint before partitions in memory; it checks at the end that nothing is held any more. */
 public abstract class EndpointFixture implements AutoCloseable {
+  public volatile long leaseLapsedMs;
+
   static {
     ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
   }
@@ -147,7 +149,17 @@ public abstract class EndpointFixture implements AutoCloseable {
         listener.quotas(),
         listener.logins().journal(),
         listener.logins().tokenNames(),
-        Lease.ALWAYS,
+        new Lease() {
+          @Override
+          public boolean isValid() {
+            return leaseLapsedMs == 0;
+          }
+
+          @Override
+          public long lapsedMs() {
+            return leaseLapsedMs;
+          }
+        },
         time,
         () -> 0,
         List::of,

@@ -300,7 +300,15 @@ class OpenApiIT {
             "forget")) {
       call(id, "{}", 403);
     }
-    call("live", "ready", "caughtUp", "getMetrics", "listProblems", "listEvents", "getHistory");
+    call(
+        "live",
+        "ready",
+        "serving",
+        "caughtUp",
+        "getMetrics",
+        "listProblems",
+        "listEvents",
+        "getHistory");
     call("issueTicket", "{}", 201);
     call("listConnections", "disconnectSubject?subject=ann", "listTopics?records=true");
     names.put("file", "any/app.js");

@@ -8,6 +8,7 @@ import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.session.IsolationDetector;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.model.NodeId;
 import io.vertx.core.Vertx;
@@ -20,7 +21,8 @@ import java.util.function.Supplier;
 
 /**
  * Routes for monitoring: liveness (the process answers), readiness (recovery has finished and the
- * server is not stopping), having caught up (the next node may be stopped), and metrics.
+ * server is not stopping), serving (it is also in touch with its cluster), having caught up (the
+ * next node may be stopped), and metrics.
  */
 final class HealthRoutes implements HttpRoutes {
   private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -48,6 +50,10 @@ final class HealthRoutes implements HttpRoutes {
         .on(HttpMethod.GET, Needs.NOTHING, (context, access) -> ready(context))
         .end();
     resources
+        .at("/health/serving")
+        .on(HttpMethod.GET, Needs.NOTHING, (context, access) -> serving(context))
+        .end();
+    resources
         .at("/health/caught-up")
         .on(HttpMethod.GET, Needs.NOTHING, (context, access) -> caughtUp(context))
         .checkingItself(List.of("current")) // Probes may add any query.
@@ -67,6 +73,14 @@ final class HealthRoutes implements HttpRoutes {
         context,
         status,
         lapsedMs == 0 ? body : body.put("leaseLapsedMs", JsonReply.number(lapsedMs)));
+  }
+
+  private void serving(RoutingContext context) {
+    if (state.isReady() && services.lease().lapsedMs() >= IsolationDetector.TIMEOUT_MS) {
+      JsonReply.send(context, 503, new JsonObject().put("status", "isolated"));
+    } else {
+      ready(context);
+    }
   }
 
   private void caughtUp(RoutingContext context) {

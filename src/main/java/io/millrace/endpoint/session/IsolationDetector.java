@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
  * Lease} for longer than the cluster needs to elect a controller. Requests to other nodes then wait
  * for answers that never arrive, and the partitions that this node led have other leaders by now.
  */
-final class IsolationDetector {
+public final class IsolationDetector {
   /** Added to {@code broker.session.timeout.ms}, after which a lease expires. */
-  static final int TIMEOUT_MS = 2_000;
+  public static final int TIMEOUT_MS = 2_000;
 
   private final Lease lease;
   private boolean missing;
@@ -19,6 +19,18 @@ final class IsolationDetector {
 
   IsolationDetector(Lease lease) {
     this.lease = lease;
+  }
+
+  boolean isIsolated() {
+    return noticed;
+  }
+
+  /**
+   * Whether the node is isolated, or close to it. Nodes lose their leases at slightly different
+   * times, and a client gains nothing by moving to the last of them.
+   */
+  boolean isInDoubt() {
+    return noticed || lease.lapsedMs() >= TIMEOUT_MS / 2;
   }
 
   /** Whether the node has become isolated; true once, until the node has had a lease again. */

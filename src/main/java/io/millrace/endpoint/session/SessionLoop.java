@@ -79,7 +79,7 @@ public final class SessionLoop implements AutoCloseable {
   private final Rounds<StreamSession> sweeps;
   private final LoopQueues queues;
   private final SharedOffsets sharedOffsets = new SharedOffsets(this);
-  private final IsolationDetector isolation;
+  final IsolationDetector isolation;
   private final AccessControl access;
   private final AdminServices admin;
   private final MetadataClient.Subscription imageSubscription;
@@ -173,9 +173,8 @@ public final class SessionLoop implements AutoCloseable {
   }
 
   /**
-   * Handles deadlines, pings and retries. If the node has become isolated from its cluster, its
-   * clients are sent to other nodes; only once, so that a client that knows no other node is served
-   * as well as possible.
+   * Handles deadlines, pings and retries. Tells the clients if the node has become isolated from
+   * its cluster.
    */
   public void tick() {
     long now = nowNanos();
@@ -192,14 +191,16 @@ public final class SessionLoop implements AutoCloseable {
     LOG.warn(
         "this node cannot reach its cluster; telling {} clients to connect to another node",
         sessions.size());
+    List.copyOf(sessions).forEach(session -> session.status.onIsolated());
+  }
+
+  void sendAway(StreamSession session) {
     String cause = "this node cannot reach its cluster; connect to another node";
-    for (StreamSession session : List.copyOf(sessions)) {
-      if (restoring.contains(session)) {
-        // A restore retries its steps or fails by itself, and no other node knows its result.
-        session.goaway(cause);
-      } else {
-        session.sendAway(cause);
-      }
+    if (restoring.contains(session)) {
+      // A restore retries its steps or fails by itself, and no other node knows its result.
+      session.goaway(cause);
+    } else {
+      session.sendAway(cause);
     }
   }
 

@@ -65,6 +65,7 @@ public final class StreamSession implements FrameHandler {
   private final SessionStreams streams;
   public final Liveness liveness;
   public final SessionRouting routing = new SessionRouting(this);
+  public final SessionStatus status = new SessionStatus(this);
   private final Backpressure backpressure;
   private final SessionLogin login;
   private final SessionThrottle throttle = new SessionThrottle(this);
@@ -500,6 +501,7 @@ public final class StreamSession implements FrameHandler {
     }
     routing.sweep();
     streams.recount();
+    status.sweep(nowNanos);
     switch (liveness.check(
         nowNanos, backpressure.isServerBusy(), backpressure.isUnread(), loop.openSessions())) {
       case FINE -> {}

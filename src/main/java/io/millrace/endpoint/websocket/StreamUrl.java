@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * /v1/topics/{topic}?from=...&partitions=...&onSlow=...&onOutOfRange=...&isolation=...&decode=...&where=...&select=...},
  * where {@code from} is {@code earliest}, {@code latest} (the default), an offset for every
  * partition, {@code timestamp:<ms>}, {@code resume:<token>}, {@code last:<n>}, {@code table} or
- * {@code table:<token>}. The parameters {@code tokens} and {@code maxMessageBytes} shape the
- * messages.
+ * {@code table:<token>}. The parameters {@code tokens}, {@code heartbeatMs} and {@code
+ * maxMessageBytes} shape the messages.
  */
 final class StreamUrl {
   /** The stream id of such a connection's only stream. */
@@ -38,6 +38,9 @@ final class StreamUrl {
   private static final String SELECT = "select";
   private static final String TOKENS = "tokens";
   private static final String MAX_MESSAGE_BYTES = "maxMessageBytes";
+  private static final String HEARTBEAT_MS = "heartbeatMs";
+  private static final int SHORTEST_HEARTBEAT_MS = 1_000;
+  private static final int LONGEST_HEARTBEAT_MS = 300_000;
 
   /** The default limit of Tomcat's client, which is the smallest among common libraries. */
   private static final int DEFAULT_MESSAGE_BYTES = 8_192;
@@ -56,6 +59,7 @@ final class StreamUrl {
           WHERE,
           SELECT,
           TOKENS,
+          HEARTBEAT_MS,
           MAX_MESSAGE_BYTES);
   private static final int MAX_PARTITIONS_NAMED = 10_000;
 
@@ -145,13 +149,23 @@ final class StreamUrl {
     int defaultBytes =
         isSocket && isJson ? Math.min(DEFAULT_MESSAGE_BYTES, settingBytes) : settingBytes;
     String size = parameter.apply(MAX_MESSAGE_BYTES);
-    int messageMaxBytes = size == null ? defaultBytes : messageBytes(size);
+    int messageMaxBytes =
+        size == null
+            ? defaultBytes
+            : within(MAX_MESSAGE_BYTES, size, SMALLEST_MESSAGE_BYTES, LARGEST_MESSAGE_BYTES);
+    String heartbeat = parameter.apply(HEARTBEAT_MS);
+    int heartbeatMs =
+        heartbeat == null
+            ? 0
+            : within(HEARTBEAT_MS, heartbeat, SHORTEST_HEARTBEAT_MS, LONGEST_HEARTBEAT_MS);
     String tokens = parameter.apply(TOKENS);
     if (tokens == null || tokens.equalsIgnoreCase("false")) {
       return new UrlOptions(
-          messageMaxBytes, isSocket ? UrlOptions.Tokens.PERIODIC : UrlOptions.Tokens.BY_TRANSPORT);
+          messageMaxBytes,
+          isSocket ? UrlOptions.Tokens.PERIODIC : UrlOptions.Tokens.BY_TRANSPORT,
+          heartbeatMs);
     } else if (isJson && tokens.equalsIgnoreCase("true")) {
-      return new UrlOptions(messageMaxBytes, UrlOptions.Tokens.EACH_MESSAGE);
+      return new UrlOptions(messageMaxBytes, UrlOptions.Tokens.EACH_MESSAGE, heartbeatMs);
     }
     throw new StreamException(
         ErrorCode.INVALID_REQUEST,
@@ -161,15 +175,14 @@ final class StreamUrl {
                 isJson ? "true or false" : "false, since Avro messages have no field for a token"));
   }
 
-  private static int messageBytes(String text) {
-    int bytes = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
-    if (bytes < SMALLEST_MESSAGE_BYTES || bytes > LARGEST_MESSAGE_BYTES) {
+  private static int within(String name, String text, int least, int most) {
+    int number = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+    if (number < least || number > most) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
-          "maxMessageBytes is '%s', expected a number from %s to %s"
-              .formatted(shown(text), SMALLEST_MESSAGE_BYTES, LARGEST_MESSAGE_BYTES));
+          "%s is '%s', expected a number from %s to %s".formatted(name, shown(text), least, most));
     }
-    return bytes;
+    return number;
   }
 
   /** Where to start; exactly one of the values is set. */
@@ -235,7 +248,8 @@ final class StreamUrl {
                     + (PARAMETERS.contains(name) ? "more than one '" : "an unknown '")
                     + shown(name)
                     + "'; known are from, partitions, onSlow, onOutOfRange, isolation, decode,"
-                    + " schemaVersion, where, select, tokens and maxMessageBytes, each once");
+                    + " schemaVersion, where, select, heartbeatMs, tokens and maxMessageBytes,"
+                    + " each once");
           }
         });
   }

@@ -52,6 +52,20 @@ class HttpEndpointIT {
   }
 
   @Test
+  void shouldBeReadyButNotServingWhileIsolated() {
+    // when
+    server.leaseLapsedMs = 1_999;
+    int inElection = server.get("/health/serving").statusCode();
+    server.leaseLapsedMs = 2_000;
+    int isolated = server.get("/health/serving").statusCode();
+    int ready = server.get("/health/ready").statusCode();
+    server.leaseLapsedMs = 0;
+
+    // then
+    assertThat(List.of(inElection, isolated, ready)).containsExactly(200, 503, 200);
+  }
+
+  @Test
   void shouldTakeNoWorkWhileStopping() {
     // given
     server.state.toStopping();

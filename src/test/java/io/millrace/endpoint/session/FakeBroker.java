@@ -147,6 +147,9 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
   /** Whether every shard is crowded. */
   public boolean isCrowded;
 
+  /** Whether conditions are checked, as for a log whose records all have the same key. */
+  boolean hasOneKey;
+
   /** What happens to the next produce requests, before they are looked at. */
   public final ArrayDeque<ErrorCode> refusals = new ArrayDeque<>();
 
@@ -280,6 +283,16 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
     int epoch = log(topic, partition.partition()).leaderEpoch;
     List<NodeId> nodes = partition.replicas();
     return new PartitionImage(partition.partition(), partition.leader(), epoch, 0, nodes, nodes);
+  }
+
+  /** Leaves each topic one partition, which only this node has. */
+  void leadBy(NodeId node) {
+    PartitionImage partition =
+        new PartitionImage(0, Optional.of(node), EPOCH, 0, List.of(node), List.of(node));
+    topics.replaceAll(
+        topic ->
+            new TopicImage(topic.id(), topic.name(), List.of(partition), topic.settings(), false));
+    publish();
   }
 
   private void publish() {
@@ -473,6 +486,10 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
     }
     try {
       Log log = logs.computeIfAbsent(entry.partition(), missing -> new Log());
+      if (hasOneKey
+          && entry.clientCondition().filter(at -> at.offset() != log.end - 1).isPresent()) {
+        return new ProduceReply(List.of(BatchResult.conflict("changed", log.end - 1)));
+      }
       long base = log.append(entry.batch().bytes());
       return new ProduceReply(
           List.of(

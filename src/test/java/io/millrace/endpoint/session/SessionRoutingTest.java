@@ -104,6 +104,22 @@ class SessionRoutingTest {
   }
 
   @Test
+  void shouldNameItselfAsTheLeaderOnAFirstConnection() {
+    try (SessionFixture fixture = overTcp(List.of(Features.NODES))) {
+      // given
+      TopicImage topic = fixture.broker.topic("t", 1);
+      fixture.broker.leadBy(new NodeId(5));
+      fixture.transport.take();
+
+      // when
+      fixture.session.routing.onProduce("t", topic.partitionId(0));
+
+      // then
+      assertThat(fixture.transport.take()).containsExactly(new LeaderHint("t", 0, 5));
+    }
+  }
+
+  @Test
   void shouldLimitRoutesAndLeaveTheirRoomToOtherConnections() {
     try (SessionFixture route = overTcp(List.of(Features.ROUTE));
         SessionFixture surplus = overTcp(List.of(Features.ROUTE))) {

@@ -127,6 +127,8 @@ class StreamUrlTest {
   @CsvSource({
     "JSON,tokens,yes",
     "AVRO,tokens,true",
+    "JSON,heartbeatMs,999",
+    "AVRO,heartbeatMs,2s",
     "JSON,maxMessageBytes,64k",
     "JSON,maxMessageBytes,1023",
     "JSON,maxMessageBytes,99999999999"

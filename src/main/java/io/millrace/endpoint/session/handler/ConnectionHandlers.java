@@ -54,6 +54,7 @@ final class ConnectionHandlers {
       session.close(CloseCode.UNSUPPORTED_VERSION, text);
       return;
     }
+    session.status.onHello(message.getFeatures());
     if (message.getFeatures().contains(Features.AUTH)) {
       session.toAuthenticating(() -> welcome(session, message, version));
     } else if (session.loop().limits().loginRequired() && access.identity().isAnonymous()) {
