@@ -30,9 +30,13 @@ public class Gates {
   static void consume(String[] nodes) throws Exception {
     String from = "earliest";
     for (int attempt = 0; ; attempt++) {
-      try (var socket = new Socket(nodes[attempt % nodes.length] + "/v1/topics/gates?tokens=true&from=" + from)) {
+      try (var socket =
+          new Socket(
+              nodes[attempt % nodes.length]
+                  + "/v1/topics/gates?tokens=true&heartbeatMs=2000&from="
+                  + from)) {
         while (true) {
-          JsonNode message = socket.next();
+          JsonNode message = socket.next(6);
           String type = message.get("type").asText();
           if (type.equals("error") && !message.get("retriable").asBoolean()) {
             throw new IllegalStateException(message.get("message").asText());
@@ -55,11 +59,23 @@ public class Gates {
 
   static void produce(String node, String key, String value) throws Exception {
     try (var socket = new Socket(node + "/v1/stream")) {
-      socket.send(Map.of("type", "hello", "minVersion", 1, "maxVersion", 1, "clientId", "gates", "features", List.of()));
+      socket.send(
+          Map.of(
+              "type",
+              "hello",
+              "minVersion",
+              1,
+              "maxVersion",
+              1,
+              "clientId",
+              "gates",
+              "features",
+              List.of()));
       var records = List.of(Map.of("key", key, "value", value));
-      socket.send(Map.of("type", "produceRecords", "requestId", 1, "topic", "gates", "records", records));
-      JsonNode reply = socket.next();
-      for (; !reply.get("type").asText().equals("produced"); reply = socket.next()) {
+      socket.send(
+          Map.of("type", "produceRecords", "requestId", 1, "topic", "gates", "records", records));
+      JsonNode reply = socket.next(15);
+      for (; !reply.get("type").asText().equals("produced"); reply = socket.next(15)) {
         if (reply.get("type").asText().equals("error")) {
           throw new IllegalStateException(reply.get("message").asText());
         }
@@ -87,13 +103,16 @@ public class Gates {
       socket.sendText(JSON.writeValueAsString(message), true).get();
     }
 
-    /** The broker pings a quiet connection every few seconds, so a longer silence means that it is lost. */
-    JsonNode next() throws Exception {
+    /**
+     * A reader gets a heartbeat every two seconds, so a long silence means that the connection is
+     * lost.
+     */
+    JsonNode next(int seconds) throws Exception {
       text.setLength(0);
       do {
         isWhole = new CompletableFuture<>();
         socket.request(1);
-      } while (!isWhole.get(15, TimeUnit.SECONDS));
+      } while (!isWhole.get(seconds, TimeUnit.SECONDS));
       return JSON.readTree(text.toString());
     }
 

@@ -12,15 +12,15 @@ import websockets
 def connect(url: str) -> Any:
     ticket = os.environ.get('MILLRACE_TICKET')
     protocols: Any = ['millrace.json.v1', f'millrace.auth.{ticket}'] if ticket else None
-    return websockets.connect(url, subprotocols=protocols)
+    return websockets.connect(url, subprotocols=protocols, close_timeout=0.5)
 
 
 async def consume(nodes: list[str]) -> None:
     start = 'earliest'
     for node in itertools.cycle(nodes):
         try:
-            async with connect(f'{node}/v1/topics/gates?tokens=true&from={start}') as socket:
-                async for text in socket:
+            async with connect(f'{node}/v1/topics/gates?tokens=true&heartbeatMs=2000&from={start}') as socket:
+                while text := await asyncio.wait_for(socket.recv(), 6):
                     message = json.loads(text)
                     if message['type'] == 'error' and not message['retriable']:
                         raise RuntimeError(message['message'])

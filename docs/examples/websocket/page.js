@@ -10,8 +10,11 @@
 export async function consume(nodes, handle, getTicket) {
   let from = 'earliest';
   for (let attempt = 0; ; attempt++) {
-    const socket = await connect(`${nodes[attempt % nodes.length]}/v1/topics/gates?tokens=true&from=${from}`, getTicket);
+    const socket = await connect(`${nodes[attempt % nodes.length]}/v1/topics/gates?tokens=true&heartbeatMs=2000&from=${from}`, getTicket);
+    /** @type {ReturnType<typeof setTimeout>} */
+    let silence;
     await new Promise((closed, failed) => {
+      silence = setTimeout(closed, 15_000); // A busy node's handshake can be slow.
       socket.onclose = closed;
       socket.onmessage = ({ data }) => {
         try {
@@ -20,11 +23,16 @@ export async function consume(nodes, handle, getTicket) {
           if (message.type === 'error' || message.type === 'gap') console.warn(data);
           for (const record of message.records ?? []) handle(record);
           if (message.resumeToken) from = `resume:${message.resumeToken}`;
+          clearTimeout(silence);
+          silence = setTimeout(closed, 6000);
         } catch (error) {
-          socket.close();
           failed(error);
         }
       };
+    }).finally(() => {
+      clearTimeout(silence);
+      socket.onmessage = null;
+      socket.close();
     });
     await new Promise((later) => setTimeout(later, 1000));
   }
