@@ -2,11 +2,13 @@ package io.millrace.endpoint.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.ErrorCode;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.PresenceSet;
 import io.millrace.protocol.stream.message.SetPresence;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +22,25 @@ class LatePresenceTest {
         .setInstance("tab")
         .setValue(ByteBuffer.allocate(1))
         .build();
+  }
+
+  @Test
+  void shouldWaitForAnIndexThatIsBehindAndDoWithoutAFullOne() {
+    try (SessionFixture fixture = SessionFixture.greeted(WireFormat.AVRO)) {
+      // given
+      fixture.broker.topic("t", 1, Map.of("presence.enable", "true"));
+      fixture.broker.refusals.addAll(List.of(ErrorCode.KEY_INDEX_BEHIND, ErrorCode.KEY_INDEX_FULL));
+
+      // when
+      fixture.send(set(1));
+      for (int attempt = 0; attempt < 3; attempt++) {
+        fixture.broker.answerProduces();
+        fixture.pass(SessionLoop.TICK_MS);
+      }
+
+      // then
+      assertThat(fixture.transport.take()).containsExactly(new PresenceSet(1L));
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.presence;
 
+import io.millrace.bus.client.Retry;
 import io.millrace.bus.presence.RowOwner;
 import io.millrace.bus.presence.RowWrites;
 import io.millrace.model.BatchResult;
@@ -12,6 +13,7 @@ import io.millrace.record.RecordHeader;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldRow {
   private static final int OVERHEAD_BYTES = 512;
+
+  /** The errors of a leader that cannot check a condition for the moment. */
+  private static final Set<ErrorCode> NOT_CHECKED =
+      Set.of(ErrorCode.KEY_INDEX_BEHIND, ErrorCode.NOT_LEADER_OR_FOLLOWER);
 
   final RowName name;
   final TopicImage topic;
@@ -54,12 +60,17 @@ final class HeldRow {
   }
 
   /** Writes a value, or a tombstone for null. */
-  Future<Long> write(RowWrites writes, @Nullable ByteBuffer value, BooleanSupplier isConnected) {
+  Future<Long> write(
+      RowWrites writes, Retry retry, @Nullable ByteBuffer value, BooleanSupplier isConnected) {
     boolean isFirst = isNew;
     isNew = false;
     List<RecordHeader> headers = value == null ? List.of() : name.headers(owner);
     LongFunction<Future<BatchResult>> put =
-        offset -> writes.putAt(partition, name.key(), value, headers, offset);
+        offset ->
+            retry.until(
+                writes.deadlineNanos(),
+                error -> NOT_CHECKED.contains(error) && isConnected.getAsBoolean(),
+                () -> writes.putAt(partition, name.key(), value, headers, offset));
     last =
         last.transform(before -> put.apply(expectedOffset))
             .compose(

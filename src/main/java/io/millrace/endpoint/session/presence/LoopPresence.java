@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.presence;
 
+import io.millrace.bus.client.Retry;
 import io.millrace.bus.presence.NodePresence;
 import io.millrace.bus.presence.RowWrites;
 import io.millrace.endpoint.access.ClientAccess;
@@ -50,6 +51,7 @@ public final class LoopPresence {
   private final SessionLoop loop;
   private final NodePresence node;
   private final RowWrites writes;
+  private final Retry retry;
   private final Departures departures;
   private final Map<StreamSession, Map<RowName, HeldRow>> held = new HashMap<>();
   private long checkNanos;
@@ -61,6 +63,7 @@ public final class LoopPresence {
     this.loop = loop;
     this.node = node;
     this.writes = new RowWrites(loop.clients(), loop.time());
+    this.retry = new Retry(SessionLoop.TICK_MS, loop::nowNanos, loop.services().later());
     this.departures = new Departures(loop, node, writes);
     this.checkNanos = loop.nowNanos();
   }
@@ -101,14 +104,14 @@ public final class LoopPresence {
     }
     if (value != null) {
       return (row == null ? hold(session, name, topic) : row)
-          .write(writes, value, () -> !session.isClosed());
+          .write(writes, retry, value, () -> !session.isClosed());
     }
     // Without a row here, the client's last connection may have left one.
     return row == null ? writes.put(partition, name.key(), null, List.of()) : leave(session, row);
   }
 
   private Future<Long> leave(StreamSession session, HeldRow row) {
-    Future<Long> tombstone = row.write(writes, null, () -> !session.isClosed());
+    Future<Long> tombstone = row.write(writes, retry, null, () -> !session.isClosed());
     return tombstone.andThen(
         done -> {
           if (!row.lastChange().equals(tombstone)) {
