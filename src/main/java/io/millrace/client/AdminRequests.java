@@ -40,9 +40,21 @@ final class AdminRequests {
   AdminRequests(
       SettingValues settings, EventLoop loop, Wire.Opener opener, RandomGenerator random) {
     this.loop = loop;
-    this.connection = new Connection(settings, loop, opener, random, this::onWelcome);
+    this.connection = new Connection(settings, loop, opener, random, new Events());
     this.requestTimeoutMs = settings.get(ClientSettings.REQUEST_TIMEOUT_MS);
     loop.execute(connection::start);
+  }
+
+  private final class Events implements Connection.Listener {
+    @Override
+    public void onReady(Welcome welcome) {
+      onWelcome(welcome);
+    }
+
+    @Override
+    public boolean needsCluster() {
+      return false;
+    }
   }
 
   private void onWelcome(Welcome welcome) {

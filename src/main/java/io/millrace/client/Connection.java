@@ -72,7 +72,7 @@ final class Connection {
 
     /** False for a client that an isolated node can serve, as it does an admin's diagnoses. */
     default boolean needsCluster() {
-      return false;
+      return true;
     }
 
     /** True if this kind of client moves to another node when it is asked to. */
@@ -166,7 +166,7 @@ final class Connection {
     } else if (learnsNodes) {
       features.add(Features.NODES);
     }
-    if (listener.needsCluster()) {
+    if (!isRoute && listener.needsCluster()) {
       features.add(Features.NODE_STATUS);
     }
     if (mayMove && listener.isMovable()) {

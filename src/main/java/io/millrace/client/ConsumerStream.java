@@ -308,11 +308,6 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   @Override
-  public boolean needsCluster() {
-    return true;
-  }
-
-  @Override
   public boolean isMovable() {
     return group == null || !group.isStatic();
   }

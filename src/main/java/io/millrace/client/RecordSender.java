@@ -278,11 +278,6 @@ final class RecordSender implements Connection.Listener {
   }
 
   @Override
-  public boolean needsCluster() {
-    return true;
-  }
-
-  @Override
   public boolean isMovable() {
     return settings.acks() != Acks.NONE;
   }

@@ -159,11 +159,6 @@ final class WorkerStream implements Connection.Listener {
   }
 
   @Override
-  public boolean needsCluster() {
-    return true;
-  }
-
-  @Override
   public List<String> features() {
     return keepsLocks ? List.of(Features.KEEP_LOCKS) : List.of();
   }

@@ -60,7 +60,8 @@ class ConnectionTest {
 
     // then
     assertThat(opener.wire.sent)
-        .containsExactly(new Hello(1, 1, "me", List.of("heartbeat", "emptyRecords", "nodes")));
+        .containsExactly(
+            new Hello(1, 1, "me", List.of("heartbeat", "emptyRecords", "nodes", "nodeStatus")));
     assertThat(readyBefore).isFalse();
     assertThat(connection.isReady()).isTrue();
     assertThat(connection.maxFrameBytes()).isEqualTo(1_000);
