@@ -79,10 +79,13 @@ final class ControllerClient implements ControllerChannel {
   }
 
   private void attempt(Request request) {
+    if (request.promise().future().isComplete()) {
+      return;
+    }
     NodeId target = target();
     if (target.equals(self)) {
       own.execute(request.command())
-          .onSuccess(request.promise()::complete)
+          .onSuccess(request.promise()::tryComplete)
           .onFailure(error -> onError(request, error));
       return;
     }
@@ -91,8 +94,11 @@ final class ControllerClient implements ControllerChannel {
         isRepeatable
             ? Math.min(request.deadlineNanos(), time.monotonicNanos() + ATTEMPT_MS * NANOS_PER_MS)
             : request.deadlineNanos();
-    peers
-        .send(target, request.command(), attemptEnd)
+    Future<ControllerReply> asked =
+        request.command() instanceof ControllerCommand.BrokerStatus
+            ? sendHeartbeat(request, target)
+            : peers.send(target, request.command(), attemptEnd);
+    asked
         .onSuccess(reply -> onReply(request, target, reply))
         .onFailure(
             lost -> {
@@ -100,16 +106,41 @@ final class ControllerClient implements ControllerChannel {
               if (isRepeatable) {
                 retryLater(request, lost);
               } else {
-                request.promise().fail(lost);
+                request.promise().tryFail(lost);
               }
             });
+  }
+
+  /**
+   * Fails in the time of any attempt, but takes a later answer too. Between busy nodes all answers
+   * can be late, and the lease would lapse although they come.
+   */
+  private Future<ControllerReply> sendHeartbeat(Request request, NodeId target) {
+    Promise<ControllerReply> inTime = Promise.promise();
+    timer.accept(
+        ATTEMPT_MS,
+        () -> {
+          if (!inTime.future().isComplete()) {
+            inTime.fail(new StreamException(ErrorCode.REQUEST_TIMED_OUT));
+          }
+        });
+    peers
+        .send(target, request.command(), request.deadlineNanos())
+        .onFailure(inTime::tryFail)
+        .onSuccess(
+            reply -> {
+              if (!inTime.tryComplete(reply) && reply instanceof ControllerReply.Answered) {
+                onReply(request, target, reply);
+              }
+            });
+    return inTime.future();
   }
 
   private void onReply(Request request, NodeId from, ControllerReply reply) {
     if (reply instanceof ControllerReply.Answered answered) {
       // A heartbeat that asked a busy node first could come too late for the lease.
       hint = Optional.of(from);
-      request.promise().complete(answered.result());
+      request.promise().tryComplete(answered.result());
     } else if (reply instanceof ControllerReply.Refused refused) {
       hint = refused.controller();
       onError(request, new StreamException(refused.error(), refused.reason()));
@@ -124,13 +155,13 @@ final class ControllerClient implements ControllerChannel {
     if (isElsewhere) {
       retryLater(request, error);
     } else {
-      request.promise().fail(error);
+      request.promise().tryFail(error);
     }
   }
 
   private void retryLater(Request request, Throwable last) {
     if (request.deadlineNanos() - time.monotonicNanos() <= RETRY_MS * NANOS_PER_MS) {
-      request.promise().fail(last);
+      request.promise().tryFail(last);
     } else {
       timer.accept(RETRY_MS, () -> attempt(request));
     }

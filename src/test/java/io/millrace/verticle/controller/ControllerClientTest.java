@@ -18,6 +18,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
+import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.testing.MonotonicTime;
 import io.millrace.testing.TestImage;
@@ -76,6 +77,25 @@ class ControllerClientTest {
 
     // then
     assertThat(asked).containsExactly(TWO, TWO, TWO, TWO, TWO, THREE);
+  }
+
+  @Test
+  void shouldAskElsewhereAfterASecondAndStillTakeALateAnswerToAHeartbeat() {
+    // given
+    Future<ControllerResult> answer =
+        controller.send(
+            new ControllerCommand.BrokerStatus(
+                new HeartbeatRequest(SELF, 1, true, false, Map.of(), 0, false, 0, Map.of(), 0, 0)),
+            3_000);
+
+    // when
+    runTimer();
+    runTimer();
+    replies.get(0).complete(new ControllerReply.Answered(1, DONE));
+
+    // then
+    assertThat(asked).containsExactly(TWO, THREE);
+    assertThat(answer.result()).isEqualTo(DONE);
   }
 
   @Test
