@@ -59,7 +59,7 @@ class ReadmeSnippetsIT {
     String topics = outputOf(commands.get(1));
     String written = outputOf(commands.get(2));
     String read = outputOf(commands.get(3));
-    String event = firstLineWith("ATL", bash(commands.get(4)));
+    String event = firstLineWith("\"ATL\"", bash(commands.get(4)));
     String latest = outputOf(commands.get(5));
     String replaced = outputOf(commands.get(6));
     String conflict = outputOf(commands.get(6));
