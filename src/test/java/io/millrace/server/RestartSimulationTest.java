@@ -157,6 +157,13 @@ class RestartSimulationTest {
               .forEach(
                   id -> world.ledger().onExpiring(id, IntStream.range(0, 10_000).boxed().toList()));
           operator.alter(TOPIC, Map.of("retention.bytes", "2000"));
+          // Otherwise the writes are refused, and too few follow the late node's records for them
+          // to expire.
+          assertThat(
+                  world.await(
+                      () -> operator.partition(partitions().get(0)).inSyncReplicas().size() == 2,
+                      10_000))
+              .isTrue();
           writeFor(100);
           world.pass(6_000);
 
