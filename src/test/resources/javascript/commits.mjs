@@ -7,6 +7,7 @@ const url = process.argv[2];
 /** @type {Record<string, any>[]} */
 const sent = [];
 let cutsAtCommit = false;
+let onCut = () => {};
 
 class Watched extends WebSocket {
   /** @param {string} text */
@@ -14,6 +15,7 @@ class Watched extends WebSocket {
     sent.push(JSON.parse(text));
     if (!cutsAtCommit || sent.at(-1).type !== 'commit') return super.send(text);
     cutsAtCommit = false;
+    this.addEventListener('close', onCut);
     return this.close(3000);
   }
 }
@@ -75,7 +77,9 @@ member.reader.close();
 member = join('a');
 assert.equal(await member.read(), 10n);
 cutsAtCommit = true;
+const whileCut = new Promise((resolve) => (onCut = () => resolve(member.reader.positions)));
 assert.equal((await member.reader.commit())[0].offset, 11n, 'a commit outlasts its connection');
+assert.equal((await whileCut)[0]?.offset, 11n, 'so do the positions');
 assert.equal(await member.read(), 11n);
 assert.deepEqual(await member.reader.commit(saved), [], 'an old position does not move the group back');
 member.reader.close();

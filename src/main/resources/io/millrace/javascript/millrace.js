@@ -610,7 +610,8 @@ class Reader {
   }
 
   get positions() {
-    return Array.from(this.#positions.values(), savable);
+    // A batch that is stored during a reconnection needs its positions, too.
+    return Array.from((this.#manual && !this.#positions.size ? this.#kept : this.#positions).values(), savable);
   }
 
   open() {
