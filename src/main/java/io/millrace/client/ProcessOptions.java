@@ -66,8 +66,16 @@ public final class ProcessOptions {
             : (record, failure, attempts) ->
                 loop.isOwnerClosing()
                     ? Future.succeededFuture(false)
-                    : continuing(context, policy.shouldSkip(record, failure, attempts)),
+                    : continuing(context, ask(policy, record, failure, attempts)),
         handlers::handleGap);
+  }
+
+  private static Future<Boolean> ask(
+      SkipPolicy policy, ConsumerRecord record, Throwable failure, int attempts) {
+    VertxTracing tracing = VertxTracing.ofCaller();
+    return tracing == null
+        ? policy.shouldSkip(record, failure, attempts)
+        : tracing.askPolicy(record, () -> policy.shouldSkip(record, failure, attempts));
   }
 
   /**

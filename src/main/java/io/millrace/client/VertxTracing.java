@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -86,6 +88,15 @@ final class VertxTracing {
     }
     Future<?> work = Callbacks.within(spans.get(spans.size() - 1).context(), handler);
     return work.onComplete(done -> spans.forEach(span -> end(span, done.cause())));
+  }
+
+  /** Calls a skip policy in its record's trace, so that a dead letter stays in that trace. */
+  Future<Boolean> askPolicy(ConsumerRecord record, Callable<Future<Boolean>> policy) {
+    Span span = begin("millrace_skip_if", record.topic(), fieldsOf(record));
+    Callable<Future<Boolean>> checked =
+        () -> Objects.requireNonNull(policy.call(), "skipIf has returned null, expected a future");
+    return Callbacks.within(span.context(), () -> GroupHandling.outcome(checked))
+        .onComplete(done -> end(span, done.cause()));
   }
 
   private record Span(ContextInternal context, @Nullable Object ofTracer) {}

@@ -377,6 +377,26 @@ class ProcessingIT {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource(MODELS)
+  void shouldKeepADeadLetterInTheTraceOfItsRecord(ThreadingModel model) {
+    // given
+    request(8, trace -> producer.send(ProducerRecord.ofText(in, trace, trace)));
+    ProcessOptions options =
+        new ProcessOptions()
+            .concurrency(4)
+            .skipIf((record, failure, attempts) -> producer.send(copy(record)).map(true));
+
+    // when
+    deploy(model, consumer -> consumer.process(options, record -> Future.failedFuture("invalid")));
+
+    // then
+    awaitOutputs(8);
+    assertThat(outputs)
+        .allSatisfy(
+            letter -> assertThat(letter.headerText("traceparent")).contains(letter.valueText()));
+  }
+
   private SpanData span(String id) {
     return spans.stream().filter(span -> span.getSpanId().equals(id)).findAny().orElseThrow();
   }
