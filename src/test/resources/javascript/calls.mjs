@@ -321,7 +321,7 @@ await should('send the last answers of a loop on the next connection if the brok
 await should('answer for handlers, and finish them at a stop', async (test) => {
   const { worker, runs, errors } = handling(test.client, { concurrency: 2 });
   test.greet();
-  assert.deepEqual(test.sent.shift().features, ['moves', 'keepLocks']);
+  assert.deepEqual(test.sent.shift().features, ['moves', 'nodeStatus', 'keepLocks']);
   const { deliver, exchange } = queueOf(test);
   deliver([0, 1], 4);
   runs[0].reject(new RangeError('no \ud83d'));

@@ -83,11 +83,11 @@ client.subscribe({ group: 'g', topics: ['t'] });
 sockets[0].say({ type: 'subscribed', streamId: 1, positions: [] });
 sockets[0].say({ type: 'assigned', streamId: 1, memberEpoch: 4, positions: [{ topic: 't', partition: 0, nextOffset: '7' }] });
 let next = hint(2);
-assert.deepEqual([types(sockets[0]), types(next)], [['hello', 'subscribe', 'commit'], ['identify']]);
+next.say(welcome(2));
+assert.deepEqual([types(sockets[0]), types(next)], [['hello', 'subscribe', 'commit'], ['identify', 'hello']]);
 sockets[0].say({ type: 'committed', requestId: '0', streamId: 1, offsets: [] });
 while (sockets[0].readyState === 1) await turn();
 assert.deepEqual([client.connectionState, sockets[0].code], ['connected', undefined]);
-next.say(welcome(2));
 assert.deepEqual(next.sent.at(-1), { ...sockets[0].sent[1], memberEpoch: 4 });
 client.close();
 
@@ -95,21 +95,30 @@ client.close();
 client = connect();
 const lookup = client.latest('t', 'k');
 next = hint(2);
-assert.deepEqual(types(next), ['identify']);
+next.say(welcome(2));
+assert.equal(sockets[0].readyState, 1);
 sockets[0].say({ type: 'latestReply', requestId: sockets[0].sent.at(-1).requestId, offset: -1 });
 assert.equal(await lookup, null);
 while (sockets[0].readyState === 1) await turn();
 assert.deepEqual(types(next), ['identify', 'hello']);
 client.close();
 
+// A node that refuses the client costs it nothing, and is not tried without end.
+client = connect();
+for (let i = 0; i < 3; i++) hint(2).onclose({ code: 4013 });
+assert.deepEqual([hint(2), client.connectionState, sockets[0].readyState], [undefined, 'connected', 1]);
+client.close();
+
 // A reader pings less while messages arrive, and a worker does not. Both give up a silent broker after 12 s.
-let passThreeSeconds;
-globalThis.setInterval = (task, ms) => void (ms === 3_000 && (passThreeSeconds = task));
+let beats = [];
+globalThis.setInterval = (task, ms) => void (ms === 1_000 && beats.push(task));
+const passThreeSeconds = () => [1, 2, 3].forEach(beats[0]);
 for (const [use, pings] of [[() => client.subscribe({ topics: ['t'] }), 2], [() => client.work({ topics: ['t'], group: 'g' }), 8]]) {
+  beats = [];
   client = connect(() => {});
   use();
-  for (let i = 0; i < 8; i++) {
-    passThreeSeconds();
+  for (let i = 0; i < 24; i++) {
+    beats[0]();
     sockets[0].say({ type: 'pong' });
   }
   assert.equal(sockets[0].sent.filter(({ type }) => type === 'ping').length, pings);

@@ -5,17 +5,21 @@
  * In the sources it consists of several modules. A broker serves them as one file, /millrace.js, which can be copied on its own.
  */
 import { Addresses } from './addresses.js';
-import { clientOptions, committedPositions, jobOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, toJson } from './arguments.js';
+import { clientOptions, committedPositions, jobOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions } from './arguments.js';
 import { ManualCommits } from './commits.js';
 import { describeErasure, erase, toErasure } from './erasure.js';
 import { MillraceError, unsupported } from './errors.js';
 import { gapLogger } from './gaps.js';
 import { readHistory, toCursor } from './history.js';
+import { sendTicket } from './login.js';
+import { Moves } from './moves.js';
 import { PresenceRows } from './presence.js';
 import { QueueStream } from './queue.js';
 import { parseExactly, toLookup, toRecord } from './records.js';
 import { Requests, backoffDelayMs, sizeOf, tooLarge, useSchemaVersion } from './requests.js';
 import { readRows } from './rows.js';
+import { NodeSearch } from './search.js';
+import { EXPIRED, FINAL_CODES, LEAVING, NODE_FULL, NodeSocket } from './socket.js';
 import { Tickets, describeTicket, personOf } from './tickets.js';
 import { JobWorker, QueueWorker } from './workers.js';
 import { Writes, randomId } from './writes.js';
@@ -24,20 +28,13 @@ export { MillraceError };
 
 const RETRY_MS = 100;
 const RETRY_MAX_MS = 10_000;
-const PING_MS = 3_000;
-const MAX_SILENT_PINGS = 3;
-const MAX_SPARED_PINGS = 3;
 const COMMIT_MS = 5_000;
 
 /** The part of a stream's credit that is collected before it is returned. */
 const CREDIT_STEP = 1 / 16;
 
-/** Close codes after which the same would fail again: wrong messages, no common version, a refused log-in. */
-const FINAL_CODES = [4000, 4001, 4002, 4003, 4013];
-const EXPIRED = 4014;
-
-/** The close code by which the broker knows that the client will not reconnect. */
-const LEAVING = 1000;
+/** The clients of a lost node come as a crowd, whose handshakes are slow. So a reconnect waits up to this long before it starts a second one. */
+const CROWD_STAGGER_MS = 6_000;
 
 const pageUrl = () => globalThis.document?.baseURI ?? globalThis.location?.href;
 
@@ -66,9 +63,13 @@ export class Millrace extends EventTarget {
   #socket = null;
   #welcomed = null;
   #closed = null;
-  #error = null;
   #addresses;
+  #moves;
+  #wasConnected = false;
   #failures = 0;
+
+  /** The connections in a row that a full node has ended after its welcome. */
+  #dismissals = 0;
   #retry = null;
   #lastId = 0;
   #readers = new Map();
@@ -79,13 +80,12 @@ export class Millrace extends EventTarget {
   /** Ends the connection, or the attempt to make one, with a reason. */
   #drop = null;
 
-  /** Closes the socket, and ignores its further events. */
-  #abandon = null;
+  /** The search for a node while there is no socket. */
+  #search = null;
 
-  /** The source of tickets, if it is a function; the latest ticket or token; and the time for which the broker has accepted it. */
+  /** The source of tickets, if it is a function, and the latest ticket or token. */
   #tickets = null;
   #ticket = null;
-  #expiresInMs = 0;
 
   /** A renewal that is under way. If it changes the permissions, it keeps the welcome, so that nothing is sent meanwhile. */
   #renewal = null;
@@ -95,11 +95,12 @@ export class Millrace extends EventTarget {
 
   /** Each worker with a handler has a client of its own, since its locks outlast a lost connection and those of a loop do not. */
   #ofHandlers = new Set();
-  #features = ['moves'];
+  #features = ['moves', 'nodeStatus'];
 
   #leave = () => {
     this.#readers.forEach((reader) => reader.leave());
-    this.#socket?.close(LEAVING);
+    this.#moves.cancel();
+    this.#socket?.leave();
   };
 
   /** Attempts continue while the browser is offline, since it can be wrong about that. */
@@ -127,8 +128,14 @@ export class Millrace extends EventTarget {
     const addresses = [urls].flat();
     this.#urls = addresses.some(isRelative) && !pageUrl() ? null : addresses.map(streamUrl);
     this.#addresses = new Addresses(this.#urls ?? []);
+    this.#moves = new Moves(this.#addresses, this.#dialer, {
+      prepare: () => this.#readers.forEach((reader) => reader.commitBeforeMove?.()),
+      isIdle: () => !this.#renewal && this.#requests.isIdle && [...this.#readers.values()].every((reader) => reader.isMovable && !reader.isCommitting),
+      canRepeat: () => this.#requests.canRepeat,
+      adopt: (socket, loss) => this.#moveTo(socket, loss),
+    });
     this.#options = clientOptions(options ?? {});
-    this.#requests = new Requests(this.#options, (text) => this.#write(text), () => this.connect());
+    this.#requests = new Requests(this.#options, (text) => this.#socket.write(text), () => this.connect());
     this.#writes = new Writes(this.#requests);
     const ticket = this.#options.ticket ?? this.#options.token;
     if (typeof ticket === 'function') this.#tickets = new Tickets(ticket, () => this.#renew());
@@ -140,6 +147,7 @@ export class Millrace extends EventTarget {
     if (this.#isStarted || this.#closed) return;
     this.#isStarted = true;
     if (!this.#urls) return void this.#end(new TypeError('a relative address works only in a page; on a server, give the client an absolute one'));
+    if (!this.#urls.length) return void this.#end(new TypeError('the list of addresses is empty'));
     for (const [type, listener] of this.#pageEvents) globalThis.addEventListener?.(type, listener);
     this.#connect();
   }
@@ -268,7 +276,8 @@ export class Millrace extends EventTarget {
   #end(reason) {
     if (this.#closed) return;
     this.#closed = reason;
-    this.#addresses.cancelMove();
+    this.#search?.cancel();
+    this.#moves.cancel();
     clearTimeout(this.#retry);
     for (const [type, listener] of this.#pageEvents) globalThis.removeEventListener?.(type, listener);
     for (const reader of this.#readers.values()) reader.end(reason.name === 'CLOSED' ? null : reason);
@@ -285,45 +294,51 @@ export class Millrace extends EventTarget {
     return WebSocket;
   }
 
-  #open = (url) => new this.#WebSocket(url, ['millrace.json.v1']);
+  #dialer = {
+    open: (url) => {
+      this.#addresses.putLast(url);
+      return new NodeSocket(this.#WebSocket, url);
+    },
+    identity: () => ({ ...this.#options, ticket: this.#ticket, features: this.#features }),
+  };
 
   async #connect() {
     if (!this.#WebSocket) {
       return void this.#end(new MillraceError('NO_WEBSOCKET', 'there is no WebSocket here: use Node 22, or start Node 20 with --experimental-websocket'));
     }
-    const url = this.#addresses.next();
-    let socket;
     try {
       if (this.#tickets) this.#useTicket(await this.#tickets.fetch());
     } catch (error) {
       return void this.#disconnected(error); // whoever gives tickets may be back later
     }
     if (this.#closed) return;
-    try {
-      socket = this.#open(url);
-    } catch (error) {
-      return void this.#end(error);
-    }
-    this.#use(socket, url);
+    this.#drop = (reason) => this.#disconnected(new MillraceError('CONNECTION_LOST', `${this.#urls.join(', ')}: ${reason}`, true));
+    this.#search = new NodeSearch(this.#dialer, {
+      urls: this.#addresses.all,
+      staggerMs: this.#wasConnected ? backoffDelayMs(CROWD_STAGGER_MS, CROWD_STAGGER_MS, 1) : undefined,
+      takesIsolated: true,
+      isSparing: this.#failures > 1,
+      endsAtRefusal: !this.#wasConnected,
+      onFound: (socket) => this.#use(socket),
+      onFailed: (error, code) => this.#disconnected(error, code),
+    });
+    this.#search.advance();
   }
 
-  /** Moves to one of these nodes, if an address leads there. The application sees no disconnection. */
-  #move(nodeIds) {
-    const readers = () => [...this.#readers.values()];
-    if (!this.#welcomed || !readers().every((reader) => reader.isMovable)) return;
-    this.#addresses.move(nodeIds, this.#welcomed, {
-      open: this.#open,
-      prepare: () => readers().forEach((reader) => reader.commitBeforeMove?.()),
-      isIdle: () => !this.#renewal && this.#requests.isIdle && readers().every((reader) => reader.isMovable && !reader.isCommitting),
-      adopt: (socket, url) => {
-        this.#abandon();
-        this.#welcomed = null;
-        this.#requests.onGoingAway('the client is moving to another node');
-        for (const reader of readers()) reader.disconnected();
-        this.#use(socket, url);
-        socket.onopen();
-      },
-    });
+  /** Replaces the socket. Unless the last one is lost, the application sees no disconnection. */
+  #moveTo(socket, loss) {
+    if (socket.ticket && socket.ticket !== this.#ticket) return void socket.close(); // It was renewed meanwhile.
+    if (loss) {
+      this.#drop(loss);
+      clearTimeout(this.#retry);
+    } else {
+      this.#socket.close();
+      this.#welcomed = null;
+      this.#requests.onGoingAway('the client is moving to another node');
+      for (const reader of this.#readers.values()) reader.disconnected();
+    }
+    if (this.#closed) socket.close();
+    else this.#use(socket);
   }
 
   /** @returns {boolean} */
@@ -331,44 +346,19 @@ export class Millrace extends EventTarget {
     return this.#presence.isEmpty && [...this.#readers.values()].every((reader) => reader.isOutsideGroups);
   }
 
-  #use(socket, url) {
-    const { user, clientId } = this.#options;
+  #use(socket) {
     this.#socket = socket;
-    this.#error = null;
-    let silentPings = 0;
-    let sparedPings = 0;
-    // Whoever only listens learns by this alone that the other machine is gone.
-    const pings = setInterval(() => {
-      // Any message shows that the broker lives. Workers ping regardless, since that resumes their suspended deliveries.
-      const isSpared = silentPings === 0 && sparedPings < MAX_SPARED_PINGS && this.#isOnlyReading;
-      sparedPings = isSpared ? sparedPings + 1 : 0;
-      if (++silentPings > MAX_SILENT_PINGS) end({ reason: 'no answer' });
-      else if (!isSpared) this.#send({ type: 'ping' });
-    }, PING_MS);
-    const abandon = (ownCode) => {
-      clearInterval(pings);
-      socket.onclose = socket.onmessage = socket.onopen = null;
-      socket.onerror = () => {};
-      socket.close(ownCode);
+    this.#search = null;
+    this.#wasConnected = true;
+    this.#drop = (reason, ownCode) => socket.end(reason, { ownCode });
+    socket.owner = {
+      onMessage: (message) => this.#receive(message),
+      onEnd: (error, code) => this.#disconnected(error, code),
+      onBeat: () => this.#moves.check(socket),
+      isOnlyReading: () => this.#isOnlyReading,
     };
-    this.#abandon = abandon;
-    const end = ({ code, reason, ownCode }) => {
-      abandon(ownCode);
-      const cause = reason || (this.#welcomed ? `closed with ${code}` : 'cannot connect');
-      this.#disconnected(this.#error ?? new MillraceError('CONNECTION_LOST', `${url}: ${cause}`, true), code);
-    };
-    this.#drop = (reason, ownCode) => end({ reason, ownCode });
-    socket.onopen = () => {
-      socket.onerror = () => {}; // close follows, with its code
-      const features = user === undefined && !this.#ticket ? this.#features : [...this.#features, 'auth', 'ticketChanges'];
-      socket.send(toJson({ type: 'hello', minVersion: 1, maxVersion: 1, clientId, features }));
-    };
-    socket.onmessage = ({ data }) => {
-      silentPings = 0;
-      this.#receive(parseExactly(data), url);
-    };
-    socket.onerror = () => end({}); // Node reports a refused connection by this alone
-    socket.onclose = end;
+    this.#moves.onConnected();
+    this.#onWelcome(socket.welcome);
   }
 
   /** Makes a ticket the present one, and returns how it differs from the last. */
@@ -412,19 +402,14 @@ export class Millrace extends EventTarget {
       this.#renewal.welcome = this.#welcomed;
       this.#welcomed = null;
     }
-    this.#sendTicket(ticket);
+    sendTicket(this.#socket, ticket);
   }
 
-  #sendTicket(ticket) {
-    this.#write(toJson({ type: 'authenticate', mechanism: 'OAUTHBEARER', data: `n,,\x01auth=Bearer ${ticket}\x01\x01` }));
-  }
-
-  #onAuthenticated({ expiresInMs }) {
-    this.#expiresInMs = Number(expiresInMs);
+  #onAuthenticated() {
     const renewal = this.#renewal;
     this.#renewal = null;
     if (renewal?.welcome) this.#onWelcome(renewal.welcome);
-    else if (renewal) this.#tickets.onAccepted(this.#expiresInMs);
+    else if (renewal) this.#tickets.onAccepted(this.#socket.expiresInMs);
   }
 
   #onWelcome(welcome) {
@@ -433,7 +418,7 @@ export class Millrace extends EventTarget {
     for (const reader of this.#readers.values()) reader.open();
     this.#requests.onWelcome(welcome);
     this.#presence.rewriteAll();
-    this.#tickets?.onAccepted(this.#expiresInMs);
+    this.#tickets?.onAccepted(this.#socket.expiresInMs);
     this.#setState('connected');
     if (this.#hasNewPermissions) this.dispatchEvent(new Event('permissionschange'));
     this.#hasNewPermissions = false;
@@ -442,37 +427,36 @@ export class Millrace extends EventTarget {
   #disconnected(error, code) {
     // A token that cannot replace the last one may still open a connection of its own.
     const isFinal = (FINAL_CODES.includes(code) && !this.#renewal) || (code === EXPIRED && !this.#tickets);
-    this.#socket = this.#drop = this.#welcomed = this.#renewal = null;
-    this.#addresses.cancelMove();
+    if (this.#socket) {
+      this.#addresses.putLast(this.#socket.url);
+      this.#dismissals = code === NODE_FULL || error.name === 'THROTTLED' ? this.#dismissals + 1 : 0;
+    }
+    this.#search?.cancel();
+    this.#moves.cancel();
+    this.#socket = this.#search = this.#drop = this.#welcomed = this.#renewal = null;
     if (this.#closed) return;
     if (isFinal) return void this.#end(error);
     this.#tickets?.onDisconnected();
     for (const reader of this.#readers.values()) reader.disconnected();
     this.#requests.onDisconnected(error);
-    this.#retry = setTimeout(() => this.#connect(), backoffDelayMs(RETRY_MS, RETRY_MAX_MS, ++this.#failures));
+    this.#retry = setTimeout(() => this.#connect(), backoffDelayMs(RETRY_MS, RETRY_MAX_MS, ++this.#failures + this.#dismissals));
     this.#setState(globalThis.navigator?.onLine === false ? 'offline' : 'reconnecting');
     this.#options.onDisconnected?.(error);
   }
 
   #send(message) {
-    if (this.#welcomed) this.#write(toJson(message));
+    if (this.#welcomed) this.#socket.send(message);
   }
 
-  #write(text) {
-    if (this.#socket.readyState === 1) this.#socket.send(text);
-  }
-
-  #receive(message, url) {
+  #receive(message) {
     const { type, requestId, streamId } = message;
     if (this.#closed || this.#requests.onReply(message)) return;
     if (type === 'authentication') {
-      if (message.done) this.#onAuthenticated(message);
-      else this.#logIn(message.mechanisms);
-    } else if (type === 'welcome') {
-      this.#addresses.onConnected(url);
-      this.#onWelcome(message);
+      if (message.done) this.#onAuthenticated();
+    } else if (type === 'nodeStatus') {
+      this.#moves.check(this.#socket);
     } else if (type === 'moveHint') {
-      this.#move(message.nodeIds);
+      if (this.#welcomed && [...this.#readers.values()].every((reader) => reader.isMovable)) this.#moves.onHint(message.nodeIds, this.#socket);
     } else if (type === 'placementChanged') {
       this.#requests.topicsVersion++;
     } else if (type === 'presenceLost') {
@@ -484,20 +468,7 @@ export class Millrace extends EventTarget {
       if (this.#renewal?.welcome) return; // It was sent under the last ticket.
       // An error with a requestId is that of a commit, which the next one makes up for.
       if (requestId == null || type === 'committed') this.#readers.get(streamId)?.receive(message);
-    } else if (type === 'error' && requestId == null) {
-      this.#error = new MillraceError(message.name, message.message, message.retriable);
     }
-  }
-
-  #logIn(mechanisms) {
-    const { user, password } = this.#options;
-    if (user === undefined) {
-      if (mechanisms.includes('OAUTHBEARER')) return void this.#sendTicket(this.#ticket);
-      this.#sendTicket(''); // It makes the broker report the refusal to its operator.
-      return void this.#drop('the server takes tickets and tokens only over TLS: use https://, and list a proxy in http.trusted.proxies');
-    }
-    if (mechanisms.includes('PLAIN')) this.#write(toJson({ type: 'authenticate', mechanism: 'PLAIN', data: `\0${user}\0${password}` }));
-    else this.#end(new MillraceError('AUTHENTICATION_FAILED', 'the server takes passwords only over TLS: use https://'));
   }
 }
 

@@ -201,6 +201,11 @@ export class Requests {
     return this.#pending.size === 0;
   }
 
+  /** Whether no write would end with an unknown outcome if the connection were lost now. The sender itself repeats produceBatches. */
+  get canRepeat() {
+    return [...this.#pending.values()].every(({ kind }) => !kind.changes || kind.isIdempotent || kind.feature === 'produceBatches');
+  }
+
   /** Sends the requests that have waited for their stream. */
   resume() {
     for (const request of this.#pending.values()) if (request.kind.isReady && !request.isUnanswered) this.#post(request);

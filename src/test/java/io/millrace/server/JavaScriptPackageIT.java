@@ -99,6 +99,12 @@ class JavaScriptPackageIT {
     run("node", SCRIPTS.resolve("moves.mjs").toString());
   }
 
+  @Test
+  void shouldFindANodeThatWorks() throws Exception {
+    Tools.requireNode();
+    run("node", SCRIPTS.resolve("failover.mjs").toString());
+  }
+
   private void run(String... command) throws Exception {
     Path output = folder.resolve("output");
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());

@@ -1,0 +1,57 @@
+/** The pings of a socket, and the verdict on its silence. A client that only listens has no other way to learn that the broker's machine is gone. */
+
+export const BEAT_MS = 1_000;
+
+// These count beats.
+const PING_BEATS = 3;
+const IDLE_PING_BEATS = 4;
+const DEAD_BEATS = 12;
+const MIN_PATIENCE_BEATS = 2;
+
+export class Heartbeat {
+  #beatMs = performance.now();
+  #sinceMessage = 0;
+  #sincePing = 0;
+  #patience = MIN_PATIENCE_BEATS;
+
+  /** Whether only the answers to pings arrive. */
+  #isIdle = true;
+
+  /** @type {number | null} The beats for which a ping, or at first the handshake, has had no answer. */
+  #waited = 0;
+
+  /** Any message shows that the broker lives. A slow link gets twice the time that its last answer took. */
+  onMessage() {
+    if (this.#waited !== null) this.#patience = MIN_PATIENCE_BEATS + 2 * this.#waited;
+    this.#isIdle &&= this.#waited !== null;
+    this.#waited = null;
+    this.#sinceMessage = 0;
+  }
+
+  /**
+   * Counts a beat, and returns whether to ping.
+   * @param {boolean} isOnlyReading other clients ping even while messages arrive, since that resumes a worker's suspended deliveries
+   */
+  beat(isOnlyReading) {
+    // A hidden tab's timers are rare, and it must still ping. But a stall of this program is not the broker's silence.
+    const beats = Math.min(PING_BEATS, Math.max(1, Math.floor((performance.now() - this.#beatMs) / BEAT_MS)));
+    this.#beatMs = performance.now();
+    this.#sinceMessage += beats;
+    this.#sincePing += beats;
+    if (this.#waited !== null) this.#waited++;
+    const ofReader = this.#sinceMessage >= (this.#isIdle ? IDLE_PING_BEATS : PING_BEATS) ? PING_BEATS : DEAD_BEATS;
+    if (this.#sincePing < (isOnlyReading ? ofReader : PING_BEATS)) return false;
+    this.#sincePing = 0;
+    this.#isIdle = this.#sinceMessage >= PING_BEATS;
+    this.#waited ??= 0;
+    return true;
+  }
+
+  get isOverdue() {
+    return (this.#waited ?? 0) >= this.#patience;
+  }
+
+  get isDead() {
+    return this.#sinceMessage >= DEAD_BEATS;
+  }
+}
