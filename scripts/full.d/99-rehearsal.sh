@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# The production rehearsal, in about ten minutes. Three nodes with TLS and authentication are a round trip of 10 ms apart. They serve:
+# The production rehearsal, in about twelve minutes. Three nodes with TLS and authentication are a round trip of 10 ms apart. They serve:
 #
 #   tabs (Chromium) <-> nginx <-> the example chat's backend, and its topics
 #   shop (Python) -> orders -> shipping (Java, a group) -> mails -> mailer (JavaScript, a queue)
 #                    orders -> billing (verticles, a group) -> invoices
 #                    orders -> board (a plain WebSocket)
 #   bank (Java, event sourcing) <-> accounts
+#   old-prices, new-prices (verticles, Avro) -> prices -> nginx -> pages (a crowd of JavaScript clients)
 #
-# The cluster begins with 300 partitions of old records. It goes through a rolling restart, two minutes without a killed node, a replaced
-# disk, a fourth node, and a quiet period that outlasts its expirations. Then come an erasure, a backup, the loss of all disks and a restore.
+# The cluster begins with 300 partitions of old records. It goes through a crowd, a change of schema, a frozen node, a rolling restart,
+# two minutes without a killed node, a replaced disk, a fourth node, and a quiet period that outlasts its expirations. Then come an
+# erasure, a backup, the loss of all disks and a restore.
 # No application may exit or see a call fail, each record is stored once and reaches its consumer, and "why" ends with no problem.
 #
-# Each application prints a journal, with lines of "EVENT ID [DETAIL]". Producers write only while the file "busy" exists.
+# Each application prints a journal, with lines of "EVENT ID [DETAIL]". Except for prices, producers write only while the file "busy" exists.
 # It needs root on Linux, the jar and the tests' classes (mvn package -DskipTests). All runs in namespaces that end with the script.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -44,13 +46,14 @@ trap end_run EXIT
 trap 'exit 130' INT TERM HUP
 cd "$NODES_DIR"
 
-readonly QUIET_SECONDS=70 DOWN_SECONDS=120 SECRET=address-of-carol
+readonly QUIET_SECONDS=70 DOWN_SECONDS=120 FROZEN_SECONDS=20 PAGES=1000 SECRET=address-of-carol
 expirations=(producer.id.expiration.ms=45s connections.max.idle.ms=30s offsets.retention.minutes=1 offsets.retention.check.interval.ms=1s)
 PASSWORD=$(openssl rand -hex 16)
 export PASSWORD TICKET_SECONDS=30 NODE_EXTRA_CA_CERTS=$PWD/ca.pem
 # The machine's few cores are better spent on four nodes and a browser than on the second compiler.
 export MILLRACE_JAVA_OPTS="-XX:TieredStopAtLevel=1 ${MILLRACE_JAVA_OPTS:-}"
 declare -A pids=()
+ulimit -n "$(ulimit -Hn)" # nginx has two connections for each page.
 
 node_host() { lab_host "$1"; }
 node_command() { lab_enter "$1"; }
@@ -154,19 +157,19 @@ start_application() {
   pids[$1]=$!
 }
 
-# start_service NAME CLASS
+# start_service NAME CLASS [ARGUMENT]...
 start_service() {
   start_application "$1" "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
     -cp "$root/target/millrace.jar:$root/target/test-classes" "io.millrace.process.$2" \
-    "bootstrap.servers=$(bootstrap 1 2 3)" tls.enabled=true tls.trust.pem=ca.pem "$(login "$1")"
+    "bootstrap.servers=$(bootstrap 1 2 3)" tls.enabled=true tls.trust.pem=ca.pem "$(login "$1")" "${@:3}"
 }
 
 has_exited() { ! kill -0 "$1" 2>/dev/null; }
 
-# The tabs stop first, or they would report the loss of their servers.
+# stop_applications NAME...
 stop_applications() {
   local name pid
-  for name in tabs backend nginx shop shipping mailer bank billing board; do
+  for name in "$@"; do
     pid=${pids[$name]}
     while_healthy kill "$pid"
     unset "pids[$name]"
@@ -176,7 +179,7 @@ stop_applications() {
 
 # The manual's configuration, with TLS to the nodes.
 nginx_configuration() {
-  echo 'daemon off; master_process off; pid nginx-pid; events {} http { access_log off;'
+  echo 'daemon off; master_process off; pid nginx-pid; events { worker_connections 8192; } http { access_log off;'
   echo 'proxy_ssl_verify on; proxy_ssl_trusted_certificate ca.pem;' {client_body,proxy,fastcgi,uwsgi,scgi}'_temp_path tmp;'
   sed -e "s/10.0.2.1:8080/$(addresses http 1)/; s/10.0.2.2:8080/$(addresses http 2)/; s/10.0.2.3:8080/$(addresses http 3)/" \
     -e "s|http://millrace|https://millrace|; s|/etc/ssl|$chat|" "$root/docs/examples/nginx.conf"
@@ -253,6 +256,53 @@ expect_service() {
 }
 
 slowest() { awk '$3 > most { most = $3 } END { print most }' "$1.journal"; }
+
+# expect_prices WHEN PRODUCER...: a new price of each product, and all earlier ones, reach all its pages.
+expect_prices() {
+  local producer began=$SECONDS
+  for producer in "${@:2}"; do
+    expect 60 "new records of $producer" has_noted $(($(count "$producer" sent) + 50)) "$producer" sent >/dev/null
+    follow "$producer" pages:saw
+  done
+  say "$PAGES pages have all prices $1 (after $((SECONDS - began)) s); disconnections so far: $(count pages disconnected)"
+}
+
+# start_prices RELEASE
+start_prices() {
+  start_service "$1-prices" PriceService "release=$1"
+  expect 60 "the $1 release has registered its schema" grep -qs '^sent ' "$1-prices.journal"
+}
+
+fencings() { awk '/fencing a node/ { count++ } END { print count + 0 }' ./?.log; }
+
+start_crowd() {
+  local before
+  start_prices old
+  before=$(fencings)
+  start_application pages node "$programs/pages.mjs" "$PAGES" "$(url 1)" https://127.0.0.1/events/
+  expect_prices 'after they have connected at once' old-prices
+  [[ $(fencings) == "$before" ]] || find_fault 'a node was fenced while the crowd connected'
+}
+
+expect_new_schema() {
+  expect 60 "the oldest price has the default of the schema's new field" \
+    answers 1 '/v1/topics/prices/records?partition=0&offset=earliest&max=1&schemaVersion=2' '.records[0].valueJson.currency == "EUR"'
+}
+
+# freeze_a_node: Millrace's clients must continue meanwhile. The shop need not, since kafka-python waits 30 s for a response.
+freeze_a_node() {
+  local controller node thaws_at=$((SECONDS + FROZEN_SECONDS))
+  controller=$(ask 1 /v1/cluster | jq .controller)
+  node=$((controller % 3 + 1))
+  signal_node "$node" STOP
+  expect 30 "node $node is frozen and fenced" cluster_says "$controller" "any(.brokers[]; .nodeId == $node and .fenced)"
+  expect 60 'a new event of each account' has_noted $(($(count bank sent) + 10)) bank sent
+  expect_prices "while node $node is frozen" old-prices new-prices
+  follow tabs tabs:ann-saw tabs:bob-saw
+  while ((SECONDS < thaws_at)); do while_healthy sleep 1; done
+  signal_node "$node" CONT
+  expect 180 "node $node is in sync again" is_whole "$controller"
+}
 
 bring_back() {
   start_nodes 3 "$1"
@@ -342,6 +392,15 @@ start_applications
 touch busy
 expect_service 'at the start'
 
+start_crowd
+start_prices new
+expect_prices 'after the change of schema' old-prices new-prices
+expect_new_schema
+freeze_a_node
+expect_prices 'after the freeze' old-prices new-prices
+expect_service 'after the freeze'
+stop_applications pages old-prices new-prices
+
 for node in 1 2 3; do
   expect 60 "node $node can stop" answers "$node" "/v1/cluster/brokers/$node/can-stop" .canStop
   signal_node "$node" TERM
@@ -387,7 +446,8 @@ expect_all_stored original
 operate cluster backup --timeout 180
 expect_no_problem
 
-stop_applications
+# The tabs stop first, or they would report the loss of their servers.
+stop_applications tabs backend nginx shop shipping mailer bank billing board
 for node in 1 2 3 4; do signal_node "$node" KILL; done
 for node in 1 2 3 4; do
   await_end "$node" 30 || fail "node $node does not stop"
@@ -400,6 +460,7 @@ operate cluster restore
 expect 180 'the restored partitions are in sync' is_whole 1
 expect 120 'the restored topics can be read' read_all restored.records
 expect_same "all $(wc -l <original.records) records are back at their offsets" original.records restored.records restored.diff
+expect_new_schema
 
 start_applications
 touch busy

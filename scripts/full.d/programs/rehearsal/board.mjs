@@ -21,13 +21,20 @@ function onMessage({ data }) {
 
 for (let attempt = 0; ; attempt++) {
   const node = nodes[attempt % nodes.length].replace('https:', 'wss:');
-  const socket = new WebSocket(`${node}/v1/topics/orders?tokens=true&from=${from}`, protocols);
-  socket.onmessage = onMessage;
+  const socket = new WebSocket(`${node}/v1/topics/orders?tokens=true&heartbeatMs=2000&from=${from}`, protocols);
+  let silence;
   await new Promise((ended) => {
+    silence = setTimeout(ended, 6000);
+    socket.onmessage = (event) => {
+      silence.refresh();
+      onMessage(event);
+    };
     socket.onclose = ended;
     socket.onerror = ended; // Node may report a refused connection only in this way.
   });
+  clearTimeout(silence);
   socket.onmessage = null;
+  socket.close();
   console.error(`the connection to ${node} has ended`);
   await pause(1000);
 }

@@ -3,6 +3,7 @@ topics:
   orders: {partitions: 6}
   mails: {partitions: 6}
   invoices: {partitions: 6}
+  prices: {partitions: 3}
   # A new replica and a restore copy all its records, since the object store is only its backup.
   archive: {partitions: 300, settings: {retention.ms: -1, remote.backup.only: true}}
   accounts:
@@ -16,6 +17,9 @@ users:
   shop: {password-variable: PASSWORD}
   shipping: {password-variable: PASSWORD}
   mailer: {password-variable: PASSWORD}
+  pages: {password-variable: PASSWORD}
+  old-prices: {password-variable: PASSWORD}
+  new-prices: {password-variable: PASSWORD}
 acls:
   - {principal: "User:bank", topic: accounts, operations: [read, write]}
   - {principal: "User:billing", topic: orders, operations: [read]}
@@ -31,3 +35,6 @@ acls:
   - {principal: "User:shipping", topic: mails, operations: [write]}
   - {principal: "User:mailer", topic: mails, operations: [read]}
   - {principal: "User:mailer", group: mailer, operations: [read]}
+  - {principal: "User:pages", topic: prices, operations: [read]}
+  - {principal: "User:old-prices", topic: prices, operations: [write]}
+  - {principal: "User:new-prices", topic: prices, operations: [write]}

@@ -57,7 +57,7 @@ public final class BillingService extends VerticleBase {
         .onFailure(BillingService::noteFailure);
   }
 
-  private static void noteFailure(Throwable failure) {
+  static void noteFailure(Throwable failure) {
     System.out.println("failed " + failure);
   }
 }
