@@ -35,10 +35,12 @@ release() {
   client kafka-tools
   long_run 59-erasure-copies 10
   long_run 47-manual 20
+  step 48-chat 5 scripts/full.d/48-chat.sh url
   long_run 49-crowd 10
   long_run 49-websocket-libraries 15
   long_run 91-vertx 10
   long_run 91-vertx-versions 10
+  long_run 51-debezium 10
   long_run 51-log-shippers 5
   long_run 93-dashboard 5
   long_run 89-chart 10
