@@ -24,8 +24,11 @@ final class CommandsPageTest {
 
       This page lists every command and option of the `millrace` CLI. It is generated from the \
       texts that `--help` prints. The [command-line guide](../command-line.md) covers common \
-      tasks. Every command accepts `--help` and `--debug`.
+      tasks. Every command accepts `--help` and `--debug`. Where a command lists `--output` \
+      without describing it, its values are `text`, the default, and `json`.
       """;
+  private static final String OUTPUT_ROW =
+      "| `--output=FORM` | The output format: text or json (default: text). |";
 
   private final StringBuilder page = new StringBuilder(INTRODUCTION);
   private final List<String> connectionOptions =
@@ -60,6 +63,7 @@ final class CommandsPageTest {
 
   private void addArguments(CommandSpec command) {
     List<String> rows = new ArrayList<>(argumentRows(command));
+    rows.remove(OUTPUT_ROW);
     if (rows.containsAll(connectionOptions)) {
       rows.removeAll(connectionOptions);
       addParagraph("Accepts the [connection options](#connection-options).");

@@ -6,8 +6,10 @@ import static java.util.stream.Collectors.joining;
 import io.millrace.testing.GeneratedPage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
@@ -27,8 +29,15 @@ final class StreamMessagesPageTest {
       A fingerprint is the eight bytes that follow `C3 01`, in wire order. Defaults apply only to \
       JSON.
 
+      A `requestId` is a long that the client chooses, and that the reply returns.
+
       ## Messages
       """;
+
+  private static final Set<String> REQUEST_ID_ROWS =
+      Set.of(
+          "| `requestId` | long |  | Returned in the reply. |\n",
+          "| `requestId` | long |  | From the request. |\n");
 
   private final Map<String, String> nestedTypes = new TreeMap<>();
 
@@ -50,9 +59,18 @@ final class StreamMessagesPageTest {
   }
 
   private String section(String title, Schema record) {
-    return "\n### %s\n\n%s\n\n".formatted(title, escape(record.getDoc()))
+    String text = "\n### %s\n\n%s\n\n".formatted(title, escape(record.getDoc()));
+    List<String> rows = record.getFields().stream().map(this::row).toList();
+    if (!rows.isEmpty() && REQUEST_ID_ROWS.contains(rows.get(0))) {
+      if (rows.size() == 1) {
+        return text + "Only field: `requestId`\n";
+      }
+      text += "Fields after `requestId`:\n\n";
+      rows = rows.subList(1, rows.size());
+    }
+    return text
         + "| field | type | default | description |\n|---|---|---|---|\n"
-        + record.getFields().stream().map(this::row).collect(joining());
+        + String.join("", rows);
   }
 
   private String row(Schema.Field field) {
