@@ -7,6 +7,9 @@
 #   scripts/faults.sh SCENARIO ...    some
 #   scripts/faults.sh --quick         three of them on one cluster, in about a minute; where they cannot run it says so, and is no failure
 #   scripts/faults.sh --list          their names, and what each does
+#   scripts/faults.sh --pauses [FAULT[:controller|:other] ...]
+#                                     the longest pause of each kind of Java and JavaScript client, on one cluster with default settings;
+#                                     see docs/development/fault-tests.md
 #
 # A fault counts only if it demonstrably bit; else its row says "not run". The exit code is 0 if every row is clean and within its goal,
 # 1 if one is not, and 3 if all that were run are, and some were not run.
@@ -30,17 +33,17 @@ source scripts/lib/fault-run.sh
 source scripts/lib/fault-scenarios.sh
 
 # Several event loops, as on the machines of users; by default a small machine has one.
-export MILLRACE_EVENT_LOOPS=${MILLRACE_EVENT_LOOPS:-4}
+[[ ${1:-} == --pauses ]] || export MILLRACE_EVENT_LOOPS=${MILLRACE_EVENT_LOOPS:-4}
 
 case ${1:-} in
   --list) for scenario in $(scenario_names); do printf '%-24s%s\n' "$scenario" "$(about "$scenario")"; done; exit 0 ;;
-  --quick)
+  --quick | --pauses)
     why=$(why_no_lab)
     if [[ -n $why ]]; then
-      echo "not run: faults.sh --quick ($why)"
+      echo "not run: faults.sh $1 ($why)"
       exit 0
     fi
-    set -- quick
+    if [[ $1 == --quick ]]; then set -- quick; else can_run 'faults.sh --pauses' node:nodejs || exit 0; fi
     ;;
   -h | --help) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"; exit 0 ;;
 esac
@@ -48,6 +51,12 @@ esac
 require_lab
 lab_up "$SIZE"
 trap end_lab EXIT
+if [[ ${1:-} == --pauses ]]; then
+  # shellcheck source=scripts/lib/pause-run.sh
+  source scripts/lib/pause-run.sh
+  run_pauses "${@:2}"
+  exit
+fi
 chosen=("$@")
 [[ ${#chosen[@]} -gt 0 ]] || mapfile -t chosen < <(scenario_names)
 print_heading

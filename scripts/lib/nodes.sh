@@ -6,7 +6,7 @@
 #   node_data I       its data directory
 #   node_command I    words to put before its command, one a line (a network namespace, a tracer); may print nothing
 #   node_name I       the name by which other nodes reach it, where that is not its address; need not be defined
-#   node_program      words that replace scripts/millrace, one a line; need not be defined
+#   node_program I    words that replace scripts/millrace, one a line; need not be defined
 #   node_settings I   more settings, name=value, one a line; may print nothing
 # NODES_DIR/I.pid holds the pid of node I, NODES_DIR/I.log what it prints. Nothing is ever ended by name.
 
@@ -62,7 +62,7 @@ start_node() {
   while read -r line; do [[ -z $line ]] || settings+=("$line"); done < <(node_settings "$i")
   while read -r line; do [[ -z $line ]] || words+=("$line"); done < <(node_command "$i")
   if declare -F node_program >/dev/null; then
-    while read -r line; do words+=("$line"); done < <(node_program)
+    while read -r line; do words+=("$line"); done < <(node_program "$i")
   else
     words+=("$nodes_home/scripts/millrace")
   fi

@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# The pauses of Java and JavaScript clients under faults: three seeds, and then a freeze and an isolation behind HAProxy. Needs root on Linux.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
+# shellcheck source=scripts/lib/prerequisites.sh
+source scripts/lib/prerequisites.sh
+
+scripts/class-archive.sh --if-needed
+for seed in 1 2 3; do FAULTS_SEED=$seed scripts/faults.sh --pauses; done
+can_run 'pauses behind HAProxy' haproxy || exit 0
+FAULTS_PROXY=yes scripts/faults.sh --pauses freeze isolation
