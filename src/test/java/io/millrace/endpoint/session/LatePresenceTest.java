@@ -44,6 +44,31 @@ class LatePresenceTest {
   }
 
   @Test
+  void shouldNotLetALateFirstWriteTakeTheRowOver() {
+    try (SessionFixture fixture = SessionFixture.greeted(WireFormat.AVRO)) {
+      // given
+      FakeBroker broker = fixture.broker;
+      TopicImage topic = broker.topic("t", 1, Map.of("presence.enable", "true"));
+      broker.hasOneKey = true;
+      fixture.send(set(1));
+      Runnable late = broker.pendingProduces.remove();
+      fixture.pass(2_000);
+      SessionFixture.Client next = fixture.another();
+      next.send(set(2));
+      broker.answerProduces();
+
+      // when
+      late.run();
+      broker.answerProduces();
+
+      // then
+      assertThat(broker.log(topic, 0).end).isEqualTo(1);
+      assertThat(fixture.transport.take()).singleElement().extracting("retriable").isEqualTo(true);
+      next.session.onClosed();
+    }
+  }
+
+  @Test
   void shouldStoreALateUpdateOnlyIfItsClientRepeatsIt() {
     try (SessionFixture fixture = SessionFixture.greeted(WireFormat.AVRO)) {
       // given

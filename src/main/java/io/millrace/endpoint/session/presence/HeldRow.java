@@ -14,6 +14,7 @@ import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldRow {
   private static final int OVERHEAD_BYTES = 512;
+
+  /** The time in which no client gives a new connection up for another. */
+  private static final long TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The errors of a leader that cannot check a condition for the moment. */
   private static final Set<ErrorCode> NOT_CHECKED =
@@ -64,6 +68,9 @@ final class HeldRow {
       RowWrites writes, Retry retry, @Nullable ByteBuffer value, BooleanSupplier isConnected) {
     boolean isFirst = isNew;
     isNew = false;
+    long beganNanos = writes.time().monotonicNanos();
+    BooleanSupplier isFresh =
+        () -> isFirst && writes.time().monotonicNanos() - beganNanos < TAKEOVER_NANOS;
     List<RecordHeader> headers = value == null ? List.of() : name.headers(owner);
     LongFunction<Future<BatchResult>> put =
         offset ->
@@ -75,7 +82,7 @@ final class HeldRow {
         last.transform(before -> put.apply(expectedOffset))
             .compose(
                 result ->
-                    mayTakeOver(result, isFirst) && isConnected.getAsBoolean()
+                    mayTakeOver(result, isFresh.getAsBoolean()) && isConnected.getAsBoolean()
                         ? put.apply(result.actualOffset())
                         : Future.succeededFuture(result))
             .map(result -> onResult(result, value == null))
@@ -89,8 +96,8 @@ final class HeldRow {
   }
 
   /** A new connection replaces the row of the last one, and any connection a missing row. */
-  private static boolean mayTakeOver(BatchResult result, boolean isFirst) {
-    return result.error() != ErrorCode.NONE && (isFirst || result.actualOffset() < 0);
+  private static boolean mayTakeOver(BatchResult result, boolean isFresh) {
+    return result.error() != ErrorCode.NONE && (isFresh || result.actualOffset() < 0);
   }
 
   private long onResult(BatchResult result, boolean isTombstone) {
