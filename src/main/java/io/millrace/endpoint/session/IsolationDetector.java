@@ -12,7 +12,14 @@ public final class IsolationDetector {
   /** Added to {@code broker.session.timeout.ms}, after which a lease expires. */
   public static final int TIMEOUT_MS = 2_000;
 
+  /** Clients that keep their connection until another node serves them are told earlier. */
+  private static final int WARNING_MS = TIMEOUT_MS / 2;
+
+  /** Earlier than the warning by more than the 500 ms between two heartbeats. */
+  private static final int DOUBT_MS = WARNING_MS / 4;
+
   private final Lease lease;
+  private boolean hasWarned;
   private boolean missing;
   private boolean noticed;
   private long missingSinceNanos;
@@ -30,7 +37,14 @@ public final class IsolationDetector {
    * times, and a client gains nothing by moving to the last of them.
    */
   boolean isInDoubt() {
-    return noticed || lease.lapsedMs() >= TIMEOUT_MS / 2;
+    return noticed || lease.lapsedMs() >= DOUBT_MS;
+  }
+
+  /** Whether to warn the clients; true once, until the node has had a lease again. */
+  boolean isWarningDue() {
+    boolean hadWarned = hasWarned;
+    hasWarned = lease.lapsedMs() >= WARNING_MS;
+    return hasWarned && !hadWarned;
   }
 
   /** Whether the node has become isolated; true once, until the node has had a lease again. */

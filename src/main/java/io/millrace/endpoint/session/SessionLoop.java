@@ -181,6 +181,9 @@ public final class SessionLoop implements AutoCloseable {
     queues.tick(now);
     timers.tick(now);
     messages.onTick(now);
+    if (isolation.isWarningDue()) {
+      List.copyOf(sessions).forEach(session -> session.status.warn());
+    }
     if (isolation.hasBecomeIsolated(now) && !sessions.isEmpty()) {
       sendAway();
     }

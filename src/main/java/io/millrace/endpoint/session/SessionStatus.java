@@ -43,6 +43,12 @@ public final class SessionStatus {
     }
   }
 
+  void warn() {
+    if (wantsStatus) {
+      tell(true);
+    }
+  }
+
   void onIsolated() {
     if (wantsStatus) {
       tell(true);

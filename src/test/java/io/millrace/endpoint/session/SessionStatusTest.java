@@ -50,7 +50,23 @@ class SessionStatusTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"999, false", "1000, true"})
+  @CsvSource({"nodeStatus, 999, 0", "nodeStatus, 1000, 1", "moves, 1000, 0"})
+  void shouldWarnBeforeItDisconnectsAnybody(String feature, long lapsedMs, int warnings) {
+    // given
+    greet(feature);
+    fixture.transport.take();
+
+    // when
+    fixture.leaseLapsedMs = lapsedMs;
+    fixture.pass(0);
+
+    // then
+    assertThat(fixture.transport.take()).hasSize(warnings).allMatch(new NodeStatus(false)::equals);
+    assertThat(fixture.transport.closedWith).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"249, false", "250, true"})
   void shouldWarnANewcomerFirst(long lapsedMs, boolean isWarned) {
     // given
     fixture.leaseLapsedMs = lapsedMs;
