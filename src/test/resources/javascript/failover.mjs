@@ -188,7 +188,7 @@ await should('leave sooner if records have just arrived', async () => {
     await pass(100);
   }
   first.node.pausedUntilMs = Infinity;
-  await pass(5_400);
+  await pass(4_400);
   assert.notEqual(used().node, first.node);
 });
 

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a {@link Wire} to a broker open: connects, does the handshake, detects a dead peer, and
  * reconnects after a wait that grows with every failure, until it is closed. If it has reached
  * {@link KnownNodes}, each round first gives the configured addresses a short try, and then those
- * nodes. It leaves an isolated node once another one has answered.
+ * nodes. It leaves an isolated or silent node once another one has answered.
  *
  * <p>All phases are in one class, since silence or a closed wire can end any of them.
  *
@@ -65,6 +65,7 @@ final class BrokerChannel {
   private final BootstrapAddresses addresses;
   private final KnownNodes nodes;
   private final NodeSearch search;
+  private final SilenceSearch silenceSearch;
   private final JitteredBackoff searchBackoff;
   private final JitteredBackoff backoff;
 
@@ -106,6 +107,7 @@ final class BrokerChannel {
             addresses,
             nodes,
             settings.get(ClientSettings.CONNECTION_SETUP_TIMEOUT_MS));
+    this.silenceSearch = new SilenceSearch(settings, loop, search);
     this.searchBackoff = new JitteredBackoff(SEARCH_MS, SEARCH_MAX_MS, random);
     this.backoff =
         new JitteredBackoff(
@@ -354,7 +356,7 @@ final class BrokerChannel {
       sentAwayBy = OptionalInt.empty();
       addresses.putLast(from);
       nodes.onWelcome(welcome);
-      state = new Up(greeting.wire(), welcome);
+      state = new Up(greeting.wire(), welcome, from);
       connection.onUp(welcome);
     }
   }
@@ -468,18 +470,35 @@ final class BrokerChannel {
       if (isolation != null) {
         isolation.tick(up);
       }
-      checkSilence(up.wire(), TimeUnit.NANOSECONDS.toMillis(now - lastHeardNanos));
+      checkSilence(up, TimeUnit.NANOSECONDS.toMillis(now - lastHeardNanos));
     }
   }
 
-  private void checkSilence(Wire wire, long silentMs) {
+  private void checkSilence(Up up, long silentMs) {
     if (silentMs >= settings.get(ClientSettings.PING_TIMEOUT_MS)) {
       reset("the broker was silent for " + silentMs + " ms");
     } else if (TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - lastSignNanos)
         >= settings.get(ClientSettings.PING_INTERVAL_MS)) {
       // Also while records arrive, since the broker's ping may wait behind megabytes of them.
       lastSignNanos = loop.nanoTime();
-      wire.send(new Ping((long) generation));
+      up.wire().send(new Ping((long) generation));
+    } else if (connection.isReader() && silenceSearch.isDue(silentMs)) {
+      long heardNanos = lastHeardNanos;
+      silenceSearch.start(
+          up,
+          () -> up.equals(state) && heardNanos == lastHeardNanos,
+          probe -> failOver(probe, "the broker is silent, and another one answers"));
+    }
+  }
+
+  /** Gives the wire up as lost, and continues on that of the probe. */
+  private void failOver(NodeProbe probe, String reason) {
+    reset(reason);
+    if (state instanceof Waiting waiting) {
+      waiting.timer().cancel();
+      adopt(probe);
+    } else {
+      probe.close();
     }
   }
 
@@ -501,13 +520,7 @@ final class BrokerChannel {
     }
 
     private void onFound(NodeProbe probe) {
-      reset("the node cannot reach its cluster");
-      if (state instanceof Waiting waiting) {
-        waiting.timer().cancel();
-        adopt(probe);
-      } else {
-        probe.close();
-      }
+      failOver(probe, "the node cannot reach its cluster");
     }
 
     private void onNotFound(Throwable cause) {

@@ -28,7 +28,7 @@ sealed interface ChannelState {
   record Greeting(Wire wire, long deadlineNanos) implements ChannelState {}
 
   /** The handshake is complete. */
-  record Up(Wire wire, Welcome welcome) implements ChannelState {}
+  record Up(Wire wire, Welcome welcome, BrokerAddress address) implements ChannelState {}
 
   /** Closed for good. */
   record Closed() implements ChannelState {}

@@ -75,6 +75,11 @@ final class Connection {
       return true;
     }
 
+    /** True if it has no writes, whose outcome a reconnect would leave unknown. */
+    default boolean isReader() {
+      return false;
+    }
+
     /** True if this kind of client moves to another node when it is asked to. */
     default boolean isMovable() {
       return false;
@@ -139,6 +144,10 @@ final class Connection {
     isRoute = true;
     tick = loop.repeat(TICK_MS, this::onTick);
     channel.start(probe);
+  }
+
+  boolean isReader() {
+    return listener.isReader();
   }
 
   boolean isRoute() {

@@ -308,6 +308,11 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   @Override
+  public boolean isReader() {
+    return true;
+  }
+
+  @Override
   public boolean isMovable() {
     return group == null || !group.isStatic();
   }

@@ -120,6 +120,26 @@ final class NodeSearch {
     return race.run();
   }
 
+  /** Finds the node that answers first. The present one has a head start. */
+  Future<NodeProbe> identifyAny(BrokerAddress present, int presentId, BooleanSupplier isWanted) {
+    ProbeRace race = new ProbeRace(loop, isWanted);
+    race.add(() -> identify(present));
+    for (BrokerAddress address : addresses.round()) {
+      // A single address may be a proxy's, and lead to other nodes too.
+      if (!address.equals(present) || (addresses.size() == 1 && nodes.reached().isEmpty())) {
+        race.add(() -> identify(address));
+      }
+    }
+    Set<Integer> tried = new HashSet<>(Set.of(presentId));
+    nodes.reached().forEach(each -> race.add(() -> identifyLearned(tried)));
+    return race.run();
+  }
+
+  private Future<NodeProbe> identify(BrokerAddress address) {
+    NodeProbe probe = new NodeProbe(address);
+    return probe.start(loop, opener, LEARNED_TIMEOUT_MS).map(probe);
+  }
+
   private Future<NodeProbe> greet(NodeProbe probe, Hello hello) {
     return probe.greet(hello, loop, opener, setupTimeoutMs);
   }

@@ -4,7 +4,7 @@ export const BEAT_MS = 1_000;
 
 // These count beats.
 const PING_BEATS = 3;
-const IDLE_PING_BEATS = 4;
+const READER_PING_BEATS = 4;
 const DEAD_BEATS = 12;
 const MIN_PATIENCE_BEATS = 2;
 
@@ -14,8 +14,8 @@ export class Heartbeat {
   #sincePing = 0;
   #patience = MIN_PATIENCE_BEATS;
 
-  /** Whether only the answers to pings arrive. */
-  #isIdle = true;
+  /** The beats in a row that have had messages. When such a flow stops, the ping does not wait. */
+  #flowBeats = 0;
 
   /** @type {number | null} The beats for which a ping, or at first the handshake, has had no answer. */
   #waited = 0;
@@ -23,7 +23,6 @@ export class Heartbeat {
   /** Any message shows that the broker lives. A slow link gets twice the time that its last answer took. */
   onMessage() {
     if (this.#waited !== null) this.#patience = MIN_PATIENCE_BEATS + 2 * this.#waited;
-    this.#isIdle &&= this.#waited !== null;
     this.#waited = null;
     this.#sinceMessage = 0;
   }
@@ -36,13 +35,14 @@ export class Heartbeat {
     // A hidden tab's timers are rare, and it must still ping. But a stall of this program is not the broker's silence.
     const beats = Math.min(PING_BEATS, Math.max(1, Math.floor((performance.now() - this.#beatMs) / BEAT_MS)));
     this.#beatMs = performance.now();
+    const hasFlowStopped = this.#sinceMessage > 0 && this.#flowBeats >= PING_BEATS;
+    this.#flowBeats = this.#sinceMessage > 0 ? 0 : this.#flowBeats + 1;
     this.#sinceMessage += beats;
     this.#sincePing += beats;
     if (this.#waited !== null) this.#waited++;
-    const ofReader = this.#sinceMessage >= (this.#isIdle ? IDLE_PING_BEATS : PING_BEATS) ? PING_BEATS : DEAD_BEATS;
-    if (this.#sincePing < (isOnlyReading ? ofReader : PING_BEATS)) return false;
+    const ofReader = this.#sinceMessage >= PING_BEATS ? READER_PING_BEATS : DEAD_BEATS;
+    if (!hasFlowStopped && this.#sincePing < (isOnlyReading ? ofReader : PING_BEATS)) return false;
     this.#sincePing = 0;
-    this.#isIdle = this.#sinceMessage >= PING_BEATS;
     this.#waited ??= 0;
     return true;
   }

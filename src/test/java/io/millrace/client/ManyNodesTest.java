@@ -190,6 +190,33 @@ class ManyNodesTest {
     assertThat(broker.log("t", 0).values()).isEqualTo(sent);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "n1, tcp, false, false",
+    "'n1,n2,n3', websocket, false, false",
+    "n1, tcp, true, true",
+    "n1, websocket, false, true"
+  })
+  void shouldLeaveASilentNodeEarlyOnlyForABetterOne(
+      String servers, String via, boolean isOnlyBusy, boolean stays) {
+    // given
+    Map<String, String> settings = Map.of("bootstrap.servers", servers, "via", via);
+    broker.createTopic("t", 1);
+    new Consumer(ConsumerSettings.of(settings), loop, cluster, new Random(2))
+        .subscribe(Subscription.topics("t"));
+    loop.runFor(2_200);
+    var first = cluster.with(Features.MOVES).get(0);
+
+    // when
+    first.isStalled = true;
+    cluster.set(cluster.connected(Features.MOVES).get(0), isOnlyBusy ? Fault.NONE : Fault.SILENT);
+    loop.runFor(4_000);
+
+    // then
+    assertThat(cluster.with(Features.MOVES)).hasSize(1);
+    assertThat(cluster.with(Features.MOVES).contains(first)).isEqualTo(stays);
+  }
+
   @Test
   void shouldMoveAConsumerWithoutLossOrRepeat() {
     // given

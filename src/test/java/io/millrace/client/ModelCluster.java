@@ -120,6 +120,7 @@ final class ModelCluster implements Wire.Opener {
   final class NodeWire implements Wire, Wire.Events {
     final List<SpecificRecord> received = new ArrayList<>();
     ModelBroker.ModelWire inner;
+    boolean isStalled;
     private final int node;
     private final Wire.Events events;
     private List<String> features = List.of();
@@ -178,6 +179,9 @@ final class ModelCluster implements Wire.Opener {
 
     @Override
     public void onMessage(SpecificRecord message) {
+      if (isStalled) {
+        return;
+      }
       if (!(message instanceof Welcome)) {
         events.onMessage(message);
         return;
