@@ -9,20 +9,20 @@
  */
 export async function consume(nodes, handle, getTicket) {
   let from = 'earliest';
-  for (let attempt = 0; ; attempt++) {
+  for (let attempt = 0, failures = 0; ; attempt++) {
     const socket = await connect(`${nodes[attempt % nodes.length]}/v1/topics/gates?tokens=true&heartbeatMs=2000&from=${from}`, getTicket);
     /** @type {ReturnType<typeof setTimeout>} */
     let silence;
     await new Promise((closed, failed) => {
-      silence = setTimeout(closed, 15_000); // A busy node's handshake can be slow.
-      socket.onclose = closed;
+      silence = setTimeout(closed, failures++ ? 20_000 : 6000); // A busy node's handshake can be slow.
+      socket.onclose = socket.onerror = closed;
       socket.onmessage = ({ data }) => {
         try {
           const message = JSON.parse(data);
           if (message.type === 'error' && !message.retriable && message.name !== 'CREDENTIAL_EXPIRED') throw new Error(message.message);
           if (message.type === 'error' || message.type === 'gap') console.warn(data);
           for (const record of message.records ?? []) handle(record);
-          if (message.resumeToken) from = `resume:${message.resumeToken}`;
+          if (message.resumeToken) [from, failures] = [`resume:${message.resumeToken}`, 0];
           clearTimeout(silence);
           silence = setTimeout(closed, 6000);
         } catch (error) {
@@ -34,7 +34,7 @@ export async function consume(nodes, handle, getTicket) {
       socket.onmessage = null;
       socket.close();
     });
-    await new Promise((later) => setTimeout(later, 1000));
+    await new Promise((later) => setTimeout(later, failures ? 1000 : 100));
   }
 }
 
