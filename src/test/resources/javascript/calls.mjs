@@ -318,6 +318,22 @@ await should('send the last answers of a loop on the next connection if the brok
   assert.deepEqual([creditRecords, await exchange(), await exchange()], [0, ['accept 0', 'return 1'], ['leaveQueue']]);
 });
 
+await should('tell what the latest streams of a worker have received', async (test) => {
+  const features = ['queues', 'queueAttempts', 'lostStreams'];
+  test.client.work({ ...jobs, creditRecords: 3 });
+  const { deliver } = queueOf(test, features);
+  deliver([0]);
+  deliver([1, 2]);
+  for (let i = 0; i < 5; i++) {
+    test.cut();
+    await pass(1_000);
+    test.welcome(features);
+  }
+  const all = test.sent.filter(({ type }) => type === 'subscribeWorker');
+  assert.deepEqual(all[1].lost.map(({ received }) => received), [[{ topic: 't', partition: 0, number: 2 }], []]);
+  assert.deepEqual(all[4].lost.map(({ token }) => token), all.slice(0, 4).map(({ token }) => token));
+});
+
 await should('answer for handlers, and finish them at a stop', async (test) => {
   const { worker, runs, errors } = handling(test.client, { concurrency: 2 });
   test.greet();

@@ -44,6 +44,7 @@ final class WorkerStream implements Connection.Listener {
   private final WorkerAcknowledgements acknowledgements;
   private final QueueReceiver receiver;
   private final WorkerLocks locks;
+  private final WorkerReceipts receipts = new WorkerReceipts();
   private final SchemaGate schemas;
   private boolean keepsLocks;
   private final Promise<Void> opened = Promise.promise();
@@ -221,7 +222,7 @@ final class WorkerStream implements Connection.Listener {
     carriedOver = locks.carryOver();
     creditRecords = wantedCredit();
     receiver.clear();
-    connection.send(
+    SubscribeQueue subscribe =
         new SubscribeQueue(
             streamId,
             settings.get(QueueWorkerSettings.GROUP_ID),
@@ -229,7 +230,8 @@ final class WorkerStream implements Connection.Listener {
             settings.get(QueueWorkerSettings.AUTO_OFFSET_RESET)
                 == ConsumerSettings.OffsetReset.EARLIEST,
             (long) creditRecords,
-            told.creditBytes(settings.get(QueueWorkerSettings.FETCH_MAX_BYTES))));
+            told.creditBytes(settings.get(QueueWorkerSettings.FETCH_MAX_BYTES)));
+    connection.send(receipts.open(subscribe, welcome.getFeatures()));
     acknowledgements.onNewStream();
   }
 
@@ -353,6 +355,7 @@ final class WorkerStream implements Connection.Listener {
   }
 
   private void onRecords(QueueRecords message, Taker told) {
+    receipts.onRecords(message);
     lockMs = message.getLockMs();
     topicIds.put(message.getTopic(), message.getTopicId());
     if (isDraining) {
@@ -401,6 +404,7 @@ final class WorkerStream implements Connection.Listener {
         && (failure.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
             || failures < NEW_TOPIC_RETRIES)) {
       isRequested = false;
+      receipts.onRefused();
       int failed = streamId;
       loop.schedule(backoff.delayMs(++failures), () -> reopen(failed));
     } else {

@@ -121,7 +121,9 @@ public enum Feature {
   HIDDEN_MARKERS(11),
 
   /** Committed offsets have the partition count at which their group began to read the topic. */
-  ADDED_PARTITIONS(12);
+  ADDED_PARTITIONS(12),
+  /** Queues store the owners and the ends of their locks, and workers disown fetches. */
+  STORED_LOCKS(12);
 
   private final int version;
 

@@ -43,7 +43,7 @@ final class DeadLetters {
       if (page.number() == SharePage.LEDGER) {
         ledger.load(page.runs());
         isEnabled = true;
-      } else if (!page.isOfUnfinished()) {
+      } else if (!page.isOfUnfinished() && !page.isOfLocks()) {
         runs.load(new SharePage(page.number() - SharePage.FIRST_OF_DEAD, page.runs()));
         isEnabled = true;
       }

@@ -200,6 +200,10 @@ final class Dispatcher {
         end.error() == ErrorCode.NONE
             ? writer.closedBy()
             : new StreamException(end.error(), end.reason());
+    if (failure == null && partition.disowned().contains(delivery.fetch().budget().worker())) {
+      failure =
+          new StreamException(ErrorCode.FENCED_MEMBER_EPOCH, "the worker has disowned this fetch");
+    }
     if (failure != null) {
       slice.release();
       fail(delivery, failure);

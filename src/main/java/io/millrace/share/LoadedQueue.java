@@ -76,6 +76,7 @@ final class LoadedQueue implements StateWriter.Listener {
     int logEpoch = stored.progress().logEpoch();
     this.partition =
         new SharePartition(
+            groupId,
             stored.progress(),
             stored.pages(),
             logEpoch < 0 ? Long.MAX_VALUE : log.endOfEpoch(logEpoch),
@@ -108,6 +109,9 @@ final class LoadedQueue implements StateWriter.Listener {
     if (image.supports(Feature.QUEUE_RETENTION)) {
       partition.letters().enable();
     }
+    if (image.supports(Feature.STORED_LOCKS)) {
+      partition.storeLocks();
+    }
     OffsetResult end = log.end(Isolation.UNCOMMITTED);
     if (partition.config().isByKey() && end.error() == ErrorCode.NONE) {
       image
@@ -135,6 +139,7 @@ final class LoadedQueue implements StateWriter.Listener {
     account.set(
         OWN_BYTES
             + partition.sizeBytes()
+            + partition.disowned().sizeBytes()
             + partition.letters().sizeBytes()
             + partition.letters().reasons().sizeBytes());
   }
@@ -165,9 +170,9 @@ final class LoadedQueue implements StateWriter.Listener {
               "locks cannot be renewed in this group (share.renew.acknowledge.enable)"));
     } else {
       List<Acknowledgement> refused = partition.acknowledge(worker, acknowledgements);
-      if (renews) {
-        // A renewal stores nothing, and the lease does not prove that nobody else has led
-        // meanwhile.
+      if (renews
+          || acknowledgements.stream().anyMatch(each -> each.type() == AcknowledgeType.DISOWN)) {
+        // These may store nothing, and the lease does not prove that nobody else has led meanwhile.
         writer.check();
       }
       afterChange(refused, outcome);
@@ -327,7 +332,7 @@ final class LoadedQueue implements StateWriter.Listener {
     if (partition.expireLocks()) {
       writer.flushSoon();
     }
-    if (partition.letters().isChanged()) {
+    if (partition.ageLocks() || partition.letters().isChanged()) {
       writer.flushSoon();
     }
     writer.tick();

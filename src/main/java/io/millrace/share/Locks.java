@@ -4,16 +4,19 @@ import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.Worker;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The locks on the given records of a partition. They are in memory only. */
+/** The locks on the given records of a partition. {@link LockPages} stores them. */
 final class Locks {
   private final TreeMap<Long, Lock> byFirstOffset = new TreeMap<>();
+  private final Consumer<Lock> whenChanged;
 
   /** No lock ends earlier; absent while none runs. */
   private OptionalLong firstDeadlineNanos = OptionalLong.empty();
@@ -21,11 +24,12 @@ final class Locks {
   /**
    * A lock on a range of records.
    *
-   * @param owner null if another leader gave them out
+   * @param owner null if another leader gave them out, and did not store it
    * @param isSpared whether its records are delivered again if it ends unanswered, even at the
    *     limit
    * @param isRunning false until the records are sent, which is when it begins
    * @param durationMs as its worker was told, who renews it by that
+   * @param isInherited whether its deadline is from an earlier leader, and so includes the grace
    */
   record Lock(
       long firstOffset,
@@ -35,14 +39,42 @@ final class Locks {
       @Nullable Worker owner,
       boolean isRunning,
       int durationMs,
-      long deadlineNanos) {
+      long deadlineNanos,
+      boolean isInherited) {
     Lock of(long first, long last) {
       return new Lock(
-          first, last, deliveryCount, isSpared, owner, isRunning, durationMs, deadlineNanos);
+          first,
+          last,
+          deliveryCount,
+          isSpared,
+          owner,
+          isRunning,
+          durationMs,
+          deadlineNanos,
+          isInherited);
     }
 
     Lock until(long nanos, int toldMs) {
-      return new Lock(firstOffset, lastOffset, deliveryCount, isSpared, owner, true, toldMs, nanos);
+      return new Lock(
+          firstOffset, lastOffset, deliveryCount, isSpared, owner, true, toldMs, nanos, false);
+    }
+
+    Lock inherited(@Nullable Worker storedOwner, long nanos) {
+      return new Lock(
+          firstOffset,
+          lastOffset,
+          deliveryCount,
+          isSpared,
+          storedOwner,
+          true,
+          durationMs,
+          nanos,
+          true);
+    }
+
+    /** Whether it was taken on this connection of the worker. */
+    boolean isOfConnection(Worker worker) {
+      return worker.connectionId() == 0 ? isOf(worker) : worker.equals(owner);
     }
 
     long length() {
@@ -54,10 +86,22 @@ final class Locks {
     }
   }
 
+  /**
+   * @param whenChanged is told of each lock that is added or removed
+   */
+  Locks(Consumer<Lock> whenChanged) {
+    this.whenChanged = whenChanged;
+  }
+
+  Collection<Lock> all() {
+    return byFirstOffset.values();
+  }
+
   /** Adds a lock, or replaces the one on exactly its records. */
   void put(Lock lock) {
     byFirstOffset.put(lock.firstOffset(), lock);
     noteDeadline(lock);
+    whenChanged.accept(lock);
   }
 
   private void noteDeadline(Lock lock) {
@@ -119,6 +163,7 @@ final class Locks {
       put(whole.of(whole.firstOffset(), part.firstOffset() - 1));
     } else {
       byFirstOffset.remove(whole.firstOffset());
+      whenChanged.accept(whole);
     }
     if (whole.lastOffset() > part.lastOffset()) {
       put(whole.of(part.lastOffset() + 1, whole.lastOffset()));

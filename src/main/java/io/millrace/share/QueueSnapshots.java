@@ -34,7 +34,7 @@ public final class QueueSnapshots {
   public static ShareSnapshot read(PageSource source) throws IOException {
     ShareStateReply.Loaded whole = source.from(0);
     if (!whole.hasMore()) {
-      return new ShareSnapshot(whole.progress().orElseThrow(), whole.pages());
+      return new ShareSnapshot(whole.progress().orElseThrow(), withoutLocks(whole.pages()));
     }
     ShareStateReply.Loaded before = source.from(SharePage.LEDGER);
     ShareStateReply.Loaded part = source.from(0);
@@ -46,7 +46,11 @@ public final class QueueSnapshots {
     if (part.stateEpoch() != before.stateEpoch() || redelivered(part) != redelivered(before)) {
       throw new IOException("a queue was moved, reset or redelivered while its state was read");
     }
-    return new ShareSnapshot(before.progress().orElseThrow(), pages);
+    return new ShareSnapshot(before.progress().orElseThrow(), withoutLocks(pages));
+  }
+
+  private static List<SharePage> withoutLocks(List<SharePage> pages) {
+    return pages.stream().filter(page -> !page.isOfLocks()).toList();
   }
 
   private static long redelivered(ShareStateReply.Loaded part) {

@@ -45,7 +45,9 @@ final class SharePartition {
 
   private final Backlog backlog;
   private final DeadLetters letters;
-  private final Locks locks = new Locks();
+  private final Locks locks;
+  private final LockPages lockPages;
+  private final DisownedFetches disowned = new DisownedFetches();
   private final FailureReasons reasons = new FailureReasons();
   private final Suspects suspects = new Suspects();
   private final TimeSource time;
@@ -66,6 +68,7 @@ final class SharePartition {
    * @param graceMs how long an earlier leader may still renew locks
    */
   SharePartition(
+      String groupId,
       ShareProgress stored,
       List<SharePage> pages,
       long logEndOffset,
@@ -76,6 +79,8 @@ final class SharePartition {
     this.backlog =
         new Backlog(stored.endOffset(), pages.stream().filter(SharePage::isOfUnfinished).toList());
     this.letters = new DeadLetters(pages, stored, time);
+    this.lockPages = new LockPages(time, graceMs);
+    this.locks = new Locks(lockPages::onChanged);
     this.stored = stored;
     this.config = config;
     this.time = time;
@@ -106,8 +111,26 @@ final class SharePartition {
               null,
               true,
               longestLockMs,
-              deadlineNanos));
+              deadlineNanos,
+              true));
     }
+    lockPages.load(groupId, pages, locks);
+  }
+
+  /** See {@link LockPages#enable}. */
+  void storeLocks() {
+    lockPages.enable();
+  }
+
+  /** Notes the time that has passed; returns whether that is to be stored. */
+  boolean ageLocks() {
+    disowned.expire(time.monotonicNanos());
+    lockPages.tick(locks, longestLockMs);
+    return lockPages.isDue();
+  }
+
+  DisownedFetches disowned() {
+    return disowned;
   }
 
   Backlog backlog() {
@@ -205,7 +228,8 @@ final class SharePartition {
             RunCodec.MAX_DELIVERY_COUNT);
     longestLockMs = locks.size() == 0 ? config.lockMs() : Math.max(longestLockMs, config.lockMs());
     backlog.runs().put(new Run(run.firstOffset(), last, RecordState.GIVEN, count));
-    locks.put(new Lock(run.firstOffset(), last, count, isSpared, budget.worker(), false, 0, 0));
+    locks.put(
+        new Lock(run.firstOffset(), last, count, isSpared, budget.worker(), false, 0, 0, false));
     return new AcquiredRecords(run.firstOffset(), last, count);
   }
 
@@ -233,8 +257,18 @@ final class SharePartition {
    * Applies acknowledgements, and returns the parts that the worker does not hold. If one of those
    * is by owner, none is applied, as Kafka's clients expect.
    */
-  List<Acknowledgement> acknowledge(Worker worker, List<Acknowledgement> acknowledgements) {
+  List<Acknowledgement> acknowledge(Worker worker, List<Acknowledgement> sent) {
     expireLocks();
+    List<Acknowledgement> acknowledgements = new ArrayList<>(sent.size());
+    // The delivery that a replaced stream names may be another worker's by now.
+    boolean isReplaced = disowned.isReplaced(worker);
+    for (Acknowledgement each : sent) {
+      if (each.type() == AcknowledgeType.DISOWN) {
+        disown(worker, each);
+      } else {
+        acknowledgements.add(isReplaced ? each.byOwner() : each);
+      }
+    }
     long start = backlog.start();
     List<Acknowledgement> refused = new ArrayList<>(0);
     for (Acknowledgement each : acknowledgements) {
@@ -249,6 +283,16 @@ final class SharePartition {
       locks.held(worker, each, start, refused).forEach(lock -> settle(lock, each));
     }
     return refused;
+  }
+
+  private void disown(Worker worker, Acknowledgement fetches) {
+    disowned.add(worker, fetches, time.monotonicNanos());
+    for (Lock lock : locks.running(each -> each.isOf(worker))) {
+      if (DisownedFetches.covers(fetches, lock.owner())
+          && disowned.countReturn(lock.firstOffset())) {
+        settle(lock, fetches);
+      }
+    }
   }
 
   private void settle(Lock lock, Acknowledgement by) {
@@ -276,6 +320,7 @@ final class SharePartition {
         giveUp(runOf(lock), DeadLetterCause.REJECTED, by.reason());
       }
       case RENEW -> {
+        lockPages.requireWrite();
         longestLockMs = Math.max(longestLockMs, config.lockMs());
         // Never shorter: the worker may miss the answer, and rely on the time that it was told.
         long deadlineNanos = inMs(Math.max(lock.durationMs(), config.lockMs()));
@@ -284,18 +329,20 @@ final class SharePartition {
                 ? lock.until(deadlineNanos, lock.durationMs())
                 : lock);
       }
-      case UNDELIVERED, UNSENT -> retry(lock, lock.deliveryCount() - 1, Math.max(0, by.delayMs()));
+      case UNDELIVERED, UNSENT, DISOWN ->
+          retry(lock, lock.deliveryCount() - 1, Math.max(0, by.delayMs()));
     }
   }
 
   /**
    * Releases the records of a worker that leaves, or those of one of its connections. In key order
-   * the latter stay locked: the worker may still be at work.
+   * the latter stay locked: the worker may still be at work. So do those of a stream that it has
+   * replaced.
    */
   void release(Worker worker, boolean hasLeft) {
-    if (hasLeft || !config.isByKey()) {
+    if (!disowned.isReplaced(worker) && (hasLeft || !config.isByKey())) {
       for (Lock lock :
-          locks.running(each -> hasLeft ? each.isOf(worker) : worker.equals(each.owner()))) {
+          locks.running(each -> hasLeft ? each.isOf(worker) : each.isOfConnection(worker))) {
         locks.remove(lock);
         meters.add(Event.RELEASED, lock.length());
         onUnanswered(lock, DeadLetterCause.RELEASED);
@@ -444,13 +491,19 @@ final class SharePartition {
   boolean isChanged() {
     return lacksLogEpoch
         || letters.isChanged()
+        || lockPages.isDue()
         || backlog.runs().changedPages() > 0
         || backlog.end() != stored.endOffset()
         || longestLockMs > stored.longestLockMs()
         || deadLetters != stored.deadLetters();
   }
 
-  /** The progress to store, with {@link Runs#takeChanges}. */
+  /** The pages to store. */
+  List<SharePage> takePages() {
+    return lockPages.addChangesTo(letters.addChangesTo(backlog.runs().takeChanges()), locks);
+  }
+
+  /** The progress to store, with {@link #takePages}. */
   ShareProgress takeProgress(int logEpoch) {
     lacksLogEpoch = false;
     suspects.remove(0, backlog.start() - 1); // Purged or deleted.

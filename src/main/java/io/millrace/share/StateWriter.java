@@ -122,7 +122,7 @@ final class StateWriter {
             stateEpoch,
             sequence,
             partition.takeProgress(log.latestEpoch()),
-            partition.letters().addChangesTo(partition.backlog().runs().takeChanges())));
+            partition.takePages()));
   }
 
   private void send(ShareStateRequest.Write write) {

@@ -1,5 +1,6 @@
 /** The stream of a worker of a queue: its credit, the locks of its records, and their acknowledgements. */
 import { MillraceError } from './errors.js';
+import { WorkerReceipts } from './receipts.js';
 import { toRecord } from './records.js';
 
 const MAX_ACKNOWLEDGED_RECORDS = 10_000;
@@ -90,6 +91,7 @@ function toRanges(unsent) {
 export class QueueStream {
   #options;
   #stream;
+  #receipts = new WorkerReceipts();
 
   /** Whether the subscription is sent on this connection and not refused, and whether it is confirmed. */
   #isRequested = false;
@@ -153,7 +155,7 @@ export class QueueStream {
       });
     }
     this.#credit = this.#wantedCredit();
-    this.#stream.open({ type: 'subscribeQueue', ...this.#options, creditRecords: this.#credit });
+    this.#stream.open({ ...this.#receipts.open(this.#stream.has('lostStreams')), ...this.#options, creditRecords: this.#credit });
     this.#isRequested = true;
     this.#hasLostOutcome = false;
     this.#stream.resume();
@@ -178,6 +180,7 @@ export class QueueStream {
       this.#updateCredit();
       for (const each of message.positions ?? []) this.#noteTopic(each);
     } else if (message.type === 'queueRecords') {
+      this.#receipts.onRecords(message);
       this.#topicIds.set(message.topic, message.topicId);
       for (const fields of message.records) this.#waiting.add(this.#toLock(message, fields));
       if (this.#isDraining) return this.#returnWaiting();
@@ -208,6 +211,7 @@ export class QueueStream {
   #failed(error) {
     if (this.#isOpen && (error.retriable || error.name === 'CORRUPT_MESSAGE')) return this.#options.onError?.(error); // the server goes on
     this.#isRequested &&= this.#isOpen;
+    if (!this.#isOpen) this.#receipts.onRefused();
     if (!error.retriable || error.name === 'UNKNOWN_TOPIC_OR_PARTITION') this.end(error);
     else this.#retry = setTimeout(() => this.open(), REOPEN_MS);
   }

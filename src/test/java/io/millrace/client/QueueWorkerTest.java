@@ -11,9 +11,12 @@ import io.millrace.protocol.stream.message.AcknowledgeItem;
 import io.millrace.protocol.stream.message.Acknowledged;
 import io.millrace.protocol.stream.message.AcquiredRange;
 import io.millrace.protocol.stream.message.Credit;
+import io.millrace.protocol.stream.message.LastDelivery;
+import io.millrace.protocol.stream.message.LostStream;
 import io.millrace.protocol.stream.message.QueueRecords;
 import io.millrace.protocol.stream.message.RefusedRange;
 import io.millrace.protocol.stream.message.SubscribeQueue;
+import io.millrace.protocol.stream.message.SubscribeWorker;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.record.BrokenCodec;
@@ -47,6 +50,7 @@ class QueueWorkerTest {
   private final List<Runnable> calls = new ArrayList<>();
 
   private final List<String> heard = new ArrayList<>();
+  private final List<SubscribeWorker> subscriptions = new ArrayList<>();
   private String refusal = "";
   private boolean isSilent;
   private int streamId;
@@ -58,6 +62,11 @@ class QueueWorkerTest {
   private List<SpecificRecord> answer(SpecificRecord message) {
     if (message instanceof SubscribeQueue subscribe) {
       streamId = subscribe.getStreamId();
+      heard.add("subscribe " + subscribe.getCreditRecords());
+      return List.of(new Subscribed(streamId, List.of()));
+    } else if (message instanceof SubscribeWorker subscribe) {
+      streamId = subscribe.getStreamId();
+      subscriptions.add(subscribe);
       heard.add("subscribe " + subscribe.getCreditRecords());
       return List.of(new Subscribed(streamId, List.of()));
     } else if (message instanceof Credit credit) {
@@ -169,6 +178,28 @@ class QueueWorkerTest {
     // then
     assertThat(heardIn(10)).containsExactly("credit -10", ofWaiting, "release 0", last);
     assertThat(closed.succeeded()).isTrue();
+  }
+
+  @Test
+  void shouldTellWhatItsLatestStreamsHaveReceived() {
+    // given
+    broker.features = List.of(Features.QUEUES, Features.QUEUE_ATTEMPTS, Features.LOST_STREAMS);
+    polling(reactive());
+    deliver(0, 0);
+    deliver(1, 2);
+
+    // when
+    for (int i = 0; i < 5; i++) {
+      broker.cut();
+      loop.runFor(2_000);
+    }
+
+    // then
+    assertThat(subscriptions.get(2).getLost())
+        .containsExactly(
+            new LostStream(subscriptions.get(0).getToken(), List.of(new LastDelivery("t", 0, 2L))),
+            new LostStream(subscriptions.get(1).getToken(), List.of()));
+    assertThat(subscriptions.get(5).getLost()).hasSize(4);
   }
 
   @Test

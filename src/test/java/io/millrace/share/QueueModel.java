@@ -17,9 +17,11 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -39,6 +41,7 @@ final class QueueModel {
   private final Map<Long, OpaqueBytes> keyedPages = new HashMap<>();
   private Map<Long, OpaqueBytes> storedPages = new HashMap<>();
   private final Map<Long, Long> scheduledRuns = new HashMap<>();
+  private final Set<Worker> disowned = new HashSet<>();
   private boolean hasState;
   private long beginOffset;
   private long start;
@@ -110,6 +113,7 @@ final class QueueModel {
     boolean isStoredAsGiven;
 
     String holder = "";
+    long fetch;
     long deliveredMs;
     long lockedUntilMs;
     boolean isLockEnded;
@@ -179,6 +183,10 @@ final class QueueModel {
   /** Called when acknowledgements or a release reach a node, where they may take effect. */
   void onAsked(Worker worker, ShareRequest.Entry entry) {
     for (Acknowledgement each : entry.acknowledgements()) {
+      if (each.type() == AcknowledgeType.DISOWN) {
+        onDisowned(worker.inFetch(each.firstOffset()));
+        continue;
+      }
       for (Item item : between(each.firstOffset(), each.lastOffset())) {
         item.mayBeAccepted |= each.type() == AcknowledgeType.ACCEPT;
         item.mayBeRejected |= each.type() == AcknowledgeType.REJECT;
@@ -200,6 +208,23 @@ final class QueueModel {
             item.course.holder.equals(worker.memberId()) && (!keeps || item.isLoose);
       }
     }
+  }
+
+  private void onDisowned(Worker fetch) {
+    if (disowned.add(fetch)) {
+      for (Item item : between(start, end)) {
+        Course course = item.course;
+        if (course.holder.equals(fetch.memberId()) && course.fetch == fetch.connectionId()) {
+          course.isLockEnded = true;
+          course.deliveredCounts.clear(course.count);
+        }
+      }
+    }
+  }
+
+  /** Whether the worker ignores the answer to this fetch. */
+  boolean isDisowned(Worker fetch) {
+    return disowned.contains(fetch);
   }
 
   private static boolean isAbout(Worker worker, Acknowledgement acknowledgement, Course course) {
@@ -298,6 +323,7 @@ final class QueueModel {
       }
       course.count = count;
       course.holder = worker.memberId();
+      course.fetch = worker.connectionId();
       course.deliveredMs = nowMs;
       course.lockedUntilMs = earliestMs + lockMs;
       course.isLockEnded = earliestMs < nowMs; // The worker may have ended it meanwhile.

@@ -44,8 +44,8 @@ class QueueMutationSimulationTest {
           new Mutant(
               "a record becomes available during its write",
               "share/SharePartition",
-              "budget.worker(), false, 0, 0)",
-              "budget.worker(), true, 0, inMs(0))"),
+              "budget.worker(), false, 0, 0, false)",
+              "budget.worker(), true, 0, inMs(0), false)"),
           new Mutant(
               "a read without records finishes offsets",
               "share/Dispatcher",
@@ -71,6 +71,11 @@ class QueueMutationSimulationTest {
               "share/SharePartition",
               "inMs(longestLockMs + graceMs)",
               "inMs(longestLockMs)"),
+          new Mutant(
+              "a worker disowns all of its fetches",
+              "share/SharePartition",
+              "DisownedFetches.covers(fetches, lock.owner())",
+              "true"),
           new Mutant(
               "a new leader does not read the keys of given records",
               "share/Backlog",

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -277,7 +278,7 @@ final class QueueWorld implements QueueCluster.Observer {
 
   private void hire() {
     if (workers.size() < 5) {
-      workers.add(new SimulatedWorker(this, cluster, "worker" + hired++));
+      workers.add(new SimulatedWorker(this, cluster, new UUID(1, hired++).toString()));
     }
   }
 
@@ -364,7 +365,7 @@ final class QueueWorld implements QueueCluster.Observer {
       ShareResult.Fetched fetched = results.get(i).fetched();
       QueueModel model = modelOf(entry.partition());
       model.onAcknowledged(request.worker(), entry, results.get(i).acknowledged(), askedMs);
-      if (fetched.error() != ErrorCode.NONE) {
+      if (fetched.error() != ErrorCode.NONE || model.isDisowned(request.worker())) {
         continue;
       }
       Set<Long> sent = fetched.slice().map(QueueWorld::offsetsIn).orElse(Set.of());

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.bus.request.ShareRequest;
 import io.millrace.bus.request.ShareResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -60,6 +62,7 @@ class ShareLeaderTest {
           });
 
   private Hand hand = Hand.UNKNOWN;
+  private Worker worker = WORKER;
 
   private void produce(int count, JobLog.Job job) {
     cluster.logs.get(0).append(Collections.nCopies(count, job), cluster.leaderEpoch());
@@ -83,7 +86,7 @@ class ShareLeaderTest {
         maxRecords > 0 ? ShareRequest.Action.FETCH : ShareRequest.Action.NONE;
     ShareRequest request =
         new ShareRequest(
-            WORKER,
+            worker,
             List.of(new ShareRequest.Entry(PARTITION, acknowledgements, action)),
             new ShareLimits(maxRecords, 1 << 20, false, Integer.MAX_VALUE, false, hand),
             0,
@@ -329,6 +332,136 @@ class ShareLeaderTest {
     // then
     assertThat(take(1)).containsExactly(new AcquiredRecords(0, 0, 1));
     assertThat(acknowledge(unsent, AcknowledgeType.UNSENT).refused()).hasSize(1);
+  }
+
+  private void become(int member, long fetch) {
+    hand = Hand.HOLDING;
+    worker = new Worker(QueueCluster.GROUP, new UUID(1, member).toString(), fetch);
+  }
+
+  private List<AcquiredRecords> takeAs(int member, long fetch) {
+    become(member, fetch);
+    return take(1);
+  }
+
+  private void disown(int member, long firstFetch, long lastFetch) {
+    become(member, 0);
+    ShareResult result = send(List.of(Acknowledgement.disown(firstFetch, lastFetch)), 0).get();
+    assertThat(result.acknowledged().acknowledgeError()).isEqualTo(ErrorCode.NONE);
+  }
+
+  private void replaceLeader() {
+    cluster.kill(cluster.leader());
+    status();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 3})
+  void shouldFreeOnlyTheRecordsOfADisownedFetch(int leaderChanges) {
+    // given
+    produce(4, JobLog.Job.PLAIN);
+    takeAs(1, 1);
+    takeAs(1, 2);
+    takeAs(1, 3);
+    takeAs(2, 2);
+    IntStream.range(0, leaderChanges).forEach(each -> replaceLeader());
+
+    // when
+    disown(1, 2, 2);
+
+    // then
+    assertThat(takeAs(1, 4)).containsExactly(new AcquiredRecords(1, 1, 1));
+    disown(1, 2, 2);
+    assertThat(takeAs(3, 1)).as("after a repetition").isEmpty();
+  }
+
+  @Test
+  void shouldLetAReplacedStreamNeitherTakeNorFreeRecords() {
+    // given
+    produce(1, JobLog.Job.PLAIN);
+    List<AcquiredRecords> lost = takeAs(1, 1);
+
+    // when
+    disown(1, 1, Acknowledgement.LAST_FETCH);
+
+    // then
+    become(1, 2);
+    assertThat(send(List.of(), 1).get().fetched().error()).isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH);
+    assertThat(takeAs(2, 1)).isEqualTo(lost);
+    become(1, 0);
+    assertThat(acknowledge(lost, RELEASE).refused()).hasSize(1);
+  }
+
+  @Test
+  void shouldCountTheAttemptsOfARecordThatNeverArrives() {
+    // given
+    produce(1, JobLog.Job.PLAIN);
+
+    // when
+    for (int member = 0; member <= DisownedFetches.MAX_RETURNS; member++) {
+      assertThat(takeAs(member, 1)).containsExactly(new AcquiredRecords(0, 0, 1));
+      disown(member, 1, Acknowledgement.LAST_FETCH);
+    }
+
+    // then
+    cluster.time.runMs(2 * LOCK_MS);
+    assertThat(takeAs(-1, 1)).containsExactly(new AcquiredRecords(0, 0, 2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 2_000})
+  void shouldLetALockRunOutOnceHoweverOftenTheLeaderChanges(int leadsMs) {
+    // given
+    produce(1, JobLog.Job.PLAIN);
+    take(1);
+    long takenMs = cluster.time.wallClockMs();
+
+    // when
+    for (int i = 1; i < 200 && take(1).isEmpty(); i++) {
+      cluster.time.runMs(50);
+      if (i * 50 % leadsMs == 350) {
+        replaceLeader();
+      }
+    }
+
+    // then
+    long onceMs = LOCK_MS + QueueCluster.GRACE_MS;
+    assertThat(cluster.time.wallClockMs() - takenMs).isBetween(onceMs, onceMs + LOCK_MS);
+  }
+
+  @Test
+  void shouldKeepARenewedLockThroughAnOutage() {
+    // given
+    cluster.configure(Map.of("share.record.lock.duration.ms", "30000"));
+    produce(1, JobLog.Job.PLAIN);
+    List<AcquiredRecords> held = take(1);
+    cluster.time.runMs(25_000);
+    acknowledge(held, RENEW);
+
+    // when
+    cluster.kill(cluster.leader());
+    cluster.time.runMs(60_000);
+
+    // then
+    status();
+    cluster.time.runMs(29_000);
+    assertThat(take(1)).isEmpty();
+  }
+
+  @Test
+  void shouldStoreNoLocksWhileAnOlderNodeMayLead() {
+    // given
+    cluster.changeImage(image -> image.withMetadataVersion(Feature.STORED_LOCKS.version() - 1));
+    produce(1, JobLog.Job.PLAIN);
+
+    // when
+    acknowledge(take(1), RENEW);
+
+    // then
+    assertThat(cluster.store.keyCount()).as("only the head").isEqualTo(1);
+    cluster.changeImage(image -> image.withMetadataVersion(Feature.STORED_LOCKS.version()));
+    replaceLeader();
+    assertThat(take(1)).isEmpty();
   }
 
   @Test

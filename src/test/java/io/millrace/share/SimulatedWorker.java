@@ -11,15 +11,17 @@ import io.millrace.model.share.ShareLimits;
 import io.millrace.model.share.Worker;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
  * A worker in a {@link QueueWorld}. It has one request under way, and acknowledges by owner, as
- * Kafka's clients do, or by delivery count.
+ * Kafka's clients do, or by delivery count. In the latter case it disowns the fetches that fail.
  */
 final class SimulatedWorker {
   private static final int TIMEOUT_MS = 3_000;
@@ -30,6 +32,7 @@ final class SimulatedWorker {
   private final Worker self;
   private final boolean isByOwner;
   private final List<Held> held = new ArrayList<>();
+  private final Map<Integer, Long> failedFetches = new HashMap<>();
   private int target;
   private int generation;
   private long lastRequest;
@@ -42,7 +45,7 @@ final class SimulatedWorker {
     this.world = world;
     this.cluster = cluster;
     this.random = cluster.random;
-    this.self = new Worker(QueueCluster.GROUP, memberId, 1);
+    this.self = new Worker(QueueCluster.GROUP, memberId, 0);
     this.isByOwner = random.nextBoolean();
     this.target = cluster.leader();
     cluster.time.afterMs(0, this::ask);
@@ -101,6 +104,10 @@ final class SimulatedWorker {
 
   private List<Acknowledgement> acknowledgements(int partition) {
     List<Acknowledgement> all = new ArrayList<>();
+    Long failed = failedFetches.get(partition);
+    if (failed != null && !isByOwner && random.nextBoolean()) {
+      all.add(Acknowledgement.disown(failed, failed));
+    }
     for (Iterator<Held> each = held.iterator(); each.hasNext(); ) {
       Held next = each.next();
       boolean isDone = next.doneMs() <= cluster.time.wallClockMs();
@@ -138,7 +145,13 @@ final class SimulatedWorker {
     world.send(
         node,
         generation,
-        new ShareRequest(self, entries, limits, waitMs, 0, deadlineNanos),
+        new ShareRequest(
+            isByOwner || isStopped ? self : self.inFetch(number),
+            entries,
+            limits,
+            waitMs,
+            0,
+            deadlineNanos),
         results -> onAnswer(number, entries, results));
     cluster.time.afterMs(TIMEOUT_MS, () -> onAnswer(number, entries, List.of()));
   }
@@ -151,6 +164,11 @@ final class SimulatedWorker {
       return;
     }
     lastRequest++;
+    for (int i = 0; i < entries.size(); i++) {
+      if (results.isEmpty() || results.get(i).fetched().error() != ErrorCode.NONE) {
+        failedFetches.put(entries.get(i).partition().partition(), number);
+      }
+    }
     boolean hasFailed = results.isEmpty();
     for (int i = 0; i < results.size(); i++) {
       ShareResult result = results.get(i);

@@ -13,6 +13,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
+import io.millrace.model.share.Hand;
 import io.millrace.model.share.ShareLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -291,7 +292,11 @@ final class ShareCall implements ShareClient.Pending {
     @Override
     void late(BusReply reply) {
       end();
-      returnRecords(entries, ((ShardReply.Shared) reply).results());
+      if (request.limits().hand() != Hand.UNKNOWN && request.worker().connectionId() > 0) {
+        reply.discard(); // The caller has disowned this fetch, so the records may be another's.
+      } else {
+        returnRecords(entries, ((ShardReply.Shared) reply).results());
+      }
     }
 
     @Override

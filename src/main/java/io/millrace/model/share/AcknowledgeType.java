@@ -17,7 +17,12 @@ public enum AcknowledgeType {
    * replaced. That lock may never have been stored, so this applies only to one that was taken
    * over.
    */
-  UNSENT;
+  UNSENT,
+  /**
+   * From endpoints only: as UNDELIVERED, for all records of fetches that never reach the worker.
+   * Its range is of fetch numbers, not of offsets, so it can be repeated.
+   */
+  DISOWN;
 
   /**
    * Whether the count goes back. The next delivery then has the same count, so such an

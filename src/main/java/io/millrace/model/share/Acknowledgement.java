@@ -30,6 +30,9 @@ public record Acknowledgement(
    */
   public static final String ABANDONED = "the worker stopped before it had finished the record";
 
+  /** The end of the disowned fetches of a stream that its worker has replaced. */
+  public static final long LAST_FETCH = Long.MAX_VALUE - 1;
+
   /** The longest delay: ten years. */
   public static final long MAX_DELAY_MS = 3_650L * 24 * 3_600_000;
 
@@ -68,6 +71,11 @@ public record Acknowledgement(
   /** Tells a release by a worker that stops, which says no more about the record than a crash. */
   public boolean isAbandoned() {
     return type == AcknowledgeType.RELEASE && delayMs == BACKOFF && reason.equals(ABANDONED);
+  }
+
+  /** Disowns a range of the sender's fetches; see {@link Worker#connectionId}. */
+  public static Acknowledgement disown(long firstFetch, long lastFetch) {
+    return new Acknowledgement(firstFetch, lastFetch, AcknowledgeType.DISOWN, BY_OWNER, 0);
   }
 
   public Acknowledgement withReason(String text) {

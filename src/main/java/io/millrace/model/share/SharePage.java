@@ -18,6 +18,15 @@ public record SharePage(long number, OpaqueBytes runs) {
   /** The number of the page that has figures in place of runs. */
   public static final long LEDGER = 1L << 57;
 
+  /** The number of pages for locks, which come just before the ledger. */
+  public static final int LOCK_PAGES = 64;
+
+  public static final long FIRST_OF_LOCKS = LEDGER - LOCK_PAGES;
+
+  public boolean isOfLocks() {
+    return number >= FIRST_OF_LOCKS && number < LEDGER;
+  }
+
   public boolean isOfUnfinished() {
     return number < FIRST_OF_DEAD;
   }

@@ -15,6 +15,9 @@ public record DecodeLimits(int maxItems, int maxDepth) {
   /** The most records that the items of one acknowledge may cover. */
   public static final int MAX_ACKNOWLEDGED_RECORDS = 10_000;
 
+  /** The most lost streams that one subscribeWorker may name. */
+  public static final int MAX_LOST_STREAMS = 4;
+
   public DecodeLimits {
     if (maxItems < 1 || maxDepth < 1) {
       throw new IllegalArgumentException("limits are " + maxItems + ", " + maxDepth);

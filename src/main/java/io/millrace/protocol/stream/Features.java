@@ -79,6 +79,9 @@ public final class Features {
   /** The workers of the connection keep their locks if it is lost. */
   public static final String KEEP_LOCKS = "keepLocks";
 
+  /** The server knows subscribeWorker. */
+  public static final String LOST_STREAMS = "lostStreams";
+
   /** The server knows subscribeFiltered: conditions, selected fields and tables. */
   public static final String FILTERS = "filters";
 

@@ -185,6 +185,7 @@ import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.SubscribeFiltered;
 import io.millrace.protocol.stream.message.SubscribeQueue;
+import io.millrace.protocol.stream.message.SubscribeWorker;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.protocol.stream.message.SwitchLink;
 import io.millrace.protocol.stream.message.Throttle;
@@ -297,6 +298,7 @@ public enum MessageType {
   REVOKED(Revoked.class, 0xed07de9d1ffce4c1L),
   RELEASED(Released.class, 0x55e50ed93d01d500L),
   SUBSCRIBE_QUEUE(SubscribeQueue.class, 0x54b0fb281699d33dL),
+  SUBSCRIBE_WORKER(SubscribeWorker.class, 0x958200e7bfa98aa6L),
   QUEUE_RECORDS(QueueRecords.class, 0x158ff5b048dfb6bdL),
   ACKNOWLEDGE(Acknowledge.class, 0x1a8f9b6a331189b1L),
   ACKNOWLEDGE_FAILURE(AcknowledgeFailure.class, 0xba8326ea0d4aa063L),

@@ -14,10 +14,12 @@ import io.millrace.protocol.stream.message.ErasureObstacle;
 import io.millrace.protocol.stream.message.GroupMember;
 import io.millrace.protocol.stream.message.HistoryGap;
 import io.millrace.protocol.stream.message.HistoryRecord;
+import io.millrace.protocol.stream.message.LastDelivery;
 import io.millrace.protocol.stream.message.LinkEntry;
 import io.millrace.protocol.stream.message.ListedGroup;
 import io.millrace.protocol.stream.message.ListedNode;
 import io.millrace.protocol.stream.message.ListedOffset;
+import io.millrace.protocol.stream.message.LostStream;
 import io.millrace.protocol.stream.message.MarkerPlace;
 import io.millrace.protocol.stream.message.MirrorEntry;
 import io.millrace.protocol.stream.message.MirrorGapEntry;
@@ -68,6 +70,8 @@ final class NestedRecords {
   private static final Map<String, Supplier<SpecificRecordBase>> CONSTRUCTORS =
       List.<Supplier<SpecificRecordBase>>of(
               AcknowledgeItem::new,
+              LostStream::new,
+              LastDelivery::new,
               RestoredRange::new,
               AclEntry::new,
               NewStart::new,

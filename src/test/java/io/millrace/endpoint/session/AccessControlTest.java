@@ -119,6 +119,7 @@ class AccessControlTest {
           "'type':'storeUser','name':'ann','verifiers':[],'onlyNew':true",
           "'type':'subscribeFiltered','streamId':1,'topics':['?'],'start':'table'",
           "'type':'subscribeQueue','streamId':1,'group':'g','topics':['?']",
+          "'type':'subscribeWorker','streamId':1,'group':'g','topics':['?'],'token':'a'",
           "'type':'subscribe','streamId':1,'topics':['?']");
 
   @ParameterizedTest

@@ -115,6 +115,7 @@ final class ConnectionHandlers {
                 Features.PRESENCE,
                 Features.QUEUE_ADMIN,
                 Features.DEAD_LETTERS,
+                Features.LOST_STREAMS,
                 Features.FILTERS,
                 Features.KEYS,
                 Features.KEY_HISTORY,

@@ -145,6 +145,7 @@ import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.SubscribeFiltered;
 import io.millrace.protocol.stream.message.SubscribeQueue;
+import io.millrace.protocol.stream.message.SubscribeWorker;
 import io.millrace.protocol.stream.message.SwitchLink;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.UseSchemaVersion;
@@ -246,6 +247,10 @@ public final class MessageHandlers implements MessageDispatcher {
         SubscribeQueue.class,
         Needs.to(READ, GROUP).and(READ, TOPIC),
         SubscriptionHandlers::subscribeQueue);
+    add(
+        SubscribeWorker.class,
+        Needs.to(READ, GROUP).and(READ, TOPIC),
+        SubscriptionHandlers::subscribeWorker);
     add(Acknowledge.class, Needs.PRINCIPAL, SubscriptionHandlers::acknowledge);
     add(AcknowledgeFailure.class, Needs.PRINCIPAL, SubscriptionHandlers::acknowledgeFailure);
     add(LeaveQueue.class, Needs.PRINCIPAL, SubscriptionHandlers::leaveQueue);

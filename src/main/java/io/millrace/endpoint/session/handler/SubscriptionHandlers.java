@@ -32,9 +32,11 @@ import io.millrace.protocol.stream.message.Sought;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.SubscribeFiltered;
 import io.millrace.protocol.stream.message.SubscribeQueue;
+import io.millrace.protocol.stream.message.SubscribeWorker;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +91,24 @@ final class SubscriptionHandlers {
   /** Opens the stream of a queue's worker. */
   static void subscribeQueue(
       StreamSession session, SubscribeQueue message, ByteBuf frame, ClientAccess access) {
+    subscribeWorker(
+        session,
+        new SubscribeWorker(
+            message.getStreamId(),
+            message.getGroup(),
+            message.getTopics(),
+            message.getFromEarliest(),
+            message.getCreditRecords(),
+            message.getCreditBytes(),
+            UUID.randomUUID().toString(),
+            List.of()),
+        frame,
+        access);
+  }
+
+  /** The same for a worker that names its streams. */
+  static void subscribeWorker(
+      StreamSession session, SubscribeWorker message, ByteBuf frame, ClientAccess access) {
     Supplier<OpenStream> stream = () -> new QueueStream(session, message, access);
     session.streams().open(message.getStreamId(), message, true, stream);
   }

@@ -82,10 +82,10 @@ final class AcknowledgeCall {
   private final List<RefusedRange> refused = new ArrayList<>(0);
   private boolean returnsByOwner;
 
-  private AcknowledgeCall(QueueAccess access, BooleanSupplier mayRepeat) {
+  private AcknowledgeCall(QueueAccess access, long deadlineNanos, BooleanSupplier mayRepeat) {
     this.access = access;
     this.held = new HeldRecords();
-    this.deadlineNanos = access.attemptDeadline(0);
+    this.deadlineNanos = deadlineNanos;
     this.reason = "";
     this.mayRepeat = mayRepeat;
   }
@@ -147,7 +147,7 @@ final class AcknowledgeCall {
    * Sends acknowledgements that no client waits for. If that fails, the locks end by their time.
    */
   static Future<?> giveUp(QueueAccess access, Map<PartitionId, List<Acknowledgement>> parts) {
-    return new AcknowledgeCall(access, () -> true).attempt(parts, false);
+    return new AcknowledgeCall(access, access.attemptDeadline(0), () -> true).attempt(parts, false);
   }
 
   /** The same for records of one partition, while a condition holds. */
@@ -161,13 +161,23 @@ final class AcknowledgeCall {
       return Future.succeededFuture();
     }
     List<Acknowledgement> all = records.stream().map(range -> range.acknowledge(type)).toList();
-    return new AcknowledgeCall(access, condition).attempt(Map.of(partition, all), false);
+    return new AcknowledgeCall(access, access.attemptDeadline(0), condition)
+        .attempt(Map.of(partition, all), false);
+  }
+
+  /** Disowns fetches. That is repeated through a failover, while a condition holds. */
+  static Future<?> disown(
+      QueueAccess access,
+      Map<PartitionId, List<Acknowledgement>> parts,
+      BooleanSupplier condition) {
+    return new AcknowledgeCall(access, access.loop().requestDeadline(), condition)
+        .attempt(parts, false);
   }
 
   private Map<PartitionId, List<Acknowledgement>> partsOf(AcknowledgeType type) {
     return switch (type) {
       case RENEW -> renewals;
-      case UNDELIVERED, UNSENT -> returns;
+      case UNDELIVERED, UNSENT, DISOWN -> returns;
       case ACCEPT, RELEASE, REJECT -> outcomes;
     };
   }

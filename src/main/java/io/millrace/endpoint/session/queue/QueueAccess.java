@@ -54,6 +54,16 @@ record QueueAccess(SessionLoop loop, ClientAccess client, Worker worker) {
     return new QueueAccess(loop, client, new Worker(worker.groupId(), memberId, 0));
   }
 
+  /** Whether all leaders store the owners of locks, so that fetches can be disowned. */
+  boolean storesLocks() {
+    return loop.image().supports(Feature.STORED_LOCKS);
+  }
+
+  /** The same access for one fetch; see {@link FetchNumbers}. */
+  QueueAccess inFetch(long number) {
+    return new QueueAccess(loop, client, worker.inFetch(number));
+  }
+
   /** The queue's {@code share.delivery.count.limit}. */
   int deliveryLimit() {
     return new NodeSettings(loop.services().settings(), loop::image)
@@ -93,6 +103,14 @@ record QueueAccess(SessionLoop loop, ClientAccess client, Worker worker) {
 
   /** Gives up records that the worker does not get. If that fails, their locks end. */
   Future<?> giveUp(PartitionId partition, List<AcquiredRecords> records, AcknowledgeType type) {
+    if (storesLocks() && !records.isEmpty()) {
+      // By owner: the worker may have disowned them, and another have them with the same count.
+      return AcknowledgeCall.giveUp(
+          this,
+          Map.of(
+              partition,
+              records.stream().map(range -> range.acknowledge(type).byOwner()).toList()));
+    }
     return AcknowledgeCall.giveUp(this, partition, records, type, () -> true);
   }
 }

@@ -19,6 +19,7 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.model.share.AcknowledgeType;
+import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
 import io.millrace.model.share.Hand;
 import io.millrace.model.share.ShareLimits;
@@ -53,9 +54,13 @@ final class QueueFetcher {
   private static final Backoff BACKOFF = new Backoff(RETRY_MS, 5_000);
   private static final int MAX_STARTING = 64;
 
+  /** How long a fetcher that closes waits for a leader to take its last fetch back. */
+  private static final int DISOWN_WAIT_MS = 1_000;
+
   private final QueueAccess access;
   private final SessionLoop loop;
   private final boolean fromEarliest;
+  private final FetchNumbers numbers = new FetchNumbers();
   private final Map<String, TopicImage> topics = new LinkedHashMap<>();
   private final Map<PartitionId, Source> sources = new LinkedHashMap<>();
 
@@ -93,6 +98,9 @@ final class QueueFetcher {
     private long retryNanos;
     private boolean isReported;
     private boolean isLastAttemptNext;
+
+    /** The fetches that have failed since the last that did not. */
+    private @Nullable Acknowledgement disowned;
 
     /** Whether its topic was created again, and the queue has yet to begin at its start. */
     private boolean isNew;
@@ -248,6 +256,10 @@ final class QueueFetcher {
     }
   }
 
+  FetchNumbers numbers() {
+    return numbers;
+  }
+
   boolean isFetching() {
     return fetch != null;
   }
@@ -309,6 +321,7 @@ final class QueueFetcher {
   private final class Fetch {
     private final long beganNanos = loop.nowNanos();
     private final ClusterImage image = loop.image();
+    private final long number = access.storesLocks() ? numbers.current() : FetchNumbers.NONE;
     private final List<Source> asked = new ArrayList<>(sources.size());
     private final List<StreamException> failures = new ArrayList<>(0);
     private final int waitMs;
@@ -338,7 +351,7 @@ final class QueueFetcher {
       if (entries.isEmpty()) {
         onResults(List.of());
       } else {
-        ShareRequest request = access.request(entries, limits, waitMs, "");
+        ShareRequest request = access.inFetch(number).request(entries, limits, waitMs, "");
         pending = loop.clients().shares().exchange(request, this::onResults);
       }
     }
@@ -355,10 +368,15 @@ final class QueueFetcher {
         if (fetched.error() != ErrorCode.NONE) {
           hasAskedAll = false;
           onFailure(source, fetched);
-          returnUnsent(source, fetched.acquired());
+          if (number == FetchNumbers.NONE) {
+            returnUnsent(source, fetched.acquired());
+          } else {
+            disown(source);
+          }
           continue;
         }
         source.failure = null;
+        source.disowned = null;
         if (fetched.slice().isPresent()) {
           deliveries.add(
               new QueueDelivery(
@@ -368,6 +386,9 @@ final class QueueFetcher {
                   fetched.acquired(),
                   fetched.lockMs()));
         }
+      }
+      if (!deliveries.isEmpty() || !returned.isEmpty()) {
+        numbers.onUsed();
       }
       boolean isEmpty = deliveries.isEmpty() && !isCutShort && !isLastAttempt && waitMs > 0;
       Outcome outcome = new Outcome(deliveries, isEmpty && hasAskedAll, isLastAttempt, failures);
@@ -389,6 +410,27 @@ final class QueueFetcher {
         returned.add(access.giveUp(each.partition(), each.acquired(), AcknowledgeType.UNDELIVERED));
       }
       Future.join(returned).onComplete(done -> ended.tryComplete());
+    }
+
+    /**
+     * Returns whatever a failed fetch has locked. The call for the next failure in a row includes
+     * this one, and ends it.
+     */
+    private void disown(Source source) {
+      long first = source.disowned == null ? number : source.disowned.firstOffset();
+      Acknowledgement fetches = Acknowledgement.disown(first, number);
+      source.disowned = fetches;
+      Promise<Void> done = Promise.promise();
+      returned.add(done.future());
+      loop.after(DISOWN_WAIT_MS, done::tryComplete);
+      AcknowledgeCall.disown(
+              access,
+              Map.of(source.entry.partition(), List.of(fetches)),
+              () -> {
+                Acknowledgement latest = source.disowned;
+                return latest == null || latest.firstOffset() != first || latest.equals(fetches);
+              })
+          .onComplete(answered -> done.tryComplete());
     }
 
     /** Only the very next leader is told: a later one may have taken over another worker's lock. */

@@ -33,6 +33,7 @@ final class QueueOutput {
   private final int streamId;
   private final QueueAccess access;
   private final HeldRecords held;
+  private final FetchNumbers numbers;
   private final Runnable whenReady;
   private final Deque<QueueDelivery> deliveries = new ArrayDeque<>();
 
@@ -52,11 +53,13 @@ final class QueueOutput {
       int streamId,
       QueueAccess access,
       HeldRecords held,
+      FetchNumbers numbers,
       Runnable whenReady) {
     this.session = session;
     this.streamId = streamId;
     this.access = access;
     this.held = held;
+    this.numbers = numbers;
     this.whenReady = whenReady;
   }
 
@@ -88,6 +91,7 @@ final class QueueOutput {
     boolean more = position < slice.sizeBytes();
     List<AcquiredRange> acquired = new ArrayList<>();
     if (!more) {
+      numbers.onMessageSent();
       for (AcquiredRecords each : delivery.acquired()) {
         acquired.add(
             new AcquiredRange(each.firstOffset(), each.lastOffset(), each.deliveryCount()));
@@ -156,6 +160,7 @@ final class QueueOutput {
       frame.release();
     } else {
       ByteBufUtil.writeAscii(frame, "]}");
+      numbers.onMessageSent();
       session.transport().write(frame);
       session.throttle().onDelivered(sizeBytes);
     }

@@ -22,7 +22,7 @@ import io.millrace.protocol.stream.message.Acknowledged;
 import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Position;
-import io.millrace.protocol.stream.message.SubscribeQueue;
+import io.millrace.protocol.stream.message.SubscribeWorker;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -87,17 +87,23 @@ public final class QueueStream implements OpenStream {
    * @param client decides which topics and which group the stream may read, also later
    * @throws StreamException if the subscription is invalid or not allowed
    */
-  public QueueStream(StreamSession session, SubscribeQueue message, ClientAccess client) {
+  public QueueStream(StreamSession session, SubscribeWorker message, ClientAccess client) {
+    LostStreams.requireValid(message);
     this.session = session;
     this.loop = session.loop();
     this.id = message.getStreamId();
-    this.access = QueueAccess.of(loop, client, message.getGroup());
+    this.access =
+        QueueAccess.of(loop, client, message.getGroup())
+            .as(LostStreams.memberOf(message.getToken()));
     this.accessVersion = client.version();
     this.fetcher = new QueueFetcher(access, message.getTopics(), message.getFromEarliest());
     this.membership =
         new QueueMembership(access, session.origin(), fetcher.topicNames(), this::fail);
-    this.output = new QueueOutput(session, id, access, held, this::pump);
+    this.output = new QueueOutput(session, id, access, held, fetcher.numbers(), this::pump);
     grant(message.getCreditRecords(), message.getCreditBytes());
+    if (access.storesLocks()) {
+      message.getLost().forEach(lost -> LostStreams.disown(access, lost, fetcher.topics()));
+    }
   }
 
   @Override
@@ -396,8 +402,8 @@ public final class QueueStream implements OpenStream {
   }
 
   /**
-   * A worker that leaves names its records, since a new leader does not know their owner. After a
-   * lost connection the leader decides: in key order they stay locked.
+   * A worker that leaves names its records, since some may be of an earlier stream. After a lost
+   * connection the leader decides: in key order they stay locked.
    */
   private Future<?> release(boolean forGood) {
     if (returnsAtEnd) {

@@ -24,11 +24,14 @@ import io.millrace.protocol.stream.message.AcknowledgeFailure;
 import io.millrace.protocol.stream.message.AcknowledgeItem;
 import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.Hello;
+import io.millrace.protocol.stream.message.LastDelivery;
 import io.millrace.protocol.stream.message.LeaveQueue;
+import io.millrace.protocol.stream.message.LostStream;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.QueueRecords;
 import io.millrace.protocol.stream.message.SubscribeQueue;
+import io.millrace.protocol.stream.message.SubscribeWorker;
 import io.millrace.record.BufferSlice;
 import java.util.List;
 import java.util.Optional;
@@ -253,6 +256,56 @@ class QueueStreamTest {
 
     // then
     assertThat(acknowledgements()).containsExactly(locked.acknowledge(UNSENT));
+  }
+
+  @Test
+  void shouldDisownAFailedFetchUntilALeaderAnswers() {
+    // given
+    subscribe(Feature.STORED_LOCKS, 10);
+    deliver(0, 1);
+    long number = shares.fetch.worker().connectionId();
+    shares.failures.add(ErrorCode.REQUEST_TIMED_OUT);
+
+    // when
+    shares.answer(Fetched.failed(ErrorCode.LEADER_NOT_AVAILABLE, ""));
+    fixture.pass(LOCK_MS / 2);
+
+    // then
+    assertThat(number).isEqualTo(FetchNumbers.firstAfter(1));
+    assertThat(acknowledgements()).hasSize(2).containsOnly(Acknowledgement.disown(number, number));
+    assertThat(shares.fetch.worker().connectionId()).isGreaterThan(number);
+  }
+
+  private void subscribeAfterLoss(Feature newest) {
+    subscribe(newest, 0);
+    shares.requests.clear();
+    LostStream lost = new LostStream("a", List.of(new LastDelivery("t", 0, 3L)));
+    fixture.send(new SubscribeWorker(2, "q", List.of("t", "u"), false, 1L, 1L, "b", List.of(lost)));
+  }
+
+  @Test
+  void shouldDisownWhatALostStreamFetchedAfterItsLastMessageFromEachPartition() {
+    // when
+    subscribeAfterLoss(Feature.STORED_LOCKS);
+
+    // then
+    assertThat(shares.requests.get(0).worker().memberId()).isEqualTo(LostStreams.memberOf("a"));
+    assertThat(shares.fetch.worker().memberId()).isEqualTo(LostStreams.memberOf("b"));
+    assertThat(acknowledgements())
+        .containsExactly(
+            Acknowledgement.disown(FetchNumbers.firstAfter(3), Acknowledgement.LAST_FETCH),
+            Acknowledgement.disown(1, Acknowledgement.LAST_FETCH));
+  }
+
+  @Test
+  void shouldDisownNothingWhileAnOlderNodeMayLead() {
+    // when
+    subscribeAfterLoss(Feature.HIDDEN_MARKERS);
+    shares.fail(ErrorCode.LEADER_NOT_AVAILABLE);
+
+    // then
+    assertThat(acknowledgements()).isEmpty();
+    assertThat(shares.requests).allMatch(request -> request.worker().connectionId() == 0);
   }
 
   @Test
