@@ -44,7 +44,7 @@ final class SourceGuard implements HostResolver, MemoryPool {
 
   /** The failure of a connection that could not be made, or has just ended. */
   SourceException lost(SourceAddress address) {
-    if (refusedBytes > 0) {
+    if (hasRefusedReply()) {
       return SourceException.tooLarge(
           "%s announced a reply of %s bytes, more than %s (half of link.memory.bytes, or the node's largest batch: see socket.request.max.bytes); if it has no batch of that size, it speaks TLS or is no Kafka listener"
               .formatted(address, refusedBytes, maxReplyBytes));
@@ -64,6 +64,11 @@ final class SourceGuard implements HostResolver, MemoryPool {
   void forgetReplies() {
     refusedBytes = 0;
     hasBegunReply = false;
+  }
+
+  /** Whether a reply was too large since {@link #forgetReplies}. */
+  boolean hasRefusedReply() {
+    return refusedBytes > 0;
   }
 
   /** Whether the first bytes of a reply have arrived since {@link #forgetReplies}. */

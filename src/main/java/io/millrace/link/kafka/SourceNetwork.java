@@ -178,7 +178,6 @@ final class SourceNetwork {
       for (Connection connection : List.copyOf(connections.values())) {
         waitMs = Math.min(waitMs, sendUnsent(open, connection));
       }
-      open.guard().forgetReplies();
       List<ClientResponse> replies =
           open.network().poll(wakeups.drainPermits() > 0 ? 0 : waitMs, time.milliseconds());
       for (Connection connection : connections.values()) {
@@ -187,6 +186,7 @@ final class SourceNetwork {
       if (replies.isEmpty() && open.guard().hasBegunReply()) {
         LockSupport.parkNanos(GATHER_NANOS);
       }
+      finishReplies(open);
       if (failure != null || connections.size() > MAX_CONNECTIONS) {
         close(
             failure != null
@@ -196,6 +196,18 @@ final class SourceNetwork {
     } catch (RuntimeException e) {
       close(SourceException.of(e));
     }
+  }
+
+  /**
+   * Fails the requests that waited for a handshake whose reply was too large, and then forgets that
+   * reason. A later fetch can find the connection still closed. With this reason, its partition
+   * would count as oversized.
+   */
+  private void finishReplies(Client open) {
+    if (open.guard().hasRefusedReply()) {
+      List.copyOf(connections.values()).forEach(connection -> sendUnsent(open, connection));
+    }
+    open.guard().forgetReplies();
   }
 
   private Client open() {

@@ -57,13 +57,7 @@ class SourceNetworkIT {
 
   @BeforeEach
   void ask() throws Exception {
-    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      address = new SourceAddress("127.0.0.1", server.getLocalPort());
-      answer = network.fetchWithoutSession(address, request);
-      network.poll(0);
-      broker = server.accept();
-      broker.setTcpNoDelay(true);
-    }
+    connect();
     ApiVersionsResponseData versions = new ApiVersionsResponseData();
     versions.apiKeys().add(ApiVersionsResponse.toApiVersion(ApiKeys.LIST_GROUPS));
     broker.getOutputStream().write(replyToNext(versions));
@@ -116,6 +110,51 @@ class SourceNetworkIT {
     // then
     assertThat(network.fetchWithoutSession(address, request)).isCompletedExceptionally();
     assertThat(network.fetchWithoutSession(address, request)).isNotDone();
+  }
+
+  @Test
+  void shouldNotBlameTheNextFetchForAnOversizedReply() throws Exception {
+    // given
+    announceOversizedReply();
+    assertThat(awaitFailure().isTooLarge()).isTrue();
+
+    // when
+    answer = network.fetch(address, request);
+
+    // then
+    assertThat(awaitFailure().isTooLarge()).isFalse();
+  }
+
+  @Test
+  void shouldReportAnOversizedReplyToTheHandshake() throws Exception {
+    // given
+    broker.close();
+    connect();
+    replyToNext(new ApiVersionsResponseData());
+
+    // when
+    announceOversizedReply();
+
+    // then
+    assertThat(awaitFailure()).hasMessageContaining("it speaks TLS or is no Kafka listener");
+  }
+
+  private void connect() throws Exception {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      address = new SourceAddress("127.0.0.1", server.getLocalPort());
+      answer = network.fetchWithoutSession(address, request);
+      network.poll(0);
+      broker = server.accept();
+      broker.setTcpNoDelay(true);
+    }
+  }
+
+  private void announceOversizedReply() throws IOException {
+    broker.getOutputStream().write(ByteBuffer.allocate(Integer.BYTES).putInt(2 << 20).array());
+  }
+
+  private SourceException awaitFailure() throws InterruptedException {
+    return awaitAnswer().handle((none, failure) -> SourceException.of(failure)).join();
   }
 
   private CompletableFuture<?> awaitAnswer() throws InterruptedException {
