@@ -1,6 +1,8 @@
 package io.millrace.endpoint.session.read;
 
+import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.SharedOffsets;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
@@ -13,9 +15,12 @@ import io.millrace.record.StoredRecords;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +45,10 @@ final class RecentReads {
   private final SessionLoop loop;
   private final Map<LastRecords.Question, Future<Long>> lastRecords = new HashMap<>();
   private final Map<Log, NavigableMap<Long, Filtered>> blocks = new HashMap<>();
+
+  /** The logs whose start is being looked up. */
+  private final Set<Log> checking = new HashSet<>();
+
   private long keptBytes;
   private long expiryNanos;
 
@@ -141,6 +150,40 @@ final class RecentReads {
       lastRecords.values().removeIf(Future::isComplete);
       blocks.clear();
       keptBytes = 0;
+    }
+    checkLogStarts();
+  }
+
+  /**
+   * Asks the leaders where their logs start. Nothing else tells this loop of a deletion, because
+   * the readers of a block do not fetch.
+   */
+  private void checkLogStarts() {
+    List<Log> logs = blocks.keySet().stream().filter(log -> !checking.contains(log)).toList();
+    if (logs.isEmpty()) {
+      return;
+    }
+    checking.addAll(logs);
+    SharedOffsets offsets = loop.sharedOffsets();
+    offsets
+        .find(
+            logs.stream().map(log -> offsets.endOf(log.partition(), log.isolation())).toList(),
+            Priority.LIVE)
+        .onComplete(done -> logs.forEach(checking::remove))
+        .onSuccess(
+            ends -> {
+              for (int i = 0; i < logs.size(); i++) {
+                dropBefore(logs.get(i), ends.get(i).logStartOffset());
+              }
+            });
+  }
+
+  private void dropBefore(Log log, long logStartOffset) {
+    NavigableMap<Long, Filtered> ofLog = blocks.get(log);
+    if (ofLog != null) {
+      Map<Long, Filtered> deleted = ofLog.headMap(logStartOffset);
+      deleted.values().forEach(block -> keptBytes -= block.batch().capacity());
+      deleted.clear();
     }
   }
 }

@@ -11,6 +11,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.CaughtUp;
+import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.StartOffset;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Subscriptions that start together, or while their partition is slow or changes its leader. */
 final class CrowdStartTest {
@@ -176,6 +178,40 @@ final class CrowdStartTest {
                       .doesNotContain("v997"));
       assertThat(json.broker.fetchedBytes)
           .isLessThan(10L * json.broker.log(feed, 0).batches.get(0).limit());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldShareRecordsUntilTheyAreDeleted(boolean isDeleted) {
+    try (SessionFixture json = SessionFixture.crowded(WireFormat.JSON)) {
+      // given
+      TopicImage feed = json.broker.topic("t", 1);
+      json.broker.append(feed, 0, "v0", "v1", "v2");
+      json.pass(SessionLoop.TICK_MS);
+      IntStream.range(0, 20).forEach(i -> json.loop.queues().arrivals.hold(turn -> {}));
+      SessionFixture.Client page = json.another();
+      page.send(SessionFixture.subscribe(1, "t", "earliest"));
+      page.send(new Credit(1, 1L, 100_000L));
+      json.tasks.runAll();
+      assertThat(String.join("", page.transport.takeText())).contains("v0").doesNotContain("v1");
+      long fetchedBytes = json.broker.fetchedBytes;
+
+      // when
+      json.broker.log(feed, 0).start = isDeleted ? 2 : 0;
+      json.pass(SessionLoop.TICK_MS);
+      json.tasks.runAll();
+      page.send(new Credit(1, 2L, 100_000L));
+      json.tasks.runAll();
+
+      // then
+      String received = String.join("", page.transport.takeText());
+      if (isDeleted) {
+        assertThat(received).doesNotContain("v1").containsSubsequence("retention", "v2");
+      } else {
+        assertThat(received).containsSubsequence("v1", "v2");
+        assertThat(json.broker.fetchedBytes).isEqualTo(fetchedBytes);
+      }
     }
   }
 
