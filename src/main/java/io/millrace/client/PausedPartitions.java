@@ -21,7 +21,7 @@ final class PausedPartitions {
 
   /**
    * Those whose last message was a pause. It may have arrived only after the partition was lost and
-   * assigned again, and would then hold for good.
+   * assigned again, and would then never end.
    */
   private final Set<TopicPartition> unresumed = new HashSet<>();
 

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.http;
 
 import io.millrace.endpoint.HttpPeer;
+import io.millrace.endpoint.StreamOpenings;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -101,7 +102,7 @@ final class HttpAuthentication implements Handler<RoutingContext> {
   private static String socketToken(RoutingContext context) {
     HttpServerRequest request = context.request();
     return request.method().equals(HttpMethod.GET)
-            && request.headers().contains(HttpHeaders.UPGRADE, "websocket", true)
+            && StreamOpenings.wantsWebSocket(request)
             && STREAM.matcher(context.normalizedPath()).matches()
         ? request.headers().getAll("Sec-WebSocket-Protocol").stream()
             .flatMap(header -> Arrays.stream(header.split(",")))

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.endpoint.StreamOpenings;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
@@ -14,7 +15,6 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,6 @@ import org.slf4j.LoggerFactory;
  */
 final class HttpErrors {
   private static final long LINGER_MS = 200;
-  private static final String EVENT_STREAM = "text/event-stream";
   private static final Pattern STRAY_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
   private static final int EVENTS_RETRY_MS = 1_000;
   private static final String FULL_DISK_RETRY_SECONDS = "10";
@@ -142,11 +141,8 @@ final class HttpErrors {
   }
 
   private static boolean wantsEvents(HttpServerRequest request) {
-    String accept = request.getHeader(HttpHeaders.ACCEPT);
     // A sender would take the status 200 of a stream for success.
-    return request.method().equals(HttpMethod.GET)
-        && accept != null
-        && accept.toLowerCase(Locale.ROOT).contains(EVENT_STREAM);
+    return request.method().equals(HttpMethod.GET) && StreamOpenings.wantsEvents(request);
   }
 
   /**
@@ -155,7 +151,7 @@ final class HttpErrors {
    */
   private static void retryEvents(HttpServerResponse response, StreamException error) {
     response
-        .putHeader(HttpHeaders.CONTENT_TYPE, EVENT_STREAM)
+        .putHeader(HttpHeaders.CONTENT_TYPE, StreamOpenings.EVENT_STREAM)
         .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
         .end(
             "retry: "
