@@ -12,6 +12,7 @@ import io.millrace.client.Subscription;
 import io.vertx.core.Completable;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -27,15 +28,22 @@ import picocli.CommandLine.Parameters;
 /** The {@code bench end-to-end} command: writes at a fixed rate and reads at the same time. */
 @Command(
     name = "end-to-end",
-    description =
-        "Measure end-to-end latency at a fixed rate, with an idempotent producer and acks=all."
-            + " Fails unless each record arrives exactly once.",
+    description = {
+      "Measure end-to-end latency at a fixed rate, with an idempotent producer and acks=all."
+          + " Fails unless each record arrives exactly once.",
+      "",
+      "It also checks each value, and the order within each partition. Latency counts from when a"
+          + " record was due, so it grows if the producer falls behind."
+    },
     sortOptions = false)
 final class BenchEndToEndCommand extends Subcommand implements Callable<Integer> {
   private static final long ARRIVAL_TIMEOUT_MS = 30_000;
 
   /** Records are sent in bursts, since a wake-up costs more than a record. */
   private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /** The bytes that a record takes in a full batch beyond its value, rounded up. */
+  private static final long RECORD_OVERHEAD_BYTES = 12;
 
   @Mixin private ClientOptions client;
   @Mixin private BenchOptions bench;
@@ -44,8 +52,35 @@ final class BenchEndToEndCommand extends Subcommand implements Callable<Integer>
   @Parameters(
       index = "0",
       paramLabel = "TOPIC",
-      description = "The topic to produce to and consume from. It must exist.")
-  private String topic;
+      arity = "0..1",
+      description =
+          "The topic to produce to and consume from. It must exist. Optional with --local.")
+  private String topic = "bench";
+
+  @Option(
+      names = "--local",
+      description =
+          "Start a temporary broker with 256 MB of heap. Its data is in java.io.tmpdir until the command exits.")
+  private boolean isLocal;
+
+  @Option(
+      names = {"-p", "--partitions"},
+      paramLabel = "N",
+      description = "Number of partitions, with --local (default: ${DEFAULT-VALUE}).",
+      defaultValue = "12")
+  private int partitions;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      description = "Duration, in place of --records. The default warm-up is then half as long.")
+  private @Nullable Integer seconds;
+
+  @Option(
+      names = "--max-latency",
+      paramLabel = "MS",
+      description = "Exit with code 1 if a measured record takes longer.")
+  private long maxLatencyMs = Long.MAX_VALUE;
 
   @Option(
       names = "--rate",
@@ -75,19 +110,63 @@ final class BenchEndToEndCommand extends Subcommand implements Callable<Integer>
       defaultValue = "5")
   private int lingerMs;
 
+  @Option(
+      names = "--client-defaults",
+      description = "Use the client's own defaults, in place of --batch-size and --linger.")
+  private boolean usesClientDefaults;
+
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     requireUsable();
-    Map<String, String> reading = client.settings(Map.of());
-    Map<String, String> writing =
-        client.settings(
-            Map.of(
+    Map<String, String> batching =
+        usesClientDefaults
+            ? Map.of()
+            : Map.of(
                 "batch.size",
                 Integer.toString(batchSizeBytes),
                 "linger.ms",
-                Integer.toString(lingerMs)));
+                Integer.toString(lingerMs));
+    BenchResult result =
+        isLocal
+            ? measureLocally(batching)
+            : measure(client.settings(Map.of()), client.settings(batching), bench.brokerPid());
+    result.print(out(), output.isJson());
+    if (!output.isJson()) {
+      print("checked: none lost, duplicated, corrupt, or reordered within a partition");
+    }
+    double slowestMs = result.latencyUs().getMaxValue() / 1e3;
+    if (slowestMs > maxLatencyMs) {
+      throw new IllegalStateException(
+          "the slowest record took %.2f ms, more than --max-latency %d; try a lower --rate"
+              .formatted(slowestMs, maxLatencyMs));
+    }
+    return ExitCode.OK;
+  }
+
+  /** Measures a temporary broker, without the saved address and credentials of any cluster. */
+  private BenchResult measureLocally(Map<String, String> batching)
+      throws IOException, InterruptedException {
+    Map<String, String> reading = client.givenSettings();
+    if (reading.containsKey(Profiles.ADDRESS)) {
+      throw usageError("--local starts its own broker; leave out the address or profile");
+    }
+    boolean isWebSocket = "websocket".equalsIgnoreCase(reading.get("via"));
+    double dataBytes = (double) (warmUp() + records()) * (recordSizeBytes + RECORD_OVERHEAD_BYTES);
+    try (TemporaryBroker broker = new TemporaryBroker((long) dataBytes)) {
+      TemporaryBroker.Addresses addresses = broker.start();
+      broker.createTopic(topic, partitions);
+      reading.put(Profiles.ADDRESS, isWebSocket ? addresses.http() : addresses.tcp());
+      Map<String, String> writing = new HashMap<>(batching);
+      writing.putAll(reading);
+      return measure(reading, writing, broker.measurablePid());
+    }
+  }
+
+  private BenchResult measure(
+      Map<String, String> reading, Map<String, String> writing, long brokerPid)
+      throws IOException, InterruptedException {
     ConsumerSettings.of(reading);
     ProducerSettings.of(writing);
     AdminSession.requireBroker(reading);
@@ -96,23 +175,57 @@ final class BenchEndToEndCommand extends Subcommand implements Callable<Integer>
       Consumer consumer = Consumer.create(vertx, reading).exceptionHandler(this::fail);
       AdminSession.await(
           consumer.subscribe(Subscription.topics(topic).from(StartPosition.latest())));
+      BenchResult result;
       try (BlockingProducer producer = BlockingProducer.of(Producer.create(vertx, writing))) {
-        run(producer, consumer, (int) bench.warmUp());
-        BrokerCost before = bench.brokerCost();
-        run(producer, consumer, (int) bench.records())
-            .result(bench.brokerCost().since(before))
-            .print(out(), output.isJson());
+        run(producer, consumer, (int) warmUp());
+        BrokerCost before = BrokerCost.of(brokerPid);
+        result =
+            run(producer, consumer, (int) records()).result(BrokerCost.of(brokerPid).since(before));
       }
       AdminSession.await(consumer.close());
+      return result;
     } finally {
       vertx.close();
     }
-    return ExitCode.OK;
+  }
+
+  private long records() {
+    return seconds == null ? bench.records() : (long) rate * seconds;
+  }
+
+  private long warmUp() {
+    return seconds == null || isGiven("--warm-up") ? bench.warmUp() : records() / 2;
+  }
+
+  private boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  private void requireNotBoth(String one, String other) {
+    if (isGiven(one) && isGiven(other)) {
+      throw usageError("give either " + one + " or " + other);
+    }
   }
 
   private void requireUsable() {
+    if (!isLocal && !spec.commandLine().getParseResult().hasMatchedPositional(0)) {
+      throw usageError("Missing required parameter: 'TOPIC'; or use --local");
+    }
+    if (!isLocal && isGiven("--partitions")) {
+      throw usageError("--partitions needs --local");
+    }
+    requireNotBoth("--seconds", "--records");
+    requireNotBoth("--local", "--broker-pid");
+    requireNotBoth("--client-defaults", "--batch-size");
+    requireNotBoth("--client-defaults", "--linger");
+    if (partitions < 1 || maxLatencyMs < 1) {
+      throw usageError("--partitions and --max-latency must be at least 1");
+    }
     if (rate < 1 || recordSizeBytes < NumberedRecords.LEAST_BYTES) {
       throw usageError("--rate must be at least 1, and --record-size at least 8");
+    }
+    if (seconds != null && (seconds < 1 || records() > Integer.MAX_VALUE)) {
+      throw usageError("at this rate, --seconds must be from 1 to " + Integer.MAX_VALUE / rate);
     }
     if (bench.records() < 1
         || bench.warmUp() < 0
@@ -134,11 +247,7 @@ final class BenchEndToEndCommand extends Subcommand implements Callable<Integer>
     requireNoFailure();
     records.awaitAll(ARRIVAL_TIMEOUT_MS);
     requireNoFailure();
-    if (records.lost() > 0 || records.repeated() > 0) {
-      throw new IllegalStateException(
-          "%,d acknowledged records did not arrive, and %,d arrived again"
-              .formatted(records.lost(), records.repeated()));
-    }
+    records.requireCorrect();
     return records;
   }
 

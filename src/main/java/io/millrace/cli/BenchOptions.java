@@ -35,6 +35,10 @@ final class BenchOptions {
     return warmUp;
   }
 
+  long brokerPid() {
+    return brokerPid;
+  }
+
   /** CPU time and memory of the broker up to now; not measured if no process was given. */
   BrokerCost brokerCost() throws IOException {
     return BrokerCost.of(brokerPid);

@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.client.ConsumerRecord;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +27,16 @@ final class NumberedRecords {
   private final long startNanos;
   private final BitSet seen;
   private final Histogram latencyUs = new Histogram(MAX_LATENCY_US, 3);
+
+  /** The value that the record being checked must have. */
+  private final ByteBuffer expected;
+
+  /** The highest number that each partition has delivered. */
+  private int[] highest = new int[0];
+
   private int arrived;
+  private long reordered;
+  private long corrupt;
   private long repeated;
   private long lastNanos;
 
@@ -46,6 +56,7 @@ final class NumberedRecords {
     for (int i = 0; i < sizeBytes; i++) {
       template[i] = (byte) ('A' + random.nextInt(26));
     }
+    this.expected = value(0);
   }
 
   long dueNanos(int number) {
@@ -63,7 +74,7 @@ final class NumberedRecords {
       if (value != null
           && value.remaining() == template.length
           && value.getInt(value.position()) == run) {
-        onReceived(value.getInt(value.position() + Integer.BYTES), nowNanos);
+        onReceived(record.partition(), value, nowNanos);
       }
     }
     if (arrived == total) {
@@ -71,10 +82,25 @@ final class NumberedRecords {
     }
   }
 
-  private void onReceived(int number, long nowNanos) {
+  private void onReceived(int partition, ByteBuffer value, long nowNanos) {
+    int number = value.getInt(value.position() + Integer.BYTES);
+    if (number < 0
+        || number >= total
+        || expected.putInt(Integer.BYTES, number).mismatch(value) >= 0) {
+      corrupt++;
+      return;
+    }
     if (seen.get(number)) {
       repeated++;
       return;
+    }
+    if (partition >= highest.length) {
+      highest = Arrays.copyOf(highest, 2 * partition + 1);
+    }
+    if (number < highest[partition]) {
+      reordered++;
+    } else {
+      highest[partition] = number;
     }
     seen.set(number);
     arrived++;
@@ -91,12 +117,13 @@ final class NumberedRecords {
     }
   }
 
-  synchronized int lost() {
-    return total - arrived;
-  }
-
-  synchronized long repeated() {
-    return repeated;
+  /** Throws unless each record has arrived once, unchanged, and in its partition's order. */
+  synchronized void requireCorrect() {
+    if (arrived < total || repeated > 0 || reordered > 0 || corrupt > 0) {
+      throw new IllegalStateException(
+          "%,d acknowledged records did not arrive, and %,d arrived again; %,d were out of order, and %,d corrupt"
+              .formatted(total - arrived, repeated, reordered, corrupt));
+    }
   }
 
   /** The records that have arrived, from when the first was due until the last came. */

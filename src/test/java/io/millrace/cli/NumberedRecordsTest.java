@@ -1,6 +1,8 @@
 package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.ConsumerRecord;
 import java.io.IOException;
@@ -25,8 +27,37 @@ final class NumberedRecordsTest {
     records.awaitAll(1);
 
     // then
-    assertThat(records.lost()).isEqualTo(2);
-    assertThat(records.repeated()).isOne();
+    assertThatThrownBy(records::requireCorrect)
+        .hasMessageStartingWith("2 acknowledged records did not arrive, and 1 arrived again");
+  }
+
+  @Test
+  void shouldFindARecordOutOfOrder() {
+    // when
+    receive(9 * MS, records.value(1), records.value(0), records.value(2), records.value(3));
+
+    // then
+    assertThatThrownBy(records::requireCorrect).hasMessageContaining("1 were out of order");
+  }
+
+  @Test
+  void shouldAcceptAnyOrderBetweenPartitions() {
+    // when
+    records.onReceived(
+        List.of(new ConsumerRecord("t", 5, 0, 0, null, records.value(3), List.of())), 9 * MS);
+    receive(9 * MS, records.value(0), records.value(1), records.value(2));
+
+    // then
+    assertThatCode(records::requireCorrect).doesNotThrowAnyException();
+  }
+
+  @Test
+  void shouldFindValuesThatWereNeverSent() {
+    // when
+    receive(9 * MS, records.value(0).put(19, (byte) 0), records.value(-1), records.value(4));
+
+    // then
+    assertThatThrownBy(records::requireCorrect).hasMessageEndingWith("and 3 corrupt");
   }
 
   @Test

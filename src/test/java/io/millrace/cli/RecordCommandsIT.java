@@ -242,12 +242,17 @@ class RecordCommandsIT {
     JsonNode result = JSON.readTree(broker.done((usual + "300").split(" ")));
     CommandResult tooSmall = broker.talk((usual + "300 --record-size 7").split(" "));
     CommandResult tooMany = broker.talk((usual + Long.MAX_VALUE).split(" "));
+    CommandResult late =
+        broker.talk((usual + "20000 --rate 1000000000 --max-latency 1").split(" "));
 
     // then
     assertThat(result.get("records").asLong()).isEqualTo(300);
     assertThat(result.get("latencyMs").get("p50").asDouble()).isPositive();
     assertThat(tooSmall.err()).contains("--record-size at least 8");
     assertThat(tooMany.err()).contains("--records must be from 1");
+    assertThat(late.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(late.err()).contains("more than --max-latency 1");
+    assertThat(late.out()).contains("latencyMs");
   }
 
   @ParameterizedTest
