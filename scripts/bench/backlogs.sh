@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures old records, returning nodes and compaction beside Apache Kafka 4.4.0. Needs Linux, openssl and 60 GB of disk.
 #
-#   scripts/bench/backlogs.sh [CASE...]      all cases by default
+#   scripts/bench/backlogs.sh [CASE...]      by default, all cases that do not need root
 #
 #   cold              a consumer reads one partition of 3 GB, which is over a minute old and not in the page cache
 #   cold-many[-tls]   the same with 500 partitions, and batches of 16 kB
@@ -10,6 +10,7 @@
 #   by-time           a search by timestamp in each of the 200 partitions
 #   restart-kill      the start after a kill with 10 GB stored, until every partition answers
 #   catch-up          one of three nodes returns, and copies the 5 GB that it has missed in 300 partitions
+#   reconnect[-idle]  the same with 1 GB and warm JVMs: the node is cut off, not restarted; -idle has no quiet client; needs root, ip, nft
 #   compact           10 million keys, each twice; then the log's size during four intervals of steady updates; one round
 #   rolling           Millrace only: three nodes with 300 partitions take half of their highest write rate; in round N, node N
 #                     is down for two minutes
@@ -31,8 +32,10 @@ among() {
   for word in $1; do [[ " $2 " != *" $word "* ]] || printf '%s ' "$word"; done
 }
 read_cases='cold min-bytes cold-many cold-many-tls cold-wide cold-wide-tls by-time'
-all_cases="$read_cases restart-kill catch-up compact rolling"
-cases=${*:-$all_cases}
+reconnect_cases='reconnect reconnect-idle'
+default_cases="$read_cases restart-kill catch-up compact rolling"
+all_cases="$default_cases $reconnect_cases"
+cases=${*:-$default_cases}
 for name in $cases; do [[ -n $(among "$name" "$all_cases") ]] || fail "unknown case $name; choose from: $all_cases"; done
 for name in ${SYSTEMS:-}; do [[ $name = kafka || $name = millrace ]] || fail "unknown system $name; choose kafka or millrace"; done
 read -ra systems <<<"$(among 'kafka millrace' "${SYSTEMS:-kafka millrace}")"
@@ -43,6 +46,16 @@ wants() { [[ -n $(among "$1" "$cases") ]]; }
 
 jar=${MILLRACE_JAR:-$root/target/millrace.jar}
 [[ -f $jar ]] || fail "$jar is missing; build it with: mvn -q -Pquick package"
+# The packet filter stays in a network namespace of this script. Kafka cannot be downloaded from there.
+if wants "$reconnect_cases"; then
+  if [[ ${BACKLOGS_ISOLATED_PID:-} != "$$" ]]; then
+    { command -v ip && unshare --net nft list tables; } >/dev/null || fail 'the reconnect cases need root, ip and nft'
+    CLIENT=backlogs.sh bash -c 'source "$0" && maven_libraries "$@"' "$root/scripts/compat/lib.sh" "$root/target/compat/kafka-tools-4.4.0" \
+      org.apache.kafka:kafka-tools:4.4.0 org.apache.kafka:kafka_2.13:4.4.0 org.slf4j:slf4j-nop:1.7.36
+    BACKLOGS_ISOLATED_PID=$$ exec unshare --net "$BASH" "${BASH_SOURCE[0]}" "$@"
+  fi
+  ip link set lo up
+fi
 work=$root/target/backlogs
 results=${RESULTS:-$work/results.tsv}
 mkdir -p "$work"
@@ -62,7 +75,7 @@ node_program() {
 # Without the trash, a deleted topic frees the disk at once.
 node_settings() {
   printf '%s\n' "listeners=PLAINTEXT://127.0.0.1:$(node_port "$1" kafka),SSL://127.0.0.1:$((millrace_ports + 10 * $1 + 5))" \
-    "tls.certificate.file=$tls/certificate.pem" "tls.key.file=$tls/key.pem" log.trash.ms=0
+    "tls.certificate.file=$tls/certificate.pem" "tls.key.file=$tls/key.pem" log.trash.ms=0 "${millrace_setting:-}"
 }
 
 coproc CLIENTS {
@@ -95,9 +108,36 @@ trap 'kill "${CLIENTS_PID:-}" 2>/dev/null || :; kill_brokers; finish' EXIT
 
 data_of() { if [[ $system = kafka ]]; then echo "$work/kafka-$1"; else node_data "$1"; fi; }
 
+first_port() { if [[ $system = kafka ]]; then echo $((kafka_ports + 10 * $1)); else node_port "$1" tcp; fi; }
+
+# All nodes share an address. The packet filter tells them apart by a group id, which is the number of their first port.
+node_command() {
+  printf '%s\n' setpriv --pdeathsig KILL
+  if wants "$reconnect_cases"; then printf '%s\n' --keep-groups "--regid=$(first_port "$1")"; fi
+}
+
+# cut_off I: resets a node's connections, until reconnect. After dropped packets, TCP's backoff would delay some of them.
+cut_off() {
+  local port
+  port=$(first_port "$1")
+  nft -f - <<END
+table inet $system {
+  chain output {
+    type filter hook output priority 0
+    tcp flags rst accept
+    meta skgid $port meta l4proto tcp reject with tcp reset
+    tcp dport $port-$((port + 9)) reject with tcp reset
+  }
+}
+END
+}
+reconnect() { nft delete table inet "$system"; }
+
 # launch I: starts a node, and does not wait.
 launch() {
-  if [[ $system = kafka ]]; then run_kafka "$1"; else begin_node "$1"; fi
+  local wrapper
+  mapfile -t wrapper < <(node_command "$1")
+  if [[ $system = kafka ]]; then run_kafka "$1" "${wrapper[@]}"; else begin_node "$1"; fi
   running[$system-$1]=$!
 }
 
@@ -221,6 +261,33 @@ measure_catch_up() {
   stop_systems "${systems[@]}"
 }
 
+measure_reconnect() {
+  for system in $fill_order; do cut_off 3; done
+  for system in $fill_order; do
+    step await-absence 3
+    fill gap
+  done
+  for system in "${systems[@]}"; do
+    evict gap
+    reconnect
+    step "$1" "$(data_of 3)" "$(data_of 1)"
+  done
+}
+
+# With a small cache, Millrace reads and verifies the records as old ones, so no round waits for them to age.
+measure_reconnects() {
+  local nodes=3 round=0 name millrace_setting=log.hot.bytes=16777216
+  for system in $fill_order; do
+    start_system
+    step create gap
+  done
+  measure_reconnect reconnect
+  for ((round = 1; round <= rounds; round++)); do
+    for name in $(among "$reconnect_cases" "$cases"); do measure_reconnect "$name"; done
+  done
+  stop_systems "${systems[@]}"
+}
+
 measure_compaction() {
   local nodes=1 round=1
   for system in "${systems[@]}"; do
@@ -246,6 +313,7 @@ measure_rolling() {
 
 if wants "$read_cases restart-kill"; then measure_one_node; fi
 if wants catch-up; then measure_catch_up; fi
+if wants "$reconnect_cases"; then measure_reconnects; fi
 if wants compact; then measure_compaction; fi
 if wants rolling && [[ $fill_order = millrace* ]]; then measure_rolling; fi
 echo

@@ -87,9 +87,9 @@ KAFKA_JVM=(-server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupa
 # Millrace's launcher asks for huge pages, so Kafka gets them too.
 KAFKA_JVM+=(-XX:+UseTransparentHugePages)
 
-# run_kafka I: what kafka-run-class.sh of the release runs, in the background.
+# run_kafka I [WRAPPER...]: what kafka-run-class.sh of the release runs, in the background.
 run_kafka() {
-  java -Xmx1G -Xms1G "${KAFKA_JVM[@]}" -Dlog4j2.level=ERROR \
+  "${@:2}" java -Xmx1G -Xms1G "${KAFKA_JVM[@]}" -Dlog4j2.level=ERROR \
     -cp "$kafka_libraries/*" kafka.Kafka "$work/kafka-$1.properties" >"$work/kafka-$1.log" 2>&1 </dev/null &
   pids[$1]=$!
   disown "$!"

@@ -1,7 +1,12 @@
 package io.millrace.backlog;
 
+import java.io.File;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
@@ -20,10 +25,14 @@ record Backlog(
   /** The records that a node misses while it is down, in the Java producer's batches of 16 kB. */
   static final Backlog MISSED = new Backlog("missed", 300, 5, 16, Map.of());
 
+  /** The records that a node misses while it is cut off. Those of all rounds stay on the disk. */
+  static final Backlog GAP = new Backlog("gap", 300, 1, 16, Map.of());
+
   private static final Values VALUES = new Values(VALUE_BYTES);
   private static final List<Backlog> ALL =
       List.of(
           MISSED,
+          GAP,
           new Backlog("deep", 1, 3, 16, Map.of("batch.size", 131_072, "send.buffer.bytes", -1)),
           new Backlog("many", 500, 2, 16, Map.of()),
           // Batches as large as librdkafka's.
@@ -53,6 +62,17 @@ record Backlog(
   ProducerRecord<byte[], byte[]> record(long number) {
     return new ProducerRecord<>(
         topic, (int) (number / runRecords % partitions), null, VALUES.get(number));
+  }
+
+  /** The size of this topic's segments in a node's data directory. */
+  long segmentBytes(Path data) {
+    return IntStream.range(0, partitions)
+        .mapToObj(partition -> data.resolve(topic + "-" + partition).toFile())
+        .map(folder -> folder.listFiles(file -> file.getName().endsWith(".log")))
+        .filter(Objects::nonNull)
+        .flatMap(Arrays::stream)
+        .mapToLong(File::length)
+        .sum();
   }
 
   Backlog inTopic(String name) {

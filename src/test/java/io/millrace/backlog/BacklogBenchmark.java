@@ -61,6 +61,12 @@ public final class BacklogBenchmark {
       case "by-time" -> report.add(step, Reads.byTime(brokers));
       case "restart-kill" -> report.add(step, Restarts.untilServed(brokers, Long.parseLong(first)));
       case "catch-up" -> report.add(step, Restarts.catchUp(brokers, Path.of(first)));
+      case "await-absence" -> brokers.awaitAbsence(Integer.parseInt(first));
+      case "reconnect", "reconnect-idle" ->
+          report.add(
+              step,
+              new Reconnection(brokers, Path.of(first), Path.of(arguments.get(1)))
+                  .measure(step.equals("reconnect")));
       case "compact" -> new Compaction(brokers, scale).run(report);
       case "find-rate" -> rolling = new Rolling(brokers, Path.of(first), scale, report);
       case "begin-writes" -> rolling.beginWrites();

@@ -114,6 +114,18 @@ final class Brokers {
     return description.partitions().stream().allMatch(partition -> partition.isr().size() == nodes);
   }
 
+  /** Waits until a node has left the in-sync replicas of all partitions, and others serve them. */
+  void awaitAbsence(int node) throws Exception {
+    retry(
+        "the absence of node " + node,
+        () ->
+            admin.describeTopics(topics.keySet()).allTopicNames().get().values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(partition -> partition.isr().stream())
+                .noneMatch(replica -> replica.id() == node));
+    awaitServed();
+  }
+
   /** Looks up a topic's newest timestamps, before its files leave the page cache. */
   void noteNewestTimestamps(String topic) throws Exception {
     Map<TopicPartition, OffsetSpec> newest =

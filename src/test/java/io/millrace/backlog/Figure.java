@@ -3,6 +3,7 @@ package io.millrace.backlog;
 /** A column of the results. */
 enum Figure {
   RATE("MB/s"),
+  COPY_RATE("MB/s until the last copy"),
   SECONDS("seconds"),
   CPU("broker CPU s/GB"),
   READ_PER_DELIVERED("bytes read per byte delivered"),

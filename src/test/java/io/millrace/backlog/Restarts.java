@@ -1,11 +1,7 @@
 package io.millrace.backlog;
 
-import java.io.File;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.IntStream;
 
 /** The cases that begin when a node's process has just been started again. */
 final class Restarts {
@@ -35,12 +31,6 @@ final class Restarts {
   }
 
   private static long segmentBytes(Path data) {
-    return IntStream.range(0, Backlog.MISSED.partitions())
-        .mapToObj(partition -> data.resolve(Backlog.MISSED.topic() + "-" + partition).toFile())
-        .map(folder -> folder.listFiles(file -> file.getName().endsWith(".log")))
-        .filter(Objects::nonNull)
-        .flatMap(Arrays::stream)
-        .mapToLong(File::length)
-        .sum();
+    return Backlog.MISSED.segmentBytes(data);
   }
 }
