@@ -78,8 +78,7 @@ final class PartitionQueue {
       Begin mayBegin) {
     long timestampMs =
         record.timestampMs() == ProducerRecord.NOW ? loop.wallClockMs() : record.timestampMs();
-    long dueNanos = 0;
-    boolean begun = false;
+    AdaptiveLinger.Begun begun = null;
     boolean filled = false;
     Appended outcome = Appended.YES;
     synchronized (this) {
@@ -95,8 +94,7 @@ final class PartitionQueue {
           outcome = mayBegin == Begin.NO ? Appended.NO_BATCH : Appended.NO_MEMORY;
         } else {
           appendFirst(next, record, timestampMs, whoWaits);
-          begun = true;
-          dueNanos = next.createdNanos() + limits.lingerNanos();
+          begun = new AdaptiveLinger.Begun(this, next, filled);
         }
       }
       if (whoWaits instanceof AwaitedSend send
@@ -111,8 +109,11 @@ final class PartitionQueue {
         filled = true;
       }
     }
-    if (begun) {
-      sender.onBegun(this, dueNanos);
+    if (outcome == Appended.YES) {
+      sender.onRecord();
+    }
+    if (begun != null) {
+      sender.onBegun(begun, begun.batch().createdNanos() + limits.lingerNanos());
     }
     if (filled) {
       sender.onFull(this);

@@ -44,6 +44,8 @@ final class PartitionSender {
   private boolean isGone;
   private long notBeforeNanos;
   private long pumpRequestedNanos;
+  private long lastSentNanos;
+  private boolean hasSent;
 
   PartitionSender(
       PartitionQueue queue,
@@ -122,12 +124,21 @@ final class PartitionSender {
     if (settings.idempotent() && !sequences.claim()) {
       return null;
     }
-    ProduceBatch batch = queue.take(nowNanos, sender.isHurried());
+    ProduceBatch batch =
+        queue.take(nowNanos, sender.isHurried() || (inFlight.isEmpty() && sender.sendsWhenIdle()));
     if (batch != null) {
+      hasSent = true;
+      lastSentNanos = nowNanos;
       sequences.number(batch);
       inFlight.add(batch);
     }
     return batch;
+  }
+
+  /** Whether a batch left after that time and is not acknowledged; with acks=0 none ever is. */
+  boolean hasUnacknowledgedSince(long nanos) {
+    return (settings.acks() == Acks.NONE ? hasSent : !inFlight.isEmpty())
+        && lastSentNanos - nanos > 0;
   }
 
   private void pumpWhenRetryIsDue() {

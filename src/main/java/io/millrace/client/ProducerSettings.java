@@ -26,7 +26,7 @@ public final class ProducerSettings {
       Setting.integer("linger.ms", 5, 0, Integer.MAX_VALUE)
           .doc(
               "How long a batch waits for more records while it is not full. Unless this is set,"
-                  + " a batch is sent as soon as a thread waits for a BlockingProducer's future.");
+                  + " only a steady stream of records waits, and a lone or awaited record is sent at once.");
   public static final Setting<CompressionType> COMPRESSION_TYPE =
       Setting.choice("compression.type", CompressionType.NONE)
           .doc("The compression codec for batches.");

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * it can. A thread that appends only notes which queue has a batch; one task on the loop then
  * serves all queues that were noted, and flushes what it wrote at once.
  *
- * <p>Threading: the loop, but for {@link #onFull} and {@link #onBegun}.
+ * <p>Threading: the loop, but for {@link #onRecord}, {@link #onFull} and {@link #onBegun}.
  */
 final class RecordSender implements Connection.Listener {
   /** The most that a produce message adds to its batch, with the name of the topic. */
@@ -42,6 +42,7 @@ final class RecordSender implements Connection.Listener {
   private final ProducerIds ids;
   private final SendSettings settings;
   private final Producer producer;
+  private final @Nullable AdaptiveLinger linger; // Null if linger.ms is set.
 
   private final Map<PartitionQueue, PartitionSender> senders = new LinkedHashMap<>();
   private final ConcurrentLinkedQueue<PartitionQueue> ready = new ConcurrentLinkedQueue<>();
@@ -66,6 +67,10 @@ final class RecordSender implements Connection.Listener {
     this.loop = loop;
     this.settings = SendSettings.of(settings);
     this.producer = producer;
+    this.linger =
+        settings.given().containsKey(ProducerSettings.LINGER_MS.name())
+            ? null
+            : new AdaptiveLinger(loop, this);
     this.connection = new Connection(settings, loop, opener, random, this);
     this.routes = new LeaderRoutes(settings, loop, opener, random, connection, this);
     this.ids =
@@ -102,12 +107,31 @@ final class RecordSender implements Connection.Listener {
   }
 
   /** A batch was begun: it may be sent when it has lingered. Called like {@link #onFull}. */
-  void onBegun(PartitionQueue queue, long dueNanos) {
-    lingering.add(new Due(queue, dueNanos));
+  void onBegun(AdaptiveLinger.Begun begun, long dueNanos) {
+    if (linger != null) {
+      if (linger.onBegun(begun)) {
+        schedulePass();
+      }
+      return;
+    }
+    lingering.add(new Due(begun.queue(), dueNanos));
     // Read after the add: a pass that ends now either sees the entry or has said so before.
     if (!timerArmed) {
       schedulePass();
     }
+  }
+
+  /** A record was appended. Called like {@link #onFull}. */
+  void onRecord() {
+    if (linger != null) {
+      linger.onRecord();
+    }
+  }
+
+  /** Whether a partition has sent a batch since then, for which it has no acknowledgement. */
+  boolean hasUnacknowledgedSince(PartitionQueue queue, long nanos) {
+    PartitionSender sender = senders.get(queue);
+    return sender != null && sender.hasUnacknowledgedSince(nanos);
   }
 
   private void schedulePass() {
@@ -120,6 +144,9 @@ final class RecordSender implements Connection.Listener {
     passScheduled.set(false);
     if (closed) {
       return;
+    }
+    if (linger != null) {
+      linger.serve();
     }
     serveReady();
     serveLingering();
@@ -187,6 +214,13 @@ final class RecordSender implements Connection.Listener {
   /** Whether batches are sent without waiting for {@code linger.ms}, as during a flush. */
   boolean isHurried() {
     return hurries > 0;
+  }
+
+  /**
+   * Whether a partition whose batches are all acknowledged sends the next one without lingering.
+   */
+  boolean sendsWhenIdle() {
+    return linger != null && !linger.isStreaming();
   }
 
   LeaderRoutes routes() {

@@ -47,6 +47,7 @@ final class ModelBroker implements Wire.Opener {
   private int produceRequests;
   private boolean down;
   private boolean refusesIds;
+  private int ackDelayMs = -1;
 
   /** Chances of each fault, 0 to 1, for each batch. */
   record Faults(double cut, double refuse, double unknown, double reject, double repeat) {
@@ -68,6 +69,11 @@ final class ModelBroker implements Wire.Opener {
 
   ModelLog log(String topic, int partition) {
     return topics.get(topic).get(partition);
+  }
+
+  /** Acknowledges each batch after this time, in place of a random one. */
+  void acknowledgeAfter(int delayMs) {
+    ackDelayMs = delayMs;
   }
 
   void faults(Faults chances) {
@@ -219,7 +225,7 @@ final class ModelBroker implements Wire.Opener {
     }
 
     private void produce(long id, String topic, int partition, int acks, ByteBuffer batch) {
-      int delayMs = random.nextInt(8);
+      int delayMs = ackDelayMs < 0 ? random.nextInt(8) : ackDelayMs;
       if (happens(faults.cut())) {
         if (random.nextBoolean()) {
           appendQuietly(topic, partition, batch);

@@ -96,27 +96,31 @@ class ProducerSimulationTest {
       this.partitions = 1 + random.nextInt(3);
       broker.createTopic(TOPIC, partitions);
       Map<String, String> settings =
-          Map.of(
-              "bootstrap.servers",
-              "n1",
-              "acks",
-              acks,
-              "batch.size",
-              Integer.toString(40 + random.nextInt(200)),
-              "linger.ms",
-              Integer.toString(random.nextInt(4)),
-              "retry.backoff.ms",
-              "5",
-              "retry.backoff.max.ms",
-              "20",
-              "reconnect.backoff.ms",
-              "2",
-              "reconnect.backoff.max.ms",
-              "20",
-              "request.timeout.ms",
-              "100",
-              "delivery.timeout.ms",
-              Integer.toString(deliveryTimeoutMs));
+          new HashMap<>(
+              Map.of(
+                  "bootstrap.servers",
+                  "n1",
+                  "acks",
+                  acks,
+                  "batch.size",
+                  Integer.toString(40 + random.nextInt(200)),
+                  "linger.ms",
+                  Integer.toString(random.nextInt(4)),
+                  "retry.backoff.ms",
+                  "5",
+                  "retry.backoff.max.ms",
+                  "20",
+                  "reconnect.backoff.ms",
+                  "2",
+                  "reconnect.backoff.max.ms",
+                  "20",
+                  "request.timeout.ms",
+                  "100",
+                  "delivery.timeout.ms",
+                  Integer.toString(deliveryTimeoutMs)));
+      if (seed % 3 == 0) {
+        settings.remove("linger.ms");
+      }
       this.producer =
           new Producer(
               ProducerSettings.of(settings),

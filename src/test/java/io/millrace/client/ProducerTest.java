@@ -1,7 +1,6 @@
 package io.millrace.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.ModelBroker.Faults;
 import io.millrace.model.ErrorCode;
@@ -15,12 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class ProducerTest {
   private static final String TOPIC = "events";
@@ -50,30 +44,6 @@ class ProducerTest {
   private static ErrorCode code(Future<?> failed) {
     assertThat(failed.failed()).isTrue();
     return ((StreamException) failed.cause()).code();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"client.id,true,true", "client.id,false,false", "linger.ms,true,false"})
-  void shouldSendAnAwaitedBatchAtOnceUnlessLingerIsSet(
-      String setting, boolean waits, boolean isSent) throws Exception {
-    // given
-    broker.createTopic("awaited", 1);
-    BlockingProducer producer =
-        BlockingProducer.of(producer(setting, "5")).interceptor(new ClientInterceptor() {});
-    ProducerRecord record = ProducerRecord.ofText("awaited", null, "x");
-    assertThat(loop.runUntil(producer.send(record)::isDone, 10_000)).isTrue();
-    loop.runFor(100);
-    CompletableFuture<Long> offset = producer.send(record).thenApply(RecordMetadata::offset);
-
-    // when
-    if (waits) {
-      assertThatThrownBy(() -> offset.get(0, TimeUnit.SECONDS))
-          .isInstanceOf(TimeoutException.class);
-    }
-    loop.runFor(4);
-
-    // then
-    assertThat(broker.log("awaited", 0).values()).hasSize(isSent ? 2 : 1);
   }
 
   @Test
@@ -260,6 +230,7 @@ class ProducerTest {
         producer("request.timeout.ms", "100", "delivery.timeout.ms", "500", "max.block.ms", "1000");
     settled(producer.send(ProducerRecord.ofText(TOPIC, null, "v").withPartition(0)));
     broker.down(true);
+    loop.runFor(10); // A record that leaves before the loss is noticed has an unknown outcome.
 
     // when
     Future<RecordMetadata> sent =
