@@ -12,9 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns {@code Records} messages into {@link RecordChunk}s: copies their bytes out of the frame,
- * and joins the parts of a batch that came in several messages. What comes, and what is dropped
- * here, is counted in the credit window.
+ * Turns {@code Records} messages into {@link RecordChunk}s, and joins the parts of a batch that
+ * came in several messages. What comes, and what is dropped here, is counted in the credit window.
  *
  * <p>Threading: one thread.
  */
@@ -63,7 +62,7 @@ final class ChunkJoiner {
           ErrorCode.MESSAGE_TOO_LARGE,
           "a batch comes in parts of together more than " + maxJoinedBytes + " bytes");
     }
-    parts.bytes.add(ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip());
+    parts.bytes.add(bytes.slice());
     if (message.getMore()) {
       return null;
     }

@@ -24,6 +24,7 @@ final class PollBuffer implements RecordTarget {
   private final long maxRecords;
   private final long maxBytes;
   private final AtomicBoolean isRefillAsked = new AtomicBoolean();
+  private boolean isSignalDue;
 
   PollBuffer(PollQueue<ConsumerRecord> queue, PolledProgress progress, Consumer consumer) {
     this.progress = progress;
@@ -49,8 +50,25 @@ final class PollBuffer implements RecordTarget {
         cursor -> {
           List<ConsumerRecord> records = delivery.nextRun(cursor);
           delivery.pass(chunk, records);
-          queue.addAll(records);
+          queue.addQuietly(records);
+          signalSoon();
         });
+  }
+
+  /** Wakes a waiting poll once for all that the loop has read, or when the buffer is half full. */
+  private void signalSoon() {
+    if (queue.waiting().records() >= maxRecords / 2) {
+      queue.signal();
+    } else if (!isSignalDue) {
+      isSignalDue = true;
+      consumer
+          .loop()
+          .execute(
+              () -> {
+                isSignalDue = false;
+                queue.signal();
+              });
+    }
   }
 
   @Override

@@ -74,17 +74,29 @@ final class PollQueue<T> {
 
   /** Adds records, of which {@link #hold} keeps all or none. */
   void addAll(List<T> some) {
+    addQuietly(some);
+    signal();
+  }
+
+  /** As {@link #addAll}, but a poll that waits sees them only after {@link #signal}. */
+  void addQuietly(List<T> some) {
     long bytes = amountOf(some).bytes();
-    change(
-        () -> {
-          if (!some.isEmpty() && isHeld.test(some.get(0))) {
-            held.addAll(some);
-            heldAmount = heldAmount.plus(some.size(), bytes);
-          } else {
-            records.addAll(some);
-            waitingAmount = waitingAmount.plus(some.size(), bytes);
-          }
-        });
+    lock.lock();
+    try {
+      if (!some.isEmpty() && isHeld.test(some.get(0))) {
+        held.addAll(some);
+        heldAmount = heldAmount.plus(some.size(), bytes);
+      } else {
+        records.addAll(some);
+        waitingAmount = waitingAmount.plus(some.size(), bytes);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void signal() {
+    change(() -> {});
   }
 
   private Grant amountOf(Collection<T> some) {

@@ -55,7 +55,7 @@ final class QueueReceiver {
               .formatted(maxJoinedBytes));
     }
     if (message.getMore()) {
-      parts.add(ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip());
+      parts.add(bytes.slice());
       return List.of();
     }
     ByteBuffer batches = ByteBuffer.allocate((int) partsBytes);

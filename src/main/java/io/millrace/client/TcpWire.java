@@ -3,10 +3,13 @@ package io.millrace.client;
 import io.millrace.model.config.SettingValues;
 import io.millrace.net.CloseDeadline;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.vertx.core.Vertx;
@@ -33,6 +36,11 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
    */
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
+
+  private static final int MIN_READ_BYTES = 2 * 1024;
+
+  /** Several messages of records, where Netty's default would need a system call for each. */
+  private static final int MAX_READ_BYTES = 256 * 1024;
 
   private final MessageFrames frames = new MessageFrames();
   private final ChannelHandlerContext vertxHandler;
@@ -114,11 +122,13 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
   public void channelRead(ChannelHandlerContext channel, Object message) {
     ByteBuf frame = (ByteBuf) message;
     hasAnswered = true;
+    ByteBuffer copy;
     try {
-      context.dispatch(frame, bytes -> frames.receive(bytes.nioBuffer(), this, events));
+      copy = ByteBuffer.wrap(ByteBufUtil.getBytes(frame));
     } finally {
       frame.release();
     }
+    context.dispatch(copy, bytes -> frames.receive(bytes, this, events));
   }
 
   @Override
@@ -178,8 +188,16 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
       ChannelHandlerContext handler = internal.channelHandlerContext();
       handler.channel().config().setWriteBufferWaterMark(WATER_MARK);
       handler
+          .channel()
+          .config()
+          .setRecvByteBufAllocator(
+              new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
+      LengthFieldBasedFrameDecoder decoder = frameDecoder();
+      // Each frame is copied once it is whole, so its pieces need not be joined before.
+      decoder.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR);
+      handler
           .pipeline()
-          .addBefore(handler.name(), "millrace-frames", frameDecoder())
+          .addBefore(handler.name(), "millrace-frames", decoder)
           .addBefore(handler.name(), "millrace-messages", wire);
       socket.closeHandler(ignored -> events.onClosed(wire.closeReason()));
       events.onOpen(wire);

@@ -44,7 +44,7 @@ interface Wire {
   interface Events {
     void onOpen(Wire wire);
 
-    /** The message's {@code bytes} fields are valid during the call only. */
+    /** The message's {@code bytes} fields are views of heap memory that never changes. */
     void onMessage(SpecificRecord message);
 
     void onWritable();

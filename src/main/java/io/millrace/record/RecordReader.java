@@ -303,7 +303,25 @@ public final class RecordReader implements AutoCloseable {
     return (bits >>> 1) ^ -(bits & 1);
   }
 
+  /** Most numbers have one or two bytes. Without a loop, the JIT compiler inlines their reading. */
   private long readUnsigned(int maxBytes) {
+    int from = at;
+    if (from < end) {
+      int first = data.get(from);
+      if (first >= 0) {
+        at = from + 1;
+        return first;
+      }
+      int second = from + 1 < end ? data.get(from + 1) : -1;
+      if (second >= 0) {
+        at = from + 2;
+        return (first & 0x7f) | (second << 7);
+      }
+    }
+    return readLongerUnsigned(maxBytes);
+  }
+
+  private long readLongerUnsigned(int maxBytes) {
     long value = 0;
     for (int i = 0; i < maxBytes; i++) {
       requireInRecord(1);
