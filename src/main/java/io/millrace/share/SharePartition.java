@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A queue in one partition (KIP-932): the rules by which its records are locked, acknowledged,
@@ -282,7 +283,20 @@ final class SharePartition {
     for (Acknowledgement each : acknowledgements) {
       locks.held(worker, each, start, refused).forEach(lock -> settle(lock, each));
     }
-    return refused;
+    return refused.isEmpty() ? refused : refused.stream().flatMap(this::withoutDone).toList();
+  }
+
+  /** The parts of a refusal that stand: a repeated accept succeeds for records that are done. */
+  private Stream<Acknowledgement> withoutDone(Acknowledgement refused) {
+    long first = refused.firstOffset();
+    long last = refused.lastOffset();
+    if (!refused.isRepeatedAccept()
+        || last >= backlog.end()
+        || !letters.find(null, first, last).isEmpty()) {
+      return Stream.of(refused);
+    }
+    return backlog.runs().find(null, first, last, Long.MAX_VALUE).stream()
+        .map(run -> refused.of(run.firstOffset(), run.lastOffset()));
   }
 
   private void disown(Worker worker, Acknowledgement fetches) {

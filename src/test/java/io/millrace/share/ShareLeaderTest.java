@@ -430,6 +430,29 @@ class ShareLeaderTest {
   }
 
   @Test
+  void shouldConfirmARepeatedAcceptOnlyOfARecordThatIsDone() {
+    // given
+    produce(4, JobLog.Job.PLAIN);
+    take(1);
+    List<Acknowledgement> accepts = new ArrayList<>();
+    for (AcknowledgeType first : List.of(ACCEPT, REJECT, RELEASE)) {
+      List<AcquiredRecords> taken = take(1);
+      acknowledge(taken, first);
+      accepts.add(taken.get(0).acknowledge(ACCEPT));
+    }
+    replaceLeader();
+
+    // when
+    ShareResult result = send(accepts.stream().map(Acknowledgement::repeated).toList(), 0).get();
+
+    // then
+    assertThat(result.acknowledged().refused())
+        .extracting(Acknowledgement::firstOffset)
+        .containsExactly(2L, 3L);
+    assertThat(send(accepts, 0).get().acknowledged().refused()).as("unmarked").hasSize(3);
+  }
+
+  @Test
   void shouldKeepARenewedLockThroughAnOutage() {
     // given
     cluster.configure(Map.of("share.record.lock.duration.ms", "30000"));

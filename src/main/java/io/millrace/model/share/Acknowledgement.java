@@ -78,6 +78,19 @@ public record Acknowledgement(
     return new Acknowledgement(firstFetch, lastFetch, AcknowledgeType.DISOWN, BY_OWNER, 0);
   }
 
+  /**
+   * Marks an accept that may have counted before. The mark is a delay, which older nodes ignore.
+   */
+  public Acknowledgement repeated() {
+    return type == AcknowledgeType.ACCEPT
+        ? new Acknowledgement(firstOffset, lastOffset, type, deliveryCount, 0, reason)
+        : this;
+  }
+
+  public boolean isRepeatedAccept() {
+    return type == AcknowledgeType.ACCEPT && deliveryCount != BY_OWNER && delayMs == 0;
+  }
+
   public Acknowledgement withReason(String text) {
     return new Acknowledgement(firstOffset, lastOffset, type, deliveryCount, delayMs, text);
   }

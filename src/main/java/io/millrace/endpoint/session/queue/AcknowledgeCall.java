@@ -207,6 +207,11 @@ final class AcknowledgeCall {
     return highest;
   }
 
+  /** Notes that the worker may have sent these on an earlier stream. */
+  void markRepeated() {
+    outcomes.values().forEach(some -> some.replaceAll(Acknowledgement::repeated));
+  }
+
   boolean hasReturns() {
     return !returns.isEmpty();
   }
@@ -268,7 +273,7 @@ final class AcknowledgeCall {
               parts.forEach(
                   (partition, sent) -> {
                     if (!settle(partition, sent, result.next().acknowledged(), isRepeat)) {
-                      again.put(partition, sent);
+                      again.put(partition, sent.stream().map(Acknowledgement::repeated).toList());
                     }
                   });
               return again.isEmpty() ? Future.succeededFuture() : retry(again);

@@ -55,6 +55,10 @@ public final class QueueStream implements OpenStream {
   private final HeldRecords held = new HeldRecords();
   private final QueueOutput output;
   private final Pump pump = new Pump(this::step);
+
+  /** Until then, the worker may repeat acknowledgements of its lost streams. */
+  private final long repeatsUntilNanos;
+
   private Object accessVersion;
   private long creditRecords;
   private long creditBytes;
@@ -95,6 +99,7 @@ public final class QueueStream implements OpenStream {
     this.access =
         QueueAccess.of(loop, client, message.getGroup())
             .as(LostStreams.memberOf(message.getToken()));
+    this.repeatsUntilNanos = message.getLost().isEmpty() ? loop.nowNanos() : loop.requestDeadline();
     this.accessVersion = client.version();
     this.fetcher = new QueueFetcher(access, message.getTopics(), message.getFromEarliest());
     this.membership =
@@ -310,6 +315,9 @@ public final class QueueStream implements OpenStream {
     AcknowledgeCall call =
         new AcknowledgeCall(access, held, message.getItems(), cause, fetcher::topic);
 
+    if (repeatsUntilNanos - loop.nowNanos() > 0) {
+      call.markRepeated();
+    }
     int adoptedCount = call.adoptRenewed();
     if (adoptedCount > 0) {
       hasAdoptedLastAttempt = adoptedCount >= access.deliveryLimit() && held.records() == 1;

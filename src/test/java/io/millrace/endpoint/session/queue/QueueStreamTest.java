@@ -309,6 +309,24 @@ class QueueStreamTest {
   }
 
   @Test
+  void shouldMarkTheAcceptsThatMayHaveCountedBefore() {
+    // given
+    subscribeAfterLoss(Feature.STORED_LOCKS);
+    shares.requests.clear();
+    shares.failures.add(ErrorCode.REQUEST_TIMED_OUT);
+
+    // when
+    acknowledge(0, 1, "accept");
+    fixture.pass(LOCK_MS / 2);
+    fixture.send(new Acknowledge(2L, 2, item(1, 1, "accept")));
+
+    // then
+    assertThat(acknowledgements())
+        .extracting(Acknowledgement::isRepeatedAccept)
+        .containsExactly(false, true, true);
+  }
+
+  @Test
   void shouldCutAReasonBetweenCharacters() {
     // given
     subscribe(0);
