@@ -8,6 +8,7 @@ import io.millrace.bus.request.HelloRequest;
 import io.millrace.bus.request.MetadataFetchReply;
 import io.millrace.bus.request.MetadataFetchRequest;
 import io.millrace.bus.request.RaftEnvelope;
+import io.millrace.bus.request.RelayEnvelope;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ReplyBatch;
 
@@ -29,6 +30,8 @@ enum Lane {
   /** Requests to the controller and its replies, and fetches from the metadata log. */
   CONTROL(0),
 
+  /** Messages on a detour. Their senders limit them as records, and several may share a hop. */
+  RELAY(32L * 1024 * 1024),
   /** Raft messages between members of the metadata log: one of 1 MiB always passes. */
   METADATA_LOG(2L * 1024 * 1024);
 
@@ -47,6 +50,8 @@ enum Lane {
   static Lane of(BusMessage message) {
     if (message instanceof RaftEnvelope) {
       return METADATA_LOG;
+    } else if (message instanceof RelayEnvelope envelope) {
+      return envelope.sizeBytes() > 0 ? RELAY : CONTROL;
     } else if (message instanceof ReplicaFetchRequest) {
       return FETCHES;
     } else if (message instanceof ReplyBatch mail) {

@@ -58,6 +58,7 @@ public final class LoopBus implements AutoCloseable {
     if (nodeAddress.isPresent()) {
       nodeRegistrations.add(bus.consume(nodeAddress.get(), this::onMail));
       routed.put(ReplyRoute.CONTROL, listen(ReplyRoute.CONTROL));
+      nodeRegistrations.add(bus.onLoss(() -> context.runOnContext(now -> endHopelessCalls())));
     }
     bus.openLoop(address, held);
     this.alarm = new Alarm(vertx, time, limits.tickMs(), this::expire);
@@ -185,10 +186,14 @@ public final class LoopBus implements AutoCloseable {
   private void onNews(BusReply reply) {
     if (reply instanceof MetadataReply.ImageChanged changed) {
       imageListeners.forEach(listener -> listener.accept(changed));
-      List.copyOf(pending.values()).forEach(Pending::endIfFenced);
+      endHopelessCalls();
     } else {
       reply.discard();
     }
+  }
+
+  private void endHopelessCalls() {
+    List.copyOf(pending.values()).forEach(Pending::endIfFenced);
   }
 
   private void expire() {
@@ -249,7 +254,8 @@ public final class LoopBus implements AutoCloseable {
 
     /**
      * Ends the call if it waits for a node that the newest image has fenced. A frozen or dead node
-     * would hold it until its deadline, long after another one has taken over.
+     * would hold it until its deadline, long after another one has taken over. The same holds if a
+     * broken link may have lost its request or reply.
      */
     default void endIfFenced() {}
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that all senders to another node share: the limits of bytes in flight, one for each
@@ -23,6 +24,7 @@ final class PeerLinks {
   private final Map<String, PeerOutage> outages = new ConcurrentHashMap<>();
   private final Map<String, Map<Lane, Admission>> bounds = new ConcurrentHashMap<>();
   private final List<Metrics.Registration> shown = new CopyOnWriteArrayList<>();
+  private volatile @Nullable Relay relay;
 
   /**
    * @param maxBytes the limit for records
@@ -35,6 +37,20 @@ final class PeerLinks {
     this.time = time;
     this.replyMemory = new ReplyMemory(replyBytes);
     shown.add(meters.show(replyMemory.shared(), Lane.RECORDS));
+  }
+
+  /** Null until the node serves other nodes. */
+  @Nullable Relay relay() {
+    return relay;
+  }
+
+  boolean isDead(String key) {
+    Relay known = relay;
+    return known != null && known.isDead(key);
+  }
+
+  void use(Relay opened) {
+    relay = opened;
   }
 
   ReplyMemory replyMemory() {

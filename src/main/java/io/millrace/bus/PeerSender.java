@@ -21,6 +21,7 @@ final class PeerSender<M extends BusMessage> implements Sender<M> {
   private static final int ENVELOPE_BYTES = 512;
 
   private final String key;
+  private final PeerLinks links;
   private final Peers peers;
   private final Map<Lane, Admission> lanes;
   private final MessageProducer<Object> producer;
@@ -31,6 +32,7 @@ final class PeerSender<M extends BusMessage> implements Sender<M> {
 
   PeerSender(String key, String address, PeerLinks links, MessageProducer<Object> producer) {
     this.key = key;
+    this.links = links;
     this.peers = links.peers();
     this.lanes = links.inFlight(key);
     this.producer = producer;
@@ -53,7 +55,7 @@ final class PeerSender<M extends BusMessage> implements Sender<M> {
       return false;
     }
     OutboundMessage outboundMessage = new OutboundMessage(message);
-    Future<Void> written = producer.write(outboundMessage);
+    Future<Void> written = write(outboundMessage);
     if (written.failed() && !outboundMessage.isOpened()) {
       inFlight.release(sizeBytes);
       outage.onFailed(written.cause());
@@ -67,11 +69,24 @@ final class PeerSender<M extends BusMessage> implements Sender<M> {
           } else if (done.failed()) {
             outage.onFailed(done.cause());
             lost(outboundMessage, whenLost);
-          } else {
+          } else if (!links.isDead(key)) {
             outage.onWritten();
           }
         });
     return true;
+  }
+
+  private Future<Void> write(OutboundMessage outbound) {
+    Relay relay = links.relay();
+    return relay != null && toReplica.isEmpty() && Lane.of(outbound.message()) == Lane.RECORDS
+        ? relay.write(key, producer, outbound)
+        : producer.write(outbound);
+  }
+
+  @Override
+  public boolean mayHaveLost(long sentNanos) {
+    Relay relay = links.relay();
+    return relay != null && relay.mayHaveLost(key, sentNanos);
   }
 
   private @Nullable Admission tryTake(M message, long sizeBytes) {

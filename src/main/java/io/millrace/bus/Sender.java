@@ -26,6 +26,11 @@ public interface Sender<M extends BusMessage> {
    */
   boolean send(M message, Lost whenLost);
 
+  /** Whether a broken link may have lost a request of this monotonic time, or its reply. */
+  default boolean mayHaveLost(long sentNanos) {
+    return false;
+  }
+
   /** The receiver of the notice that a message was not written to its connection. */
   @FunctionalInterface
   interface Lost {

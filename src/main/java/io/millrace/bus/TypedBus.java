@@ -41,6 +41,7 @@ public final class TypedBus {
   private final @Nullable PeerLinks links;
   private final Set<String> consumed = ConcurrentHashMap.newKeySet();
   private final Map<Address<ReplyBatch>, HeldReplies> loops = new ConcurrentHashMap<>();
+  private final Set<Runnable> lossListeners = ConcurrentHashMap.newKeySet();
   private final AtomicInteger nextLoop = new AtomicInteger();
 
   /** Creates the bus of a single-node cluster. */
@@ -82,6 +83,34 @@ public final class TypedBus {
   /** The measurements of the network to another node. */
   public PeerTraffic traffic(NodeId node) {
     return links == null ? new PeerTraffic() : links.peers().traffic(Addresses.keyOf(node));
+  }
+
+  /** Whether the direct link to a node is dead, while that node answers through a third. */
+  public boolean isLinkDead(NodeId node) {
+    return links != null && links.isDead(Addresses.keyOf(node));
+  }
+
+  void use(Relay relay) {
+    if (links != null) {
+      links.use(relay);
+    }
+  }
+
+  /** Registers a listener for changes of {@link Sender#mayHaveLost}, called on any thread. */
+  Registration onLoss(Runnable listener) {
+    lossListeners.add(listener);
+    return () -> lossListeners.remove(listener);
+  }
+
+  void announceLoss() {
+    lossListeners.forEach(Runnable::run);
+  }
+
+  /** The frame of a message, as {@link #deliver} takes it. */
+  Buffer encode(BusMessage message) {
+    Buffer frame = Buffer.buffer();
+    codec.encodeToWire(frame, message);
+    return frame;
   }
 
   /** The memory that is free for replies to followers. */

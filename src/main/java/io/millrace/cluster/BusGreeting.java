@@ -57,6 +57,13 @@ final class BusGreeting extends ChannelOutboundHandlerAdapter {
     return frame.setInt(0, frame.readableBytes() - Integer.BYTES);
   }
 
+  /** The address of a frame that this node writes, other than a ping. */
+  static String addressOf(ByteBuf frame) {
+    ByteBuf fields = frame.duplicate().skipBytes(Integer.BYTES + 2); // Length, version and codec.
+    fields.skipBytes(fields.readInt() + 1); // The codec's name, and the flag of a broadcast.
+    return fields.readCharSequence(fields.readInt(), StandardCharsets.UTF_8).toString();
+  }
+
   private static ByteBuf text(ByteBuf frame, String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     return frame.writeInt(bytes.length).writeBytes(bytes);

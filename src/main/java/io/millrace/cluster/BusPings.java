@@ -9,6 +9,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.util.List;
@@ -42,6 +43,7 @@ final class BusPings extends ChannelDuplexHandler {
   private final Function<Channel, List<PeerTraffic>> trafficAt;
   private final TimeSource time;
   private List<PeerTraffic> traffic = List.of();
+  private boolean isClassified;
   private boolean isAnswerDue;
   private boolean hasAnswer;
   private int openPings;
@@ -66,9 +68,23 @@ final class BusPings extends ChannelDuplexHandler {
       if (frame.getByte(frame.readerIndex() + CODEC_AT) == BusFrameCheck.PING_CODEC) {
         openPings++;
         pingedNanos = time.monotonicNanos();
+      } else if (!isClassified && !traffic.isEmpty()) {
+        classify(ctx.channel(), frame);
       }
     }
     ctx.write(message, promise);
+  }
+
+  /** Reports the connection for forwarded requests, which is known by its first message. */
+  private void classify(Channel channel, ByteBuf frame) {
+    String address = BusGreeting.addressOf(frame);
+    isClassified = !address.equals(BusGreeting.ADDRESS);
+    if (isClassified && DiscoveredCluster.isForwarded(address)) {
+      for (PeerTraffic each : traffic) {
+        each.link().onOpened();
+        channel.closeFuture().addListener(closed -> each.link().onClosed(time.monotonicNanos()));
+      }
+    }
   }
 
   private void begin(ChannelHandlerContext ctx) {
@@ -90,6 +106,7 @@ final class BusPings extends ChannelDuplexHandler {
       return;
     }
     long now = time.monotonicNanos();
+    traffic.forEach(each -> each.link().onHeard());
     while (bytes.isReadable()) {
       hasAnswer = true;
       if (bytes.readByte() == PONG && --openPings == 0) {
@@ -124,9 +141,13 @@ final class BusPings extends ChannelDuplexHandler {
    * The last handler, which sees a close before Vert.x delays it behind the pending writes. The bus
    * would keep sending to the connection meanwhile.
    */
-  private static final class DropOnClose extends ChannelOutboundHandlerAdapter {
+  private final class DropOnClose extends ChannelOutboundHandlerAdapter {
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+      if (openPings > 0 && ctx.channel().isOpen()) {
+        // The kernel would deliver its queue when the link heals, behind newer writes.
+        ctx.channel().config().setOption(ChannelOption.SO_LINGER, 0);
+      }
       ctx.close(promise);
       CloseDeadline.set(ctx.channel(), 0);
     }

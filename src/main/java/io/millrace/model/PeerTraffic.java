@@ -17,6 +17,7 @@ public final class PeerTraffic {
 
   private final Map<String, Long> lastArrivalNanos = new HashMap<>();
   private final Map<String, Long> newestAnsweredNanos = new HashMap<>();
+  private final LinkActivity link = new LinkActivity();
   private long roundTripNanos;
   private long recentRoundTripNanos;
   private long recentSinceNanos;
@@ -32,6 +33,10 @@ public final class PeerTraffic {
    * @param busyShare the share of that time in which records were on the network, 0 to 1
    */
   public record Load(long bytesPerSecond, double busyShare, long roundTripNanos) {}
+
+  public LinkActivity link() {
+    return link;
+  }
 
   /** Adds the round trip of a ping. */
   public synchronized void onRoundTrip(long nanos, long nowNanos) {
@@ -55,6 +60,7 @@ public final class PeerTraffic {
    * @param waitedNanos the time for which the network is known to have carried it
    */
   public synchronized void onPiece(ReplyRoute route, int bytes, long waitedNanos, long nowNanos) {
+    link.onHeard();
     if (lastArrivalNanos.isEmpty() || nowNanos - countedUntilNanos > PERIOD_NANOS) {
       countedUntilNanos = nowNanos;
       beginPeriod(Optional.empty());

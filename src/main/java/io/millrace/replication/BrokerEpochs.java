@@ -13,4 +13,9 @@ import java.util.OptionalLong;
 public interface BrokerEpochs {
   /** The broker epoch under which a node is registered and not fenced; empty if it is not. */
   OptionalLong activeEpoch(NodeId node);
+
+  /** Whether this node's link to a broker is known to be dead, so that no fetch can succeed. */
+  default boolean isLinkDead(NodeId node) {
+    return false;
+  }
 }

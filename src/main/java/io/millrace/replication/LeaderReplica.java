@@ -193,6 +193,7 @@ public final class LeaderReplica {
         wanted.add(node);
       }
     }
+    wanted.removeIf(brokerEpochs::isLinkDead);
     if (wanted.equals(inSync.committed())
         && !refused
         && inSync.eligible().stream().noneMatch(this::mustNotLead)) {

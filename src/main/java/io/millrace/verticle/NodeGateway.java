@@ -1,6 +1,7 @@
 package io.millrace.verticle;
 
 import io.millrace.bus.LoopBus;
+import io.millrace.bus.Relay;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.request.Addresses;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeGateway extends VerticleBase {
   private final GatewayEnvironment environment;
   private @Nullable LoopBus loop;
+  private @Nullable Relay relay;
   private @Nullable PeerOutbox peerOutbox;
   private @Nullable PeerRequests requests;
   private TypedBus.@Nullable Registration registration;
@@ -45,6 +47,8 @@ public final class NodeGateway extends VerticleBase {
     opened.onImage(changed -> environment.onImage().accept(changed.image()));
     environment.onImage().accept(environment.latest().get());
     registration = bus.consume(Addresses.shards(environment.self()), taken::handle);
+    relay =
+        Relay.open(vertx, bus, environment.self(), environment.latest()::get, environment.time());
     return Future.succeededFuture();
   }
 
@@ -55,6 +59,9 @@ public final class NodeGateway extends VerticleBase {
     }
     if (requests != null) {
       requests.close();
+    }
+    if (relay != null) {
+      relay.close();
     }
     if (loop != null) {
       loop.close();

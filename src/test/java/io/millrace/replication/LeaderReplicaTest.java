@@ -361,6 +361,43 @@ class LeaderReplicaTest {
     assertThat(leader.brokerEpoch(ONE)).isEqualTo(7);
   }
 
+  @Test
+  void shouldDropAFollowerBehindADeadLinkOnlyByACommittedChange() {
+    // given
+    LeaderReplica leader = leader(Set.of(SELF, ONE, TWO), 0);
+    List<NodeId> replicas = List.of(SELF, ONE, TWO);
+    leader.onFollowerFetch(TWO, 7, 0, 0, 0);
+    leader.onLocalEnd(5, 5);
+    leader.onFollowerFetch(ONE, 7, 5, 5, 0);
+    BrokerEpochs withoutTwo =
+        new BrokerEpochs() {
+          @Override
+          public OptionalLong activeEpoch(NodeId node) {
+            return ALL_ACTIVE.activeEpoch(node);
+          }
+
+          @Override
+          public boolean isLinkDead(NodeId node) {
+            return node.equals(TWO);
+          }
+        };
+
+    // when
+    var whileSlow = leader.propose(replicas, ALL_ACTIVE, 3 * SECOND, 30 * SECOND);
+    var whenDead = leader.propose(replicas, withoutTwo, 3 * SECOND, 30 * SECOND);
+
+    // then
+    assertThat(whileSlow).isEmpty();
+    assertThat(whenDead).contains(Set.of(SELF, ONE));
+    assertThat(leader.highWatermark()).isZero();
+    leader.onCommitted(1, Set.of(SELF, ONE), Set.of());
+    assertThat(leader.highWatermark()).isEqualTo(5);
+    leader.onFollowerFetch(TWO, 7, 5, 5, 4 * SECOND);
+    assertThat(leader.propose(replicas, withoutTwo, 4 * SECOND, 30 * SECOND)).isEmpty();
+    assertThat(leader.propose(replicas, ALL_ACTIVE, 4 * SECOND, 30 * SECOND))
+        .contains(Set.of(SELF, ONE, TWO));
+  }
+
   /** Alone in sync, with a follower that keeps up. */
   private static LeaderReplica leaderThatOneFollows() {
     LeaderReplica leader = leader(Set.of(SELF), 0);

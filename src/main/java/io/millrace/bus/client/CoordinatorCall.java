@@ -27,6 +27,7 @@ final class CoordinatorCall implements LoopBus.Pending {
   private final long deadlineNanos;
   private final Promise<CoordinatorReply> promise;
   private long correlationId;
+  private long sentNanos;
   private boolean answered;
   private boolean ended;
 
@@ -64,6 +65,7 @@ final class CoordinatorCall implements LoopBus.Pending {
       return;
     }
     correlationId = loop.await(this);
+    sentNanos = loop.nowNanos();
     if (!port.sender().send(request.apply(correlationId), this::lost)) {
       end();
       fail(
@@ -76,7 +78,7 @@ final class CoordinatorCall implements LoopBus.Pending {
 
   @Override
   public void endIfFenced() {
-    if (port.isFenced().getAsBoolean()) {
+    if (port.isFenced().getAsBoolean() || port.sender().mayHaveLost(sentNanos)) {
       lost(true);
     }
   }

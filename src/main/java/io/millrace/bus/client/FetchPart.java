@@ -304,6 +304,13 @@ final class FetchPart extends ShardCall {
   }
 
   @Override
+  void interrupted() {
+    if (!fetch.isDone()) {
+      fetch.nextRound();
+    }
+  }
+
+  @Override
   void refused(ErrorCode error, String reason) {
     gathered = true;
     results = failures(error, reason);

@@ -75,7 +75,15 @@ abstract class ShardCall implements LoopBus.Pending {
   public final void endIfFenced() {
     if (port.isFenced().getAsBoolean()) {
       onLost(true);
+    } else if (!answered && port.sender().mayHaveLost(sentNanos)) {
+      end();
+      interrupted();
     }
+  }
+
+  /** Called when a broken link may have lost the request or its reply, and the leader lives on. */
+  void interrupted() {
+    lost(true);
   }
 
   private void onLost(boolean mayHaveLeft) {

@@ -113,6 +113,18 @@ public final class Addresses {
     return node(keyOf(node), "metadata.fetch", MetadataFetchRequest.class);
   }
 
+  /** Messages on a detour, to a node or through it; consumed by its Relay. */
+  public static Address<RelayEnvelope> relay(NodeId node) {
+    return node(keyOf(node), "relay", RelayEnvelope.class);
+  }
+
+  /**
+   * The probes and receipts of detours, which must not wait behind records; consumed by its Relay.
+   */
+  public static Address<RelayEnvelope> probes(NodeId node) {
+    return node(keyOf(node), "probes", RelayEnvelope.class);
+  }
+
   /** The key of a node with an id. */
   public static String keyOf(NodeId node) {
     return node.toString();

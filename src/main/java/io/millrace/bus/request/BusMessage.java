@@ -17,6 +17,7 @@ public sealed interface BusMessage
         NodeReportRequest,
         BackupRequest,
         RaftEnvelope,
+        RelayEnvelope,
         MetadataFetchRequest,
         OutboundMessage {
   /** The approximate size between nodes in bytes, without a few hundred for the envelope. */

@@ -11,6 +11,7 @@ import io.millrace.bus.request.MetadataFetchRequest;
 import io.millrace.bus.request.NodeReportReply;
 import io.millrace.bus.request.NodeReportRequest;
 import io.millrace.bus.request.RaftEnvelope;
+import io.millrace.bus.request.RelayEnvelope;
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ShardReply;
@@ -116,6 +117,9 @@ enum WireKind {
 
   // Fetches of followers with consumers; earlier releases do not know it.
   SERVING_REPLICA_FETCH(117, "ServingReplicaFetch", ReplicaFetchRequest.class),
+
+  // Detours around dead links; earlier releases have no consumer for it.
+  RELAY(124, "RelayEnvelope", RelayEnvelope.class),
 
   /** Replaces a message that its sender could not encode. */
   VOID(127);

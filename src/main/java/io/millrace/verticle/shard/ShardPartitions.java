@@ -20,6 +20,7 @@ import io.millrace.partition.PartitionEnvironment;
 import io.millrace.partition.PartitionLogs.OpenedLog;
 import io.millrace.partition.PartitionLogs.Progress;
 import io.millrace.partition.TransactionVerifier;
+import io.millrace.replication.BrokerEpochs;
 import io.millrace.replication.IsrProposal;
 import io.millrace.verticle.replication.ReplicaPeers;
 import java.io.IOException;
@@ -69,7 +70,7 @@ final class ShardPartitions {
             environment.self(),
             environment.time(),
             environment.replication().lease(),
-            this::activeEpoch,
+            new Brokers(),
             environment.settings().get(ServerSettings.PARTITION_PENDING_ACKS),
             transactions);
     this.removed = new RemovedReplicas(environment, peers, this::runDue);
@@ -94,6 +95,18 @@ final class ShardPartitions {
         .filter(broker -> !broker.fenced())
         .map(broker -> OptionalLong.of(broker.incarnation()))
         .orElseGet(OptionalLong::empty);
+  }
+
+  private final class Brokers implements BrokerEpochs {
+    @Override
+    public OptionalLong activeEpoch(NodeId node) {
+      return ShardPartitions.this.activeEpoch(node);
+    }
+
+    @Override
+    public boolean isLinkDead(NodeId node) {
+      return environment.bus().isLinkDead(node);
+    }
   }
 
   /** The image that is being applied, or was applied last. */

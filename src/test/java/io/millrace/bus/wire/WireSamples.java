@@ -22,6 +22,7 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.bus.request.RaftEnvelope;
+import io.millrace.bus.request.RelayEnvelope;
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ReplyBatch;
@@ -369,6 +370,17 @@ final class WireSamples {
               List.of(new ReplicaFetchRequest.Entry(PARTITION, 3, 100, 90, 2, 95)),
               kind == WireKind.SERVING_REPLICA_FETCH);
       case REPLICA_FETCHED -> new ReplicaFetchReply(19, 250, List.of(fetched()));
+      case RELAY ->
+          new RelayEnvelope(
+              RelayEnvelope.Kind.MESSAGE,
+              new NodeId(1),
+              Optional.of(new NodeId(3)),
+              new NodeId(2),
+              7,
+              8,
+              9,
+              "node.2.shards",
+              bytes("frame"));
       case RAFT_MAIL -> new RaftEnvelope("3@directory", bytes("letter"));
       case METADATA_FETCH -> new MetadataFetchRequest(20, LOOP, bytes("question"));
       case METADATA_FETCHED -> new MetadataFetchReply(21, ErrorCode.NONE, bytes("answer"));
