@@ -140,6 +140,9 @@ final class RecordReads {
 
   /** A read that goes on until it has records that the client may see, or its time is over. */
   private final class Reading {
+    /** Together they outlast a failover, or the start of a detour around a dead link. */
+    private static final int MAX_TIMEOUTS = 3;
+
     private final Promise<Buffer> answer = Promise.promise();
     private final ReadQuery query;
     private final ClientAccess access;
@@ -150,6 +153,7 @@ final class RecordReads {
     private Isolation readAs;
     private final @Nullable FilteredRead filtered;
     private boolean isScanning;
+    private int timeouts;
 
     Reading(ReadQuery query, ClientAccess access, long offset, int waitMs) {
       this.access = access;
@@ -201,6 +205,10 @@ final class RecordReads {
     }
 
     private void onResult(ReadResult result) {
+      if (result.error() == ErrorCode.REQUEST_TIMED_OUT && !closed && ++timeouts < MAX_TIMEOUTS) {
+        fetchAgain();
+        return;
+      }
       if (readAs != sessions.readIsolation(query.isolation())) {
         // Transactions have been offered since it began to wait, and the records may be of one.
         result.releaseRecords();
