@@ -122,9 +122,11 @@ class SlowBusIT {
     isStalled = true;
     leader
         .vertx()
-        .runOnContext(
-            there -> {
-              for (int more = 0; more < 4; more++) {
+        .setPeriodic(
+            50,
+            due -> {
+              // The kernel's buffers can take whole replies, and only one is admitted at a time.
+              if (hints.isEmpty()) {
                 reply(lastFetch.replyTo(), batch(lastFetch));
               }
             });
