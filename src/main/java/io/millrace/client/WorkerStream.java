@@ -293,6 +293,11 @@ final class WorkerStream implements Connection.Listener {
   }
 
   @Override
+  public boolean isReader() {
+    return true;
+  }
+
+  @Override
   public void onReady(Welcome welcome) {
     open();
   }
