@@ -31,7 +31,7 @@ limits_of() {
   local limits extra=0
   case $1 in
     rolling_restart) echo 3 3 5 && return ;;
-    kill) limits=(2 2 5) ;;
+    kill) limits=(2 2 2) ;;
     freeze | clients_cut) limits=(6 8 6) ;;
     isolation) limits=(6 6 6) ;;
     link_cut) limits=(10 10 10) ;;
