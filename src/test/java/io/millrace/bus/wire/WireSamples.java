@@ -370,6 +370,12 @@ final class WireSamples {
               List.of(new ReplicaFetchRequest.Entry(PARTITION, 3, 100, 90, 2, 95)),
               kind == WireKind.SERVING_REPLICA_FETCH);
       case REPLICA_FETCHED -> new ReplicaFetchReply(19, 250, List.of(fetched()));
+      default -> ofOpaqueBytes(kind);
+    };
+  }
+
+  private static BusMessage ofOpaqueBytes(WireKind kind) {
+    return switch (kind) {
       case RELAY ->
           new RelayEnvelope(
               RelayEnvelope.Kind.MESSAGE,
