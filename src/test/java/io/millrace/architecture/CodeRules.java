@@ -178,6 +178,8 @@ final class CodeRules {
           "log.journal.JournaledDisk",
           "metadata.file.NioMetadataDirectory",
           "tier.directory.DirectoryStore",
+          // The directory that a benchmark has created for its own broker.
+          "cli.TemporaryBroker",
           // Files without records, and copies.
           "cli.Profiles",
           "cluster.NodeAddressFile",
