@@ -6,22 +6,17 @@ import io.millrace.client.ChannelState.Opening;
 import io.millrace.client.ChannelState.Searching;
 import io.millrace.client.ChannelState.Up;
 import io.millrace.client.ChannelState.Waiting;
-import io.millrace.client.ClientSettings.IsolationLevel;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Authenticate;
 import io.millrace.protocol.stream.message.Authentication;
 import io.millrace.protocol.stream.message.Error;
-import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.NodeList;
 import io.millrace.protocol.stream.message.NodeStatus;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Welcome;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
@@ -234,7 +229,7 @@ final class BrokerChannel {
       opener.open(address, new WireEvents(mine, address, false));
     } else {
       search
-          .greetConfigured(hello(), isWanted)
+          .greetConfigured(connection.hello(), isWanted)
           .onComplete(
               this::use,
               failure -> {
@@ -273,21 +268,8 @@ final class BrokerChannel {
     lastHeardNanos = loop.nanoTime();
     lastSignNanos = lastHeardNanos;
     if (!hasGreeted) {
-      wire.send(hello());
+      wire.send(connection.hello());
     }
-  }
-
-  private Hello hello() {
-    String clientId = settings.get(ClientSettings.CLIENT_ID);
-    List<String> features = new ArrayList<>(List.of(Features.HEARTBEAT, Features.EMPTY_RECORDS));
-    if (settings.get(ClientSettings.ISOLATION_LEVEL) == IsolationLevel.READ_UNCOMMITTED) {
-      features.add(Features.UNCOMMITTED);
-    }
-    if (ClientLogin.of(settings) != null) {
-      features.add(Features.AUTH);
-    }
-    features.addAll(connection.features());
-    return new Hello(PROTOCOL_VERSION, PROTOCOL_VERSION, clientId, features);
   }
 
   private void onMessage(SpecificRecord message, BrokerAddress from) {
@@ -514,7 +496,9 @@ final class BrokerChannel {
         isSearching = true;
         search
             .greetServing(
-                up.welcome().getNodeId(), hello(), () -> mine == generation && equals(isolation))
+                up.welcome().getNodeId(),
+                connection.hello(),
+                () -> mine == generation && equals(isolation))
             .onComplete(this::onFound, this::onNotFound);
       }
     }

@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.client.ClientSettings.IsolationLevel;
 import io.millrace.client.PendingRequests.Pending;
 import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
@@ -8,6 +9,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Goaway;
+import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.MoveHint;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Promise;
@@ -34,6 +36,7 @@ final class Connection {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
   private static final long TICK_MS = 50;
 
+  private final SettingValues settings;
   private final EventLoop loop;
   private final BrokerChannel channel;
   private final Listener listener;
@@ -108,6 +111,7 @@ final class Connection {
       Wire.Opener opener,
       RandomGenerator random,
       Listener listener) {
+    this.settings = settings;
     this.loop = loop;
     this.listener = listener;
     this.mayMove = settings.get(ClientSettings.NODE_DISCOVERY_ENABLE);
@@ -168,7 +172,21 @@ final class Connection {
     return channel;
   }
 
-  List<String> features() {
+  Hello hello() {
+    String clientId = settings.get(ClientSettings.CLIENT_ID);
+    List<String> features = new ArrayList<>(List.of(Features.HEARTBEAT, Features.EMPTY_RECORDS));
+    if (settings.get(ClientSettings.ISOLATION_LEVEL) == IsolationLevel.READ_UNCOMMITTED) {
+      features.add(Features.UNCOMMITTED);
+    }
+    if (ClientLogin.of(settings) != null) {
+      features.add(Features.AUTH);
+    }
+    features.addAll(features());
+    return new Hello(
+        BrokerChannel.PROTOCOL_VERSION, BrokerChannel.PROTOCOL_VERSION, clientId, features);
+  }
+
+  private List<String> features() {
     List<String> features = new ArrayList<>(listener.features());
     if (isRoute) {
       features.add(Features.ROUTE);

@@ -225,11 +225,7 @@ final class ConsumerStream implements Connection.Listener {
     StartPosition start = subscription.start();
     StartFields fields = StartFields.of(start == null ? StartPosition.latest() : start);
     if (established && group == null) {
-      String token = receiver.positions().resumeToken(clusterId);
-      fields =
-          subscription.isTable()
-              ? StartFields.ofTable(token)
-              : StartFields.of(StartPosition.resume(token));
+      fields = StartFields.resuming(subscription, resumeToken(receiver.positions()));
     }
     delivery.credit().onNewStream();
     CreditWindow.Grant credit = handover == null ? delivery.moreCredit() : CreditWindow.Grant.NONE;

@@ -44,9 +44,10 @@ record StartFields(
     return new StartFields(word, List.of(), null, null, null);
   }
 
-  /** Continues a table: the broker sends a gap if it may have missed a deletion. */
-  static StartFields ofTable(String resumeToken) {
-    return new StartFields("table", List.of(), null, resumeToken, null);
+  /** Continues a subscription. A table gets a gap if it may have missed a deletion. */
+  static StartFields resuming(Subscription wanted, String resumeToken) {
+    return new StartFields(
+        wanted.isTable() ? "table" : "resume", List.of(), null, resumeToken, null);
   }
 
   Subscribe subscribe(
