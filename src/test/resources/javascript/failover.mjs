@@ -64,6 +64,7 @@ class Socket {
   send(text) {
     const { type } = JSON.parse(text);
     this.sent.push(type);
+    this.last = JSON.parse(text);
     if (type === this.node.fullAt) return void this.#later(() => this.onclose({ code: 4008 }));
     if (type === 'ping') this.say({ type: 'pong' });
     if (type === 'hello' && this.node.isIsolated) this.say({ type: 'nodeStatus', serving: false });
@@ -190,6 +191,16 @@ await should('leave sooner if records have just arrived', async () => {
   first.node.pausedUntilMs = Infinity;
   await pass(4_400);
   assert.notEqual(used().node, first.node);
+});
+
+await should('skip nothing if a member reconnects before its first commit', async () => {
+  const first = await start(100);
+  client.subscribe({ topics: ['t'], group: 'g' });
+  first.say({ type: 'assigned', streamId: 2, memberEpoch: 1, positions: [{ topic: 't', partition: 0, nextOffset: '10' }] });
+  await pass(100);
+  first.onclose({ code: 1006 });
+  await pass(200);
+  assert.deepEqual([used().last.start, used().last.offsets], ['offsets', [{ topic: 't', partition: 0, offset: '10' }]]);
 });
 
 await should('try a wrong password once', async () => {

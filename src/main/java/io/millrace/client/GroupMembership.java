@@ -45,6 +45,10 @@ final class GroupMembership {
   private final WaitingCommits commits;
   private final Set<TopicPartition> assigned = new LinkedHashSet<>();
   private final Set<TopicPartition> revoking = new HashSet<>();
+
+  /** The finished offsets of the partitions that it has, or has lost with a stream. */
+  private final Map<TopicPartition, Long> reached = new LinkedHashMap<>();
+
   private RebalanceListener listener = NOBODY;
   private String memberId = "";
   private int memberEpoch;
@@ -82,6 +86,7 @@ final class GroupMembership {
     life++;
     memberId = Long.toHexString(random.nextLong()) + Long.toHexString(random.nextLong());
     memberEpoch = 0;
+    reached.clear();
     offsets.begin();
     int intervalMs = settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS) / SIGNS_PER_INTERVAL;
     signs = loop.repeat(Math.max(1, intervalMs), this::showLife);
@@ -107,7 +112,19 @@ final class GroupMembership {
     message.put("autoCommitIntervalMs", 0);
     message.put("maxPollIntervalMs", settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS));
     message.put("rebalanceTimeoutMs", settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS));
+    noteReached();
+    if (!reached.isEmpty() && Set.of("latest", "last").contains(message.getStart())) {
+      // The start applies where the group has no offset yet, and the end of the log has moved on.
+      StartFields from = StartFields.of(StartPosition.offsets(reached));
+      message.put("start", from.start());
+      message.put("offsets", from.offsets());
+      message.put("lastRecords", null);
+    }
     return message;
+  }
+
+  private void noteReached() {
+    offsets.positions(assigned).forEach((partition, at) -> reached.put(partition, at.offset()));
   }
 
   private @Nullable String given(Setting<String> setting) {
@@ -144,6 +161,7 @@ final class GroupMembership {
       commits.onAssigned(position);
       stream.pauses().onBegun(partition);
     }
+    reached.putAll(positions);
     if (!positions.isEmpty()) {
       target().onAssigned(positions.keySet());
       loop.runReporting(() -> listener.onAssigned(positions));
@@ -155,6 +173,7 @@ final class GroupMembership {
     Set<TopicPartition> gone =
         new LinkedHashSet<>(AdminGroupRequests.partitions(message.getPartitions()));
     gone.retainAll(assigned);
+    reached.keySet().removeAll(gone);
     stream.receiver().drop(gone);
     stream.topUp();
     if (message.getLost()) {
@@ -232,6 +251,7 @@ final class GroupMembership {
 
   /** The connection, or the stream, is lost, and with it all assigned partitions. */
   void onStreamLost() {
+    noteReached();
     Set<TopicPartition> gone = new LinkedHashSet<>(assigned);
     stream.receiver().drop(gone);
     lose(gone);

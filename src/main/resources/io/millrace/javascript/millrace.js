@@ -594,6 +594,8 @@ class Reader {
     this.#undecodableOfStream = 0;
     this.#owed = { records: 0, bytes: 0 };
     this.#isRestarting = false;
+    // The start applies where the group has no offset yet, and the end of the log has moved on.
+    if (this.#kept.size && ['latest', 'last'].includes(start ?? 'latest')) Object.assign(message, { start: 'offsets', offsets: [...this.#kept.values()], lastRecords: null });
     if (this.#memberId) Object.assign(message, { memberId: this.#memberId, memberEpoch: this.#memberEpoch });
     else if (!this.#options.group && this.#wasOpen) {
       // Another cluster, as after a failover, has the same offsets but other epochs.

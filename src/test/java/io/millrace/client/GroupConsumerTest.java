@@ -21,6 +21,7 @@ import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.Revoked;
+import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.StreamPartition;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.Subscribed;
@@ -197,6 +198,26 @@ class GroupConsumerTest {
     send(1, 0, 12, "c");
     send(1, 1, 0, "x");
     return consumer;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "false"})
+  void shouldSkipNothingIfItReconnectsBeforeItsFirstCommit(String isAutomatic) {
+    // given
+    member("enable.auto.commit", isAutomatic, "auto.offset.reset", "latest");
+    assign(1, 1, 0, 10);
+    assign(1, 1, 1, 20);
+    send(1, 0, 10, "a");
+
+    // when
+    broker.cut();
+    loop.runFor(1_000);
+
+    // then
+    Subscribe again = broker.received(Subscribe.class).get(1);
+    assertThat(again.getStart()).isEqualTo("offsets");
+    assertThat(again.getOffsets())
+        .containsExactlyInAnyOrder(new StartOffset(TOPIC, 0, 11L), new StartOffset(TOPIC, 1, 20L));
   }
 
   @Test
@@ -546,7 +567,7 @@ class GroupConsumerTest {
     Subscribe again = broker.received(Subscribe.class).get(1);
     assertThat(again.getMemberId()).isEqualTo("m-1");
     assertThat(again.getMemberEpoch()).isEqualTo(7);
-    assertThat(again.getStart()).isEqualTo("latest");
+    assertThat(again.getStart()).isEqualTo("offsets");
     assertThat(meanwhile.result()).as("nothing is left to commit").isEqualTo(Map.of());
     assertThat(events)
         .containsExactly(
