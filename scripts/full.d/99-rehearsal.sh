@@ -179,7 +179,7 @@ stop_applications() {
 
 # The manual's configuration, with TLS to the nodes.
 nginx_configuration() {
-  echo 'daemon off; master_process off; pid nginx-pid; events { worker_connections 8192; } http { access_log off;'
+  echo 'daemon off; master_process off; pid nginx-pid; events { worker_connections 8192; } http { access_log off; ssl_protocols TLSv1.2 TLSv1.3;'
   echo 'proxy_ssl_verify on; proxy_ssl_trusted_certificate ca.pem;' {client_body,proxy,fastcgi,uwsgi,scgi}'_temp_path tmp;'
   sed -e "s/10.0.2.1:8080/$(addresses http 1)/; s/10.0.2.2:8080/$(addresses http 2)/; s/10.0.2.3:8080/$(addresses http 3)/" \
     -e "s|http://millrace|https://millrace|; s|/etc/ssl|$chat|" "$root/docs/examples/nginx.conf"
