@@ -280,7 +280,7 @@ start_crowd() {
   start_prices old
   before=$(fencings)
   start_application pages node "$programs/pages.mjs" "$PAGES" "$(url 1)" https://127.0.0.1/events/
-  expect_prices 'after they have connected at once' old-prices
+  expect_prices 'after they have connected' old-prices
   [[ $(fencings) == "$before" ]] || find_fault 'a node was fenced while the crowd connected'
 }
 

@@ -1,10 +1,14 @@
-// The rehearsal's crowd: pages.mjs COUNT NODE-URL PROXY-URL. All pages connect at once, each from an address of its own. A page reads
+// The rehearsal's crowd: pages.mjs COUNT NODE-URL PROXY-URL. Each page connects from an address of its own. A page reads
 // one product's prices as version 1 of their schema. The journal has a price once all pages of its product have it.
+import { setTimeout as pause } from 'node:timers/promises';
 import { Millrace } from '../../../../src/main/resources/io/millrace/javascript/millrace.js';
 import { BrowserSocket } from '../../../bench/browsers/socket.mjs';
 
 /** As in PriceService. */
 const PRODUCTS = 50;
+
+/** One nginx process shares the cores with all nodes. If all pages came at once, its own connects would time out. */
+const ARRIVAL_INTERVAL_MS = 10;
 const [count, node, proxy] = process.argv.slice(2);
 const pagesPerProduct = Math.ceil(count / PRODUCTS);
 
@@ -24,6 +28,7 @@ async function issueTicket(product) {
 
 /** @type {(page: number, ticket: string) => Promise<never>} */
 async function show(page, ticket) {
+  await pause(page * ARRIVAL_INTERVAL_MS);
   const WebSocket = BrowserSocket.bind(null, `127.1.${page >> 8}.${page & 255}`);
   const millrace = new Millrace(proxy, { ticket, WebSocket, onDisconnected: ({ name }) => console.log(`disconnected ${page} ${name}`) });
   const onGap = ({ cause }) => console.log(`failed page ${page} has a gap: ${cause}`);
