@@ -4,13 +4,14 @@ import java.util.ArrayDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The rule by which batches that are not full are sent, unless the application has set {@code
- * linger.ms}.
+ * The rule by which a topic's batches that are not full are sent, unless the application has set
+ * {@code linger.ms}.
  *
  * <p>A batch leaves at once, unless its partition has just sent another that is not acknowledged.
- * That shows a sender that does not wait, so a steady stream may have begun. The batches of all
+ * That shows a sender that does not wait, so a steady stream may have begun. The batches of all its
  * partitions then leave together every 5 ms, until the records stop for half of that time.
  *
  * <p>Several senders that each wait for their acknowledgement also overlap. Lingering would stall
@@ -51,18 +52,18 @@ final class AdaptiveLinger {
     this.nextAttemptNanos = loop.nanoTime();
   }
 
-  /** Counts a record. Any thread. */
-  void onRecord() {
+  /** Counts a record, and notes the batch that it has begun, if any. Any thread. */
+  void onRecord(@Nullable Begun batch) {
     if (recentRecords.get() < STREAM_RECORDS) {
       recentRecords.incrementAndGet();
     }
-  }
-
-  /** Notes a new batch, and returns whether {@link #serve} has to follow. Any thread. */
-  boolean onBegun(Begun batch) {
-    begun.add(batch);
-    // Read after the add: a stream that ends now either sees the batch or has said so before.
-    return !isStreaming;
+    if (batch != null) {
+      begun.add(batch);
+      // Read after the add: a stream that ends now either sees the batch or has said so before.
+      if (!isStreaming) {
+        sender.onBegun(this);
+      }
+    }
   }
 
   /** Whether batches wait for the end of a round, and not just for an acknowledgement. */

@@ -22,6 +22,7 @@ final class PartitionQueue {
   private final BufferMemory memory;
   private final EventLoop loop;
   private final RecordSender sender;
+  private final @Nullable AdaptiveLinger linger;
 
   // Guarded by this.
   private final ArrayDeque<ProduceBatch> full = new ArrayDeque<>();
@@ -59,6 +60,7 @@ final class PartitionQueue {
     this.memory = memory;
     this.loop = loop;
     this.sender = sender;
+    this.linger = sender.lingerOf(topic);
   }
 
   String topic() {
@@ -109,11 +111,10 @@ final class PartitionQueue {
         filled = true;
       }
     }
-    if (outcome == Appended.YES) {
-      sender.onRecord();
-    }
-    if (begun != null) {
-      sender.onBegun(begun, begun.batch().createdNanos() + limits.lingerNanos());
+    if (linger != null && outcome == Appended.YES) {
+      linger.onRecord(begun);
+    } else if (begun != null) {
+      sender.onBegun(this, begun.batch().createdNanos() + limits.lingerNanos());
     }
     if (filled) {
       sender.onFull(this);
@@ -158,6 +159,11 @@ final class PartitionQueue {
       isOpenAwaited = true;
     }
     sender.onFull(this);
+  }
+
+  /** Whether the next batch leaves without lingering, once those before it are acknowledged. */
+  boolean sendsWhenIdle() {
+    return linger != null && !linger.isStreaming();
   }
 
   private void closeOpen() {

@@ -125,7 +125,7 @@ final class PartitionSender {
       return null;
     }
     ProduceBatch batch =
-        queue.take(nowNanos, sender.isHurried() || (inFlight.isEmpty() && sender.sendsWhenIdle()));
+        queue.take(nowNanos, sender.isHurried() || (inFlight.isEmpty() && queue.sendsWhenIdle()));
     if (batch != null) {
       hasSent = true;
       lastSentNanos = nowNanos;

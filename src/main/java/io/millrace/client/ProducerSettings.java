@@ -26,7 +26,7 @@ public final class ProducerSettings {
       Setting.integer("linger.ms", 5, 0, Integer.MAX_VALUE)
           .doc(
               "How long a batch waits for more records while it is not full. Unless this is set,"
-                  + " only a steady stream of records waits, and a lone or awaited record is sent at once.");
+                  + " it waits only while its topic gets a steady stream, and no thread waits for a BlockingProducer's future.");
   public static final Setting<CompressionType> COMPRESSION_TYPE =
       Setting.choice("compression.type", CompressionType.NONE)
           .doc("The compression codec for batches.");

@@ -15,6 +15,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * it can. A thread that appends only notes which queue has a batch; one task on the loop then
  * serves all queues that were noted, and flushes what it wrote at once.
  *
- * <p>Threading: the loop, but for {@link #onRecord}, {@link #onFull} and {@link #onBegun}.
+ * <p>Threading: the loop, but for {@link #onFull} and {@link #onBegun}.
  */
 final class RecordSender implements Connection.Listener {
   /** The most that a produce message adds to its batch, with the name of the topic. */
@@ -42,7 +43,9 @@ final class RecordSender implements Connection.Listener {
   private final ProducerIds ids;
   private final SendSettings settings;
   private final Producer producer;
-  private final @Nullable AdaptiveLinger linger; // Null if linger.ms is set.
+  private final boolean isLingerSet;
+  private final Map<String, AdaptiveLinger> lingers = new HashMap<>();
+  private final ConcurrentLinkedQueue<AdaptiveLinger> unserved = new ConcurrentLinkedQueue<>();
 
   private final Map<PartitionQueue, PartitionSender> senders = new LinkedHashMap<>();
   private final ConcurrentLinkedQueue<PartitionQueue> ready = new ConcurrentLinkedQueue<>();
@@ -67,10 +70,7 @@ final class RecordSender implements Connection.Listener {
     this.loop = loop;
     this.settings = SendSettings.of(settings);
     this.producer = producer;
-    this.linger =
-        settings.given().containsKey(ProducerSettings.LINGER_MS.name())
-            ? null
-            : new AdaptiveLinger(loop, this);
+    this.isLingerSet = settings.given().containsKey(ProducerSettings.LINGER_MS.name());
     this.connection = new Connection(settings, loop, opener, random, this);
     this.routes = new LeaderRoutes(settings, loop, opener, random, connection, this);
     this.ids =
@@ -107,25 +107,25 @@ final class RecordSender implements Connection.Listener {
   }
 
   /** A batch was begun: it may be sent when it has lingered. Called like {@link #onFull}. */
-  void onBegun(AdaptiveLinger.Begun begun, long dueNanos) {
-    if (linger != null) {
-      if (linger.onBegun(begun)) {
-        schedulePass();
-      }
-      return;
-    }
-    lingering.add(new Due(begun.queue(), dueNanos));
+  void onBegun(PartitionQueue queue, long dueNanos) {
+    lingering.add(new Due(queue, dueNanos));
     // Read after the add: a pass that ends now either sees the entry or has said so before.
     if (!timerArmed) {
       schedulePass();
     }
   }
 
-  /** A record was appended. Called like {@link #onFull}. */
-  void onRecord() {
-    if (linger != null) {
-      linger.onRecord();
-    }
+  /** A batch was begun that may leave at once. Called like {@link #onFull}. */
+  void onBegun(AdaptiveLinger linger) {
+    unserved.add(linger);
+    schedulePass();
+  }
+
+  /** The rule for a topic's batches; null if {@code linger.ms} is set. */
+  @Nullable AdaptiveLinger lingerOf(String topic) {
+    return isLingerSet
+        ? null
+        : lingers.computeIfAbsent(topic, none -> new AdaptiveLinger(loop, this));
   }
 
   /** Whether a partition has sent a batch since then, for which it has no acknowledgement. */
@@ -145,7 +145,7 @@ final class RecordSender implements Connection.Listener {
     if (closed) {
       return;
     }
-    if (linger != null) {
+    for (AdaptiveLinger linger = unserved.poll(); linger != null; linger = unserved.poll()) {
       linger.serve();
     }
     serveReady();
@@ -214,13 +214,6 @@ final class RecordSender implements Connection.Listener {
   /** Whether batches are sent without waiting for {@code linger.ms}, as during a flush. */
   boolean isHurried() {
     return hurries > 0;
-  }
-
-  /**
-   * Whether a partition whose batches are all acknowledged sends the next one without lingering.
-   */
-  boolean sendsWhenIdle() {
-    return linger != null && !linger.isStreaming();
   }
 
   LeaderRoutes routes() {

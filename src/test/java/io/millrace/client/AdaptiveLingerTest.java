@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -101,6 +102,26 @@ class AdaptiveLingerTest {
 
     // then
     assertThat((double) byDefault / withoutLinger).isGreaterThanOrEqualTo(share);
+  }
+
+  @Test
+  void shouldNotDelayARecordForTheStreamOfAnotherTopic() {
+    // given
+    broker.createTopic("other", 1);
+    Producer producer = producer();
+    ProducerRecord lone = ProducerRecord.ofText("other", null, "x");
+    producer.send(lone);
+    stream(producer, 100);
+
+    for (int count = 2; count < 7; count++) {
+      // when
+      producer.send(lone);
+      stream(producer, 1);
+
+      // then
+      assertThat(broker.log("other", 0).values()).hasSize(count);
+      stream(producer, 10);
+    }
   }
 
   private int sendsInTurn(int senders, String... settings) {
