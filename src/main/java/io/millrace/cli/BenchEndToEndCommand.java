@@ -9,10 +9,12 @@ import io.millrace.client.ProducerSettings;
 import io.millrace.client.RecordMetadata;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
+import io.millrace.model.config.Setting;
 import io.vertx.core.Completable;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -44,6 +46,9 @@ final class BenchEndToEndCommand extends Subcommand implements Callable<Integer>
 
   /** The bytes that a record takes in a full batch beyond its value, rounded up. */
   private static final long RECORD_OVERHEAD_BYTES = 12;
+
+  /** The share of the rate below which the output says that it was missed. */
+  private static final double HELD_SHARE = 0.95;
 
   @Mixin private ClientOptions client;
   @Mixin private BenchOptions bench;
@@ -135,7 +140,14 @@ final class BenchEndToEndCommand extends Subcommand implements Callable<Integer>
     result.print(out(), output.isJson());
     if (!output.isJson()) {
       print("checked: none lost, duplicated, corrupt, or reordered within a partition");
+      double reached = result.records() * 1e9 / result.nanos();
+      if (reached < HELD_SHARE * rate) {
+        print(
+            "not reached: %,d records/s were asked for, and %,.0f arrived"
+                .formatted(rate, reached));
+      }
     }
+
     double slowestMs = result.latencyUs().getMaxValue() / 1e3;
     if (slowestMs > maxLatencyMs) {
       throw new IllegalStateException(
@@ -164,9 +176,23 @@ final class BenchEndToEndCommand extends Subcommand implements Callable<Integer>
     }
   }
 
+  /** The given settings, without those that only the other client has. */
+  private static Map<String, String> only(
+      Map<String, String> given, List<Setting<?>> own, List<Setting<?>> others) {
+    Map<String, String> kept = new HashMap<>(given);
+    others.stream()
+        .filter(setting -> !own.contains(setting))
+        .map(Setting::name)
+        .forEach(kept::remove);
+    return kept;
+  }
+
   private BenchResult measure(
-      Map<String, String> reading, Map<String, String> writing, long brokerPid)
+      Map<String, String> given, Map<String, String> withBatching, long brokerPid)
       throws IOException, InterruptedException {
+    Map<String, String> reading = only(given, ConsumerSettings.all(), ProducerSettings.all());
+    Map<String, String> writing =
+        only(withBatching, ProducerSettings.all(), ConsumerSettings.all());
     ConsumerSettings.of(reading);
     ProducerSettings.of(writing);
     AdminSession.requireBroker(reading);

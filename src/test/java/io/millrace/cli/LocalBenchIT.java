@@ -29,7 +29,11 @@ final class LocalBenchIT {
             "-jar",
             System.getProperty("millrace.jar")));
     command.addAll(
-        List.of(words("--local --client-defaults --rate 500 --seconds 1 --max-latency 60000")));
+        List.of(
+            words(
+                "--local --client-defaults --rate 1000000000 --records 500 --warm-up 0 --max-latency 60000")));
+    command.addAll(
+        List.of("--property", "compression.type=gzip", "--property", "fetch.max.bytes=100000"));
     Path output = logs.resolve("output");
 
     // when
@@ -46,7 +50,7 @@ final class LocalBenchIT {
 
     // then
     assertThat(Files.readString(output, UTF_8))
-        .containsSubsequence("500 records", ", max ", "checked: none lost");
+        .containsSubsequence("500 records", ", max ", "checked: none lost", "not reached: ");
     assertThat(process.exitValue()).isZero();
     assertThat(temporary).isEmptyDirectory();
   }
