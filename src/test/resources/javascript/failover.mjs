@@ -231,3 +231,17 @@ for (const [name, hosts, ms, disturb] of [
     assert.deepEqual([senders('subscribe'), losses], [[first], []]);
   });
 }
+
+await should('leave a silent node soon in a tab whose intervals are throttled', async () => {
+  globalThis.document = { hidden: true };
+  globalThis.MessageChannel = class {
+    port1 = { close() {} };
+    port2 = { postMessage: () => schedule(this.port1.onmessage, 0) };
+  };
+  shortestIntervalMs = 60_000;
+  const first = await start(100, ALL);
+  await pass(30_000);
+  first.node.pausedUntilMs = Infinity;
+  await pass(8_000);
+  assert.notEqual(used().node, first.node);
+});

@@ -1,12 +1,39 @@
 /** The pings of a socket, and the verdict on its silence. A client that only listens has no other way to learn that the broker's machine is gone. */
 
-export const BEAT_MS = 1_000;
+const BEAT_MS = 1_000;
 
 // These count beats.
 const PING_BEATS = 3;
 const READER_PING_BEATS = 4;
 const DEAD_BEATS = 12;
 const MIN_PATIENCE_BEATS = 2;
+
+/**
+ * Calls a function at each beat, and returns the function that stops that.
+ * In a hidden tab, Chrome runs an interval only once a minute from its fifth call on (https://developer.chrome.com/blog/timer-throttling-in-chrome-88).
+ * The tab would then stay with a silent node until its presence has ended. So a message event starts the interval again after each beat.
+ * @param {() => void} onBeat
+ */
+export function startBeats(onBeat) {
+  let isStopped = false;
+  let timer = setInterval(beat, BEAT_MS);
+  function beat() {
+    if (globalThis.document?.hidden && globalThis.MessageChannel) {
+      const { port1, port2 } = new MessageChannel();
+      port1.onmessage = () => {
+        port1.close();
+        clearInterval(timer);
+        if (!isStopped) timer = setInterval(beat, BEAT_MS);
+      };
+      port2.postMessage(null);
+    }
+    onBeat();
+  }
+  return () => {
+    isStopped = true;
+    clearInterval(timer);
+  };
+}
 
 export class Heartbeat {
   #beatMs = performance.now();

@@ -1,7 +1,7 @@
 /** One WebSocket to a node, with its handshake and its heartbeat. */
 import { toJson } from './arguments.js';
 import { MillraceError } from './errors.js';
-import { BEAT_MS, Heartbeat } from './heartbeat.js';
+import { Heartbeat, startBeats } from './heartbeat.js';
 import { parseExactly } from './records.js';
 
 /** The close code by which the broker knows that the client will not reconnect. */
@@ -24,7 +24,7 @@ export const FINAL_CODES = [4000, 4001, 4002, 4003, LOGIN_REFUSED];
 
 export class NodeSocket {
   #socket;
-  #timer;
+  #stopBeats;
   #heartbeat = new Heartbeat();
   #isThrottled = false;
 
@@ -53,7 +53,7 @@ export class NodeSocket {
     const socket = new Socket(url, ['millrace.json.v1']);
     this.url = url;
     this.#socket = socket;
-    this.#timer = setInterval(() => this.#beat(), BEAT_MS);
+    this.#stopBeats = startBeats(() => this.#beat());
     socket.onopen = () => {
       socket.onerror = () => {}; // close follows, with its code
       this.owner?.onOpen?.();
@@ -88,7 +88,7 @@ export class NodeSocket {
    * @param {number} [ownCode]
    */
   close(ownCode) {
-    clearInterval(this.#timer);
+    this.#stopBeats();
     this.owner = this.#socket.onclose = this.#socket.onmessage = this.#socket.onopen = null;
     this.#socket.onerror = () => {};
     this.#socket.close(ownCode);
