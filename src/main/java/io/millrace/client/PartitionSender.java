@@ -159,7 +159,9 @@ final class PartitionSender {
                   + sizeBytes
                   + " bytes, the broker accepts "
                   + RecordSender.maxBatchBytes(route)
-                  + ": lower batch.size"));
+                  + (batch.recordCount() > 1
+                      ? ": lower batch.size"
+                      : ": send a smaller record, or raise the broker's socket.request.max.bytes")));
       return;
     }
     if (batch.attempts() > 0) {

@@ -44,8 +44,10 @@ public final class RemoteControllerClient {
             loop,
             ControllerReply.class,
             deadlineNanos,
-            "the controller did not answer in time; the change may still be applied, so check"
-                + " before retrying") {
+            command instanceof ControllerCommand.AcceptLoss loss && loss.dryRun()
+                ? "the controller did not answer in time; see 'millrace why'"
+                : "the controller did not answer in time; the change may still be applied, so check"
+                    + " before retrying") {
           @Override
           public void onReply(BusReply reply) {
             loop.bus().meters().onControllerAnswer(loop.nowNanos() - sentNanos);

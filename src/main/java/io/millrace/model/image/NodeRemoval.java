@@ -70,7 +70,7 @@ public final class NodeRemoval {
     }
     if (image.broker(node).filter(broker -> !broker.fenced()).isPresent()) {
       return refused(
-          "broker %s is running; drain it with 'millrace cluster drain %s', and stop it when it has no replicas"
+          "broker %s is running; drain it with 'millrace cluster drain %s', and stop it when it has no replicas; if it seems down, see 'millrace why'"
               .formatted(node, node));
     }
     List<TopicName> offline = offlineTopics();
