@@ -18,7 +18,7 @@ about() {
     pauses) echo 'nodes at random stand still for 1 s, six times' ;;
     partition_symmetric) echo 'a node that leads is cut from the others and from the clients' ;;
     partition_one_way) echo 'what a node that leads sends to the others is dropped, what they send arrives' ;;
-    partition_bridge) echo 'two nodes are cut from each other, and both reach the third' ;;
+    partition_bridge) echo 'two nodes are cut from each other, and both reach the controller' ;;
     leader_cut_from_peers) echo 'a node that leads is cut from the others, its clients still reach it' ;;
     gateway_cut_from_peers) echo 'the node that the only producer is connected to is cut from the others, its clients still reach it' ;;
     discovery_cut) echo 'the discovery port alone is cut between all nodes' ;;
@@ -251,7 +251,8 @@ prepare_partition_bridge() { LIMIT_MS=10000; }
 fault_partition_bridge() {
   local before
   before=$(epochs)
-  cut_both 1 2
+  # shellcheck disable=SC2046  # a list of words
+  cut_both $(others "$(controller_node)")
   cut_and_hold
   elected "$before"
 }
