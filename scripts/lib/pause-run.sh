@@ -64,10 +64,10 @@ start_program() {
   client_pids+=($!)
 }
 
-# The manual's configuration, without TLS and with topic URLs.
+# The manual's configuration, without TLS.
 start_proxy() {
   sed -n '/^defaults/,/node3/p' docs/reverse-proxy.md |
-    sed "s/bind .*/bind $PROXY_ADDRESS/; s/10\.0\.2\./$LAB_NET./; /X-Forwarded-Proto/d; s|path /v1/stream|& /v1/topics/gates|" >"$NODES_DIR/haproxy.cfg"
+    sed "s/bind .*/bind $PROXY_ADDRESS/; s/10\.0\.2\./$LAB_NET./; /X-Forwarded-Proto/d" >"$NODES_DIR/haproxy.cfg"
   start_program haproxy haproxy -n 2000 -db -f "$NODES_DIR/haproxy.cfg"
 }
 
