@@ -29,7 +29,10 @@ node_program() {
 # limits_of FAULT ROLE: the longest pauses that are good enough, in seconds: of a client, of a reader by URL, and of a job.
 limits_of() {
   local limits extra=0
+  # Until the proxy notices a frozen node, a handshake can go there, and then runs into its timeout of 12 s.
+  [[ ${FAULTS_PROXY:-no} != yes ]] || { echo 14 14 14 && return; }
   case $1 in
+    start_while_fenced) echo 1.5 && return ;;
     rolling_restart) echo 3 3 5 && return ;;
     kill) limits=(2 2 2) ;;
     freeze | clients_cut) limits=(6 8 6) ;;
@@ -119,7 +122,7 @@ pause_freeze() {
   local until=$((SECONDS + HOLD_SECONDS))
   signal_node "$VICTIM" STOP
   within 15 is_fenced "$VICTIM"
-  mark begin start_while_fenced 1.5
+  mark begin start_while_fenced "$(limits_of start_while_fenced)"
   sleep $((until > SECONDS ? until - SECONDS : 1))
   mark end start_while_fenced
   signal_node "$VICTIM" CONT
