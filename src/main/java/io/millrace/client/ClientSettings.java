@@ -46,7 +46,8 @@ public final class ClientSettings {
           .doc("The client pings a broker if neither has pinged the other for this long.");
   public static final Setting<Integer> PING_TIMEOUT_MS =
       Setting.integer("connection.ping.timeout.ms", 5_000, 20, Integer.MAX_VALUE / 4)
-          .doc("The client reconnects after receiving nothing from a broker for this long.");
+          .doc(
+              "The client reconnects after receiving nothing from a broker for this long. Consumers and workers look for another node halfway between connection.ping.ms and this time.");
   public static final Setting<IsolationLevel> ISOLATION_LEVEL =
       Setting.choice("isolation.level", IsolationLevel.READ_COMMITTED)
           .doc(
