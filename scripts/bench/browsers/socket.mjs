@@ -21,10 +21,11 @@ export class BrowserSocket {
    */
   constructor(localAddress, url, protocols) {
     const lost = (error) => this.#end(ABNORMAL_CLOSURE, error?.code ?? '');
-    const socket = net.connect({ host: url.hostname, port: Number(url.port), localAddress, noDelay: true }).on('error', lost);
+    const isSecure = url.protocol === 'wss:';
+    const port = Number(url.port) || (isSecure ? 443 : 80);
+    const socket = net.connect({ host: url.hostname, port, localAddress, noDelay: true }).on('error', lost);
     this.#socket = socket;
     socket.once('connect', () => {
-      const isSecure = url.protocol === 'wss:';
       if (isSecure) this.#socket = tls.connect({ socket, secureContext, rejectUnauthorized: false }).on('error', lost);
       this.#socket.on('close', lost).on('data', (bytes) => this.#read(bytes));
       this.#socket.write([
