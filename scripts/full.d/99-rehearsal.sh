@@ -195,7 +195,7 @@ start_applications() {
   urls=$(url 1),$(url 2),$(url 3)
   cp "$programs"/*.mjs "$chat" # Beside the packages that they import.
   nginx_configuration >nginx.conf
-  start_application nginx nginx -p "$PWD" -c nginx.conf -e stderr
+  start_application nginx nice -n -10 nginx -p "$PWD" -c nginx.conf -e stderr
   start_application backend env BROKERS="$urls" BROKER_USER=chat BROKER_PASSWORD="$PASSWORD" EVENTS_URL=/events/ \
     node --experimental-websocket "$chat/start.js"
   start_application shop "$python/bin/python" "$programs/shop.py" "$(addresses kafka 1 2 3)"
@@ -279,7 +279,8 @@ start_crowd() {
   local before
   start_prices old
   before=$(fencings)
-  start_application pages node "$programs/pages.mjs" "$PAGES" "$(url 1)" https://127.0.0.1/events/
+  # This process stands for many machines. With one process's share of the cores, its handshakes and those of nginx time out.
+  start_application pages nice -n -10 node "$programs/pages.mjs" "$PAGES" "$(url 1)" https://127.0.0.1/events/
   expect_prices 'after they have connected' old-prices
   [[ $(fencings) == "$before" ]] || find_fault 'a node was fenced while the crowd connected'
 }
