@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An allocator of receive buffers that lets a socket receive directly into the frame that is being
  * read, if much of that frame is missing, so that the kernel's copy is the only one; otherwise
- * buffers adapt to the amount received.
+ * buffers adapt to the amount received. A busy stream of small frames gets its whole turn in one
+ * read.
  *
  * <p>Only for a channel whose decoder is the first handler of received bytes: a TLS handler passes
  * on other bytes than it received.
@@ -42,6 +43,8 @@ final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
       implements RecvByteBufAllocator.ExtendedHandle {
     private final RecvByteBufAllocator.ExtendedHandle adaptive;
     private long turnBytes;
+    private boolean isIntoFrame;
+    private boolean isBusy;
 
     IntoFrame(RecvByteBufAllocator.ExtendedHandle adaptive) {
       super(adaptive);
@@ -51,7 +54,11 @@ final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
     @Override
     public ByteBuf allocate(ByteBufAllocator allocator) {
       ByteBuf begun = frame.get();
-      return begun == null ? adaptive.allocate(allocator) : begun;
+      isIntoFrame = begun != null;
+      if (begun != null) {
+        return begun;
+      }
+      return isBusy ? allocator.ioBuffer(TURN_BYTES) : adaptive.allocate(allocator);
     }
 
     @Override
@@ -67,6 +74,9 @@ final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
     @Override
     public void lastBytesRead(int bytes) {
       turnBytes += bytes;
+      if (bytes > 0) {
+        isBusy = !isIntoFrame && bytes >= DEFAULT_MAXIMUM;
+      }
       adaptive.lastBytesRead(bytes);
     }
 
