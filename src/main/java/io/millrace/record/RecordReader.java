@@ -105,8 +105,55 @@ public final class RecordReader implements AutoCloseable {
       return false;
     }
     index++;
-    readFrame();
-    readRecord();
+    if (headerCount > 0 || !data.hasArray() || !readUsualRecord()) {
+      readFrame();
+      readRecord();
+    }
+    return true;
+  }
+
+  /**
+   * A faster way to read a valid record on the heap that has no headers, and no number of more than
+   * two bytes. For any other record it changes nothing, and returns false.
+   */
+  private boolean readUsualRecord() {
+
+    byte[] bytes = data.array();
+    int base = data.arrayOffset();
+    int limit = base + source.limit();
+    int next = base + end;
+    int size = Varints.readSmall(bytes, next, limit);
+    int body = next + Varints.sizeOfSmall(size);
+    int time = Varints.readSmall(bytes, body + 1, limit);
+    int afterTime = body + 1 + Varints.sizeOfSmall(time);
+    int delta = Varints.readSmall(bytes, afterTime, limit);
+    next = afterTime + Varints.sizeOfSmall(delta);
+    int keyBytes = Varints.readSmall(bytes, next, limit);
+    int key = next + Varints.sizeOfSmall(keyBytes);
+    next = key + Math.max(keyBytes, 0);
+    int valueBytes = Varints.readSmall(bytes, next, limit);
+    int value = next + Varints.sizeOfSmall(valueBytes);
+    next = value + Math.max(valueBytes, 0);
+    if (limit - next <= 0
+        || bytes[next] != 0
+        || next + 1 - body != size
+        || time == Varints.NOT_SMALL
+        || delta <= offsetDelta
+        || delta > lastOffsetDelta
+        || keyBytes < -1
+        || valueBytes < -1) {
+      return false;
+    }
+    bodyAt = body - base;
+    timestampMs = baseTimestampMs + time;
+    afterTimestampAt = afterTime - base;
+    offsetDelta = delta;
+    keySize = keyBytes;
+    keyAt = key - base;
+    valueSize = valueBytes;
+    valueAt = value - base;
+    headerCount = 0;
+    end = next + 1 - base;
     return true;
   }
 

@@ -8,7 +8,33 @@ final class Varints {
   static final int MAX_INT_BYTES = 5;
   static final int MAX_LONG_BYTES = 10;
 
+  /** The result of {@link #readSmall} for any other number. */
+  static final int NOT_SMALL = Integer.MIN_VALUE;
+
   private Varints() {}
+
+  /**
+   * The number at a position, if it has its shortest form of one or two bytes, and two are left.
+   */
+  static int readSmall(byte[] bytes, int at, int limit) {
+    if (limit - at < 2) {
+      return NOT_SMALL;
+    }
+    int bits = bytes[at];
+    if (bits < 0) {
+      int second = bytes[at + 1];
+      if (second <= 0) {
+        return NOT_SMALL;
+      }
+      bits = (bits & 0x7f) | second << 7;
+    }
+    return (bits >>> 1) ^ -(bits & 1);
+  }
+
+  /** The size of a number that {@link #readSmall} has read. */
+  static int sizeOfSmall(int value) {
+    return value >= -64 && value < 64 ? 1 : 2;
+  }
 
   static int sizeOf(int value) {
     int zigZag = (value << 1) ^ (value >> 31);
