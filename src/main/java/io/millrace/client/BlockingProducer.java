@@ -29,7 +29,7 @@ public final class BlockingProducer implements AutoCloseable {
   private BlockingProducer(Producer producer, @Nullable Vertx owned) {
     this.producer = producer;
     this.owned = owned;
-    this.mayHurry = !producer.settings().given().containsKey(ProducerSettings.LINGER_MS.name());
+    this.mayHurry = !ProducerSettings.isLingerSet(producer.settings());
   }
 
   /**

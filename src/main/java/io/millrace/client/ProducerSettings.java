@@ -138,6 +138,10 @@ public final class ProducerSettings {
     };
   }
 
+  static boolean isLingerSet(SettingValues values) {
+    return values.given().containsKey(LINGER_MS.name());
+  }
+
   /** Whether the producer is idempotent: not forbidden, and nothing set that excludes it. */
   static boolean isIdempotent(SettingValues values) {
     return values.get(ENABLE_IDEMPOTENCE) && exclusion(values).isEmpty();

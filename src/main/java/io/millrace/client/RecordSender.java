@@ -70,7 +70,7 @@ final class RecordSender implements Connection.Listener {
     this.loop = loop;
     this.settings = SendSettings.of(settings);
     this.producer = producer;
-    this.isLingerSet = settings.given().containsKey(ProducerSettings.LINGER_MS.name());
+    this.isLingerSet = ProducerSettings.isLingerSet(settings);
     this.connection = new Connection(settings, loop, opener, random, this);
     this.routes = new LeaderRoutes(settings, loop, opener, random, connection, this);
     this.ids =
