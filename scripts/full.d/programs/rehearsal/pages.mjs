@@ -1,14 +1,12 @@
 // The rehearsal's crowd: pages.mjs COUNT NODE-URL PROXY-URL. Each page connects from an address of its own. A page reads
 // one product's prices as version 1 of their schema. The journal has a price once all pages of its product have it.
-import { setTimeout as pause } from 'node:timers/promises';
+import { once } from 'node:events';
 import { Millrace } from '../../../../src/main/resources/io/millrace/javascript/millrace.js';
 import { BrowserSocket } from '../../../bench/browsers/socket.mjs';
 
 /** As in PriceService. */
 const PRODUCTS = 50;
 
-/** One nginx process shares the cores with all nodes. If all pages came at once, its own connects would time out. */
-const ARRIVAL_INTERVAL_MS = 10;
 const [count, node, proxy] = process.argv.slice(2);
 const pagesPerProduct = Math.ceil(count / PRODUCTS);
 
@@ -26,11 +24,22 @@ async function issueTicket(product) {
   return (await response.json()).ticket;
 }
 
-/** @type {(page: number, ticket: string) => Promise<never>} */
-async function show(page, ticket) {
-  await pause(page * ARRIVAL_INTERVAL_MS);
-  const WebSocket = BrowserSocket.bind(null, `127.1.${page >> 8}.${page & 255}`);
-  const millrace = new Millrace(proxy, { ticket, WebSocket, onDisconnected: ({ name }) => console.log(`disconnected ${page} ${name}`) });
+/**
+ * Opens a product's pages one after the other. This process and nginx share the cores with all nodes, and cannot make a thousand
+ * handshakes within a client's timeout.
+ * @type {(ticket: string, product: number) => Promise<void>}
+ */
+async function openPages(ticket, product) {
+  for (let page = product; page < PRODUCTS * pagesPerProduct; page += PRODUCTS) {
+    const WebSocket = BrowserSocket.bind(null, `127.1.${page >> 8}.${page & 255}`);
+    const millrace = new Millrace(proxy, { ticket, WebSocket, onDisconnected: ({ name }) => console.log(`disconnected ${page} ${name}`) });
+    show(page, millrace); // Its failure ends the process.
+    while (millrace.connectionState !== 'connected') await once(millrace, 'connectionstatechange');
+  }
+}
+
+/** @type {(page: number, millrace: Millrace) => Promise<never>} */
+async function show(page, millrace) {
   const onGap = ({ cause }) => console.log(`failed page ${page} has a gap: ${cause}`);
   for await (const { key, value, valueJson } of millrace.subscribe({ topics: ['prices'], start: 'earliest', schemaVersion: 1, onGap })) {
     if (key !== `product${page % PRODUCTS}/` || Object.keys(valueJson ?? {}).join() !== 'id') throw new Error(`page ${page} has got ${key} ${value}`);
@@ -44,4 +53,4 @@ async function show(page, ticket) {
 
 const tickets = [];
 while (tickets.length < PRODUCTS) tickets.push(await issueTicket(tickets.length));
-await Promise.all(Array.from({ length: PRODUCTS * pagesPerProduct }, (_, page) => show(page, tickets[page % PRODUCTS])));
+await Promise.all(tickets.map(openPages));
