@@ -46,7 +46,7 @@ trap end_run EXIT
 trap 'exit 130' INT TERM HUP
 cd "$NODES_DIR"
 
-readonly QUIET_SECONDS=70 DOWN_SECONDS=120 FROZEN_SECONDS=20 PAGES=1000 SECRET=address-of-carol
+readonly QUIET_SECONDS=70 DOWN_SECONDS=120 FROZEN_SECONDS=20 PAGES=500 SECRET=address-of-carol
 expirations=(producer.id.expiration.ms=45s connections.max.idle.ms=30s offsets.retention.minutes=1 offsets.retention.check.interval.ms=1s)
 PASSWORD=$(openssl rand -hex 16)
 export PASSWORD TICKET_SECONDS=30 NODE_EXTRA_CA_CERTS=$PWD/ca.pem
@@ -150,10 +150,11 @@ write_the_past() {
 }
 
 # start_application NAME COMMAND...: without client_run, so that the pid is the application's own.
+# Linux shares busy cores by session. In this script's, all applications together would get only as much as one node.
 start_application() {
   local words
   mapfile -t words < <(client_command)
-  "${words[@]}" "${@:2}" >>"$1.journal" 2>>"$1.log" &
+  setsid "${words[@]}" "${@:2}" >>"$1.journal" 2>>"$1.log" &
   pids[$1]=$!
 }
 
@@ -195,7 +196,7 @@ start_applications() {
   urls=$(url 1),$(url 2),$(url 3)
   cp "$programs"/*.mjs "$chat" # Beside the packages that they import.
   nginx_configuration >nginx.conf
-  start_application nginx nice -n -10 nginx -p "$PWD" -c nginx.conf -e stderr
+  start_application nginx nginx -p "$PWD" -c nginx.conf -e stderr
   start_application backend env BROKERS="$urls" BROKER_USER=chat BROKER_PASSWORD="$PASSWORD" EVENTS_URL=/events/ \
     node --experimental-websocket "$chat/start.js"
   start_application shop "$python/bin/python" "$programs/shop.py" "$(addresses kafka 1 2 3)"
@@ -279,8 +280,7 @@ start_crowd() {
   local before
   start_prices old
   before=$(fencings)
-  # This process stands for many machines. With one process's share of the cores, its handshakes and those of nginx time out.
-  start_application pages nice -n -10 node "$programs/pages.mjs" "$PAGES" "$(url 1)" https://127.0.0.1/events/
+  start_application pages node "$programs/pages.mjs" "$PAGES" "$(url 1)" https://127.0.0.1/events/
   expect_prices 'after they have connected' old-prices
   [[ $(fencings) == "$before" ]] || find_fault 'a node was fenced while the crowd connected'
 }

@@ -25,7 +25,7 @@ async function issueTicket(product) {
 }
 
 /**
- * Opens a product's pages one after the other. This process and nginx share the cores with all nodes, and cannot make a thousand
+ * Opens a product's pages one after the other. This process and nginx share the cores with all nodes, and cannot make all
  * handshakes within a client's timeout.
  * @type {(ticket: string, product: number) => Promise<void>}
  */
