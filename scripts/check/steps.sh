@@ -23,7 +23,7 @@ usual() {
 
 release() {
   usual
-  long_run 99-rehearsal 25
+  long_run 99-rehearsal 35
   long_run 86-upgrade 15 RELEASE=$LAST_RELEASE
   long_run 86-behavior 10
   long_run 84-full-disks 10

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The production rehearsal, in about twelve minutes. Three nodes with TLS and authentication are a round trip of 10 ms apart. They serve:
+# The production rehearsal, in up to twenty minutes. Three nodes with TLS and authentication are a round trip of 10 ms apart. They serve:
 #
 #   tabs (Chromium) <-> nginx <-> the example chat's backend, and its topics
 #   shop (Python) -> orders -> shipping (Java, a group) -> mails -> mailer (JavaScript, a queue)
