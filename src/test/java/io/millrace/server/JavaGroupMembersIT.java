@@ -80,6 +80,11 @@ final class JavaGroupMembersIT {
     server.close();
   }
 
+  /** Waits, or later records could still pass, and be delivered again after the reconnect. */
+  private void breakConnections() throws Exception {
+    await(Future.all(List.copyOf(proxied).stream().map(NetSocket::close).toList()));
+  }
+
   private String tcp() {
     return "127.0.0.1:" + server.port(Listener.TCP);
   }
@@ -275,7 +280,7 @@ final class JavaGroupMembersIT {
     tally.forgetWhatWasRead();
 
     // when
-    proxied.forEach(NetSocket::close);
+    breakConnections();
     Set<String> after = produce(10);
 
     // then
