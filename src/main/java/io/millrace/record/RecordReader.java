@@ -117,7 +117,6 @@ public final class RecordReader implements AutoCloseable {
    * two bytes. For any other record it changes nothing, and returns false.
    */
   private boolean readUsualRecord() {
-
     byte[] bytes = data.array();
     int base = data.arrayOffset();
     int limit = base + source.limit();

@@ -318,7 +318,7 @@ final class JavaGroupMembersIT {
 
       // when
       assigned.clear();
-      proxied.forEach(NetSocket::close);
+      breakConnections();
       List<String> polled = new ArrayList<>();
       while (assigned.size() < PARTITIONS) {
         member.poll(Duration.ofMillis(50)).forEach(record -> polled.add(record.valueText()));
