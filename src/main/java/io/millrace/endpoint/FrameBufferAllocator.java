@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * An allocator of receive buffers that lets a socket receive directly into the frame that is being
  * read, if much of that frame is missing, so that the kernel's copy is the only one; otherwise
  * buffers adapt to the amount received. A busy stream of small frames gets its whole turn in one
- * read.
+ * read, while a {@linkplain LargeReceiveBuffers large buffer} is available.
  *
  * <p>Only for a channel whose decoder is the first handler of received bytes: a TLS handler passes
  * on other bytes than it received.
@@ -25,13 +25,15 @@ final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
   static final int TURN_BYTES = 256 * 1024;
 
   private final Supplier<@Nullable ByteBuf> frame;
+  private final LargeReceiveBuffers large;
 
   /**
    * @param frame supplies one more reference of the frame whose next bytes belong after its writer
    *     index, or null
    */
-  FrameBufferAllocator(Supplier<@Nullable ByteBuf> frame) {
+  FrameBufferAllocator(Supplier<@Nullable ByteBuf> frame, LargeReceiveBuffers large) {
     this.frame = frame;
+    this.large = large;
   }
 
   @Override
@@ -58,7 +60,8 @@ final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
       if (begun != null) {
         return begun;
       }
-      return isBusy ? allocator.ioBuffer(TURN_BYTES) : adaptive.allocate(allocator);
+      ByteBuf turn = isBusy ? large.tryAllocate(allocator) : null;
+      return turn != null ? turn : adaptive.allocate(allocator);
     }
 
     @Override

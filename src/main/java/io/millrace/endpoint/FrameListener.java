@@ -38,6 +38,7 @@ public abstract class FrameListener extends ListenerVerticle {
   private final IncomingRequests incomingRequests;
   private final Metrics.Counter refused;
   private final UnreadRequests unread;
+  private final LargeReceiveBuffers largeBuffers = new LargeReceiveBuffers();
   private final AtomicInteger open = new AtomicInteger();
   private Metrics.@Nullable Registration openGauge;
   private @Nullable NetServer server;
@@ -103,6 +104,7 @@ public abstract class FrameListener extends ListenerVerticle {
             () -> {
               tick();
               incomingRequests.tick();
+              largeBuffers.releaseUnused();
             });
     NetServer bound = vertx.createNetServer(options);
     server = bound;
@@ -140,7 +142,7 @@ public abstract class FrameListener extends ListenerVerticle {
       channel
           .channel()
           .config()
-          .setRecvByteBufAllocator(new FrameBufferAllocator(decoder::roomInFrame));
+          .setRecvByteBufAllocator(new FrameBufferAllocator(decoder::roomInFrame, largeBuffers));
     }
     channel.pipeline().addBefore(channel.name(), "frames", decoder);
     channel
@@ -247,6 +249,7 @@ public abstract class FrameListener extends ListenerVerticle {
         .eventually(
             () -> {
               unread.close();
+              largeBuffers.close();
               release();
               vertx.cancelTimer(timer);
               if (openGauge != null) {
