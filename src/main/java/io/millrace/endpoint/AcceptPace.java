@@ -44,9 +44,13 @@ public final class AcceptPace extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object accepted) {
     context.fireChannelRead(accepted); // This chooses its event loop.
+    Channel connection = (Channel) accepted;
+    if (!connection.isOpen()) {
+      return; // A listener that stops has no loop left, and Netty has closed the connection.
+    }
     Runnable onSetUp = () -> context.executor().execute(() -> count(context, -1));
     // Netty runs tasks before it reads again; timers wait for that.
-    var unused = ((Channel) accepted).eventLoop().schedule(onSetUp, 1, TimeUnit.NANOSECONDS);
+    var unused = connection.eventLoop().schedule(onSetUp, 1, TimeUnit.NANOSECONDS);
     count(context, 1);
   }
 

@@ -26,7 +26,10 @@ final class DecodedChannel {
             reason -> {
               throw new AssertionError(reason);
             });
-    channel.config().setRecvByteBufAllocator(new FrameBufferAllocator(decoder::roomInFrame));
+    channel
+        .config()
+        .setRecvByteBufAllocator(
+            new FrameBufferAllocator(decoder::roomInFrame, new LargeReceiveBuffers()));
     channel.pipeline().addFirst(decoder);
     buffers = (RecvByteBufAllocator.ExtendedHandle) channel.unsafe().recvBufAllocHandle();
   }
