@@ -5,16 +5,20 @@
  * @param {string[]} nodes such as ws://127.0.0.1:8080
  * @param {(record: {key?: string | null, value?: string | null}) => void} handle
  * @param {GetTicket} [getTicket]
- * @returns {Promise<never>} rejects if the broker refuses the subscription, or if one of your functions throws
+ * @returns {Promise<never>} rejects if the broker refuses the subscription, or the handler throws
  */
 export async function consume(nodes, handle, getTicket) {
   let from = 'earliest';
   for (let attempt = 0, failures = 0; ; attempt++) {
-    const socket = await connect(`${nodes[attempt % nodes.length]}/v1/topics/gates?tokens=true&heartbeatMs=2000&from=${from}`, getTicket);
+    if (attempt) await new Promise((later) => setTimeout(later, failures ? 1000 : 100));
+    const timeoutMs = failures++ ? 20_000 : 6000; // A busy node's handshake can be slow.
+    const socket = await connect(`${nodes[attempt % nodes.length]}/v1/topics/gates?tokens=true&heartbeatMs=2000&from=${from}`, getTicket)
+      .catch(console.warn);
+    if (!socket) continue;
     /** @type {ReturnType<typeof setTimeout>} */
     let silence;
     await new Promise((closed, failed) => {
-      silence = setTimeout(closed, failures++ ? 20_000 : 6000); // A busy node's handshake can be slow.
+      silence = setTimeout(closed, timeoutMs);
       socket.onclose = socket.onerror = closed;
       socket.onmessage = ({ data }) => {
         try {
@@ -34,7 +38,6 @@ export async function consume(nodes, handle, getTicket) {
       socket.onmessage = null;
       socket.close();
     });
-    await new Promise((later) => setTimeout(later, failures ? 1000 : 100));
   }
 }
 

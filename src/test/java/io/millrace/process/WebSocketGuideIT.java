@@ -95,8 +95,9 @@ final class WebSocketGuideIT {
           Files.readString(Path.of("docs/examples/websocket/page.js")).replace("export ", ""));
       page.eval(
           """
-          var url = '%s', getTicket = async () => '%s', seen = [];
-          consume([url], (record) => seen.push(record.key + ' ' + record.value.length), getTicket);
+          var url = '%s', getTicket = async () => '%s', seen = [], requests = 0;
+          var failsAtRestart = () => ++requests === 2 ? Promise.reject(new Error('502')) : getTicket();
+          consume([url], (record) => seen.push(record.key + ' ' + record.value.length), failsAtRestart);
           produce(url, { key: 'ATL', value: 'boarding'.repeat(50000) }, getTicket)
           """
               .formatted(url, ticket));
