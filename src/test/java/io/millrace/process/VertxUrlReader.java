@@ -5,10 +5,13 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.json.JsonObject;
+import java.io.PrintStream;
 import java.net.URI;
 
 /** A reader of the topic gates with the defaults of Vert.x's WebSocket client. */
 final class VertxUrlReader {
+  private static final PrintStream RECORDS = System.out;
+
   private final Vertx vertx = Vertx.vertx();
   private final WebSocketClient client = vertx.createWebSocketClient();
   private final String[] nodes;
@@ -20,6 +23,8 @@ final class VertxUrlReader {
 
   /** Takes the nodes' URLs, separated by commas. */
   public static void main(String[] arguments) {
+    // The tests log to standard output, and Vert.x warns when a full pipe blocks its loop.
+    System.setOut(System.err);
     VertxUrlReader reader = new VertxUrlReader(arguments[0].split(","));
     reader.vertx.runOnContext(start -> reader.connect(0));
   }
@@ -53,7 +58,7 @@ final class VertxUrlReader {
     for (JsonObject record : Http.objects(message, "records")) {
       lines.append(record.getString("key") + " " + record.getString("value") + "\n");
     }
-    System.out.print(lines);
+    RECORDS.print(lines);
     if (message.containsKey("resumeToken")) {
       from = "resume:" + message.getString("resumeToken");
     }
