@@ -7,7 +7,11 @@ const [TEXT, CLOSE, PING, PONG] = [1, 8, 9, 10];
 const [CONNECTING, OPEN, CLOSED] = [0, 1, 3];
 const ABNORMAL_CLOSURE = 1006;
 
-const secureContext = tls.createSecureContext({ ca: [], ciphers: 'TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256' });
+const secureContext = tls.createSecureContext({
+  ca: [],
+  ciphers: 'TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256',
+  ecdhCurve: 'X25519:P-256:P-384', // With Node's default, a handshake takes four times the CPU time.
+});
 
 export class BrowserSocket {
   readyState = CONNECTING;
