@@ -76,7 +76,8 @@ class ReleasedDataIT {
 
   @LongRun
   @ParameterizedTest
-  @ValueSource(strings = {"95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331"})
+  @ValueSource(
+      strings = {"95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7"})
   void shouldShowTheDataOfThreeNodes(String commit) {
     // given
     Released.unpack(commit, "three-nodes/", folder);
