@@ -29,6 +29,7 @@ paths:
       - {$ref: '#/components/parameters/topic'}
     post:
       operationId: writeRecords
+      x-codegen-request-body-name: writeRecordsRequest
       tags: [records]
       summary: Produce records
       description: A JSON body is one record or an array of records. A binary body is the value of one record.
@@ -73,9 +74,9 @@ paths:
         content:
           application/json:
             schema:
-              oneOf:
-                - {$ref: '#/components/schemas/NewRecord'}
-                - {type: array, items: {$ref: '#/components/schemas/NewRecord'}}
+              # The generator typescript-fetch cannot compile a oneOf of an object and an array.
+              type: [array, object]
+              items: {$ref: '#/components/schemas/NewRecord'}
             example:
               - {key: ACME, valueJson: {price: 12.5}, headers: [{name: source, value: shop}]}
           application/octet-stream: {}
@@ -246,6 +247,7 @@ paths:
       - {$ref: '#/components/parameters/topic'}
     post:
       operationId: writeEvents
+      x-codegen-request-body-name: writeEventsRequest
       tags: [records]
       summary: Produce events as JSON, NDJSON or lines
       description: Each event becomes the value of one record, with its bytes unchanged. The body may be compressed with gzip. If an event is invalid, the error names its line and
@@ -286,10 +288,7 @@ paths:
         required: true
         content:
           application/json:
-            schema:
-              oneOf:
-                - {type: object, additionalProperties: true}
-                - {type: array, items: {}}
+            schema: {description: An object or an array of events.}
             example:
               - {host: web-1, message: started}
           application/x-ndjson: {}

@@ -188,6 +188,17 @@ class OpenApiIT {
     }
   }
 
+  /** The generator typescript-fetch turns a choice of an object and an array into broken code. */
+  @Test
+  void shouldDescribeNoBodyAsAChoiceOfSchemas() {
+    for (Route route : api.routes()) {
+      assertThat(api.resolve(route.body().path("schema")).fieldNames())
+          .toIterable()
+          .as(route.id())
+          .doesNotContain("oneOf", "anyOf");
+    }
+  }
+
   @Test
   void shouldAnswerEachRouteAsDescribed(@TempDir Path sourceData) throws Exception {
     // when
