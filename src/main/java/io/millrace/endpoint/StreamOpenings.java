@@ -10,6 +10,9 @@ import java.util.Map;
 public final class StreamOpenings {
   public static final String EVENT_STREAM = "text/event-stream";
 
+  /** The type of a response. Without the charset, Python's requests reads it as Latin-1. */
+  public static final String EVENT_STREAM_UTF_8 = EVENT_STREAM + "; charset=utf-8";
+
   private static final int REQUEST_BYTES = 3_000;
   private static final int HEADER_BYTES = 150;
 

@@ -151,7 +151,7 @@ final class HttpErrors {
    */
   private static void retryEvents(HttpServerResponse response, StreamException error) {
     response
-        .putHeader(HttpHeaders.CONTENT_TYPE, StreamOpenings.EVENT_STREAM)
+        .putHeader(HttpHeaders.CONTENT_TYPE, StreamOpenings.EVENT_STREAM_UTF_8)
         .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
         .end(
             "retry: "
@@ -159,7 +159,7 @@ final class HttpErrors {
                 + "\n: "
                 + error.code()
                 + ": "
-                + String.valueOf(error.getMessage()).replace('\n', ' ')
+                + String.valueOf(error.getMessage()).replaceAll("\\R", " ")
                 + "\n\n");
   }
 

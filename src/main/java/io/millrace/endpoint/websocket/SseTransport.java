@@ -7,6 +7,7 @@ import io.millrace.endpoint.session.StreamSession;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.util.ByteProcessor;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.buffer.BufferInternal;
@@ -30,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class SseTransport implements SessionTransport {
   /** How long a client waits before it connects again. */
   private static final int RETRY_MS = 1_000;
+
+  /** The search for a byte with which one of Unicode's line separators begins in UTF-8. */
+  private static final ByteProcessor BEFORE_SEPARATOR =
+      next -> next != (byte) 0xc2 && next != (byte) 0xe2;
 
   private final HttpServerResponse response;
   private final Context context;
@@ -98,9 +103,31 @@ final class SseTransport implements SessionTransport {
       pass.writeByte('\n');
     }
     ByteBufUtil.writeAscii(pass, "data: ");
-    pass.writeBytes(ended);
+    writeAsOneLine(ended);
     ByteBufUtil.writeAscii(pass, "\n\n");
     ended.release();
+  }
+
+  /**
+   * Copies JSON, and escapes U+0085, U+2028 and U+2029. They can only occur within strings, and
+   * Python ends a line at each of them.
+   */
+  private void writeAsOneLine(ByteBuf json) {
+    for (int at = json.forEachByte(BEFORE_SEPARATOR);
+        at >= 0;
+        at = json.forEachByte(BEFORE_SEPARATOR)) {
+      pass.writeBytes(json, at - json.readerIndex());
+      int left = json.readableBytes();
+      if (left >= 2 && json.getUnsignedShort(at) == 0xc285) {
+        json.skipBytes(2);
+        ByteBufUtil.writeAscii(pass, "\\u0085");
+      } else if (left >= 3 && (json.getUnsignedMedium(at) | 1) == 0xe280a9) {
+        ByteBufUtil.writeAscii(pass, json.readUnsignedMedium() == 0xe280a8 ? "\\u2028" : "\\u2029");
+      } else {
+        pass.writeByte(json.readByte());
+      }
+    }
+    pass.writeBytes(json);
   }
 
   private void scheduleFlush() {

@@ -1,6 +1,6 @@
 package io.millrace.endpoint.websocket;
 
-import static io.millrace.endpoint.StreamOpenings.EVENT_STREAM;
+import static io.millrace.endpoint.StreamOpenings.EVENT_STREAM_UTF_8;
 import static io.millrace.endpoint.StreamOpenings.heapBytes;
 import static io.millrace.endpoint.StreamOpenings.wantsEvents;
 import static io.millrace.endpoint.StreamOpenings.wantsWebSocket;
@@ -428,7 +428,7 @@ public final class StreamRoutes implements HttpRoutes {
         context
             .response()
             .setChunked(true)
-            .putHeader(HttpHeaders.CONTENT_TYPE, EVENT_STREAM)
+            .putHeader(HttpHeaders.CONTENT_TYPE, EVENT_STREAM_UTF_8)
             .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
             // Proxies that buffer responses would hold events back.
             .putHeader("X-Accel-Buffering", "no");

@@ -71,7 +71,8 @@ class HttpStopIT {
 
     // then
     assertThat(events.statusCode()).isEqualTo(200);
-    assertThat(events.headers().firstValue("Content-Type")).contains("text/event-stream");
+    assertThat(events.headers().firstValue("Content-Type"))
+        .contains("text/event-stream; charset=utf-8");
     assertThat(events.body()).startsWith("retry: 1000\n: SHUTTING_DOWN: ");
   }
 }

@@ -49,7 +49,8 @@ class ServerSentEventsIT {
         HttpResponse<InputStream> response =
             Http.CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
         assertThat(response.statusCode()).isEqualTo(200);
-        assertThat(response.headers().firstValue("Content-Type")).contains("text/event-stream");
+        assertThat(response.headers().firstValue("Content-Type"))
+            .contains("text/event-stream; charset=utf-8");
         body = response.body();
       } catch (IOException | InterruptedException e) {
         throw new AssertionError(e);
@@ -118,6 +119,30 @@ class ServerSentEventsIT {
       // then
       assertThat(old).containsExactly("v0", "v1", "v2");
       assertThat(events.values(2)).containsExactly("v3", "v4");
+    }
+  }
+
+  @Test
+  void shouldSendAMessageAsOneLineWhateverEndsALine() throws IOException {
+    // given
+    String value = "K\u00f6ln \u2705\u0085\u00a0\u2028\u2027\u2029\u202a\u000b\u001c\u2029";
+    Http.send(
+        HttpRequest.newBuilder(server.uri("/v1/topics/t/records"))
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(JsonObject.of("value", value).encode())));
+
+    // when
+    try (Events events = new Events("?from=earliest")) {
+      String line = events.lines.readLine();
+      while (!line.contains("\"type\":\"records\"")) {
+        line = events.lines.readLine();
+      }
+
+      // then
+      assertThat(line).doesNotContainPattern("\\R");
+      JsonObject message = new JsonObject(line.substring("data: ".length()));
+      assertThat(message.getJsonArray("records").getJsonObject(0).getString("value"))
+          .isEqualTo(value);
     }
   }
 
