@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.model.Buffers;
 import io.millrace.record.RecordHeader;
+import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.SchemaPrefix;
 import io.millrace.schema.format.VisibleFields;
@@ -31,8 +32,8 @@ final class OwnSchemaSerde<T> implements Serde<T> {
 
   @Override
   public byte[] serialize(String topic, T value) throws IOException {
-    return Subjects.encode(
-        ids.get(topic, () -> subjects.idOf(topic, own)), own, json.serialize(topic, value));
+    int id = ids.get(topic, () -> subjects.idOf(topic, own));
+    return Subjects.encode(id, own, new JsonValue(ByteBuffer.wrap(json.serialize(topic, value))));
   }
 
   @Override

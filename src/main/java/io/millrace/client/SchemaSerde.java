@@ -5,10 +5,12 @@ import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.record.RecordHeader;
+import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.Resolution;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
+import io.millrace.schema.format.UrlAlphabetException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -35,6 +37,9 @@ final class SchemaSerde<T> implements Serde<T> {
   /** For each topic, the versions with which a value is tried, in this order. */
   private final BoundedCache<String, List<Version>> writers = new BoundedCache<>();
 
+  /** For each topic, its versions when a value first had bytes in the URL alphabet. */
+  private final BoundedCache<String, List<Version>> allVersions = new BoundedCache<>();
+
   private final BoundedCache<Subjects.Named, Reading> readings = new BoundedCache<>();
   private final AtomicBoolean hasWarned = new AtomicBoolean();
   private final BoundedCache<String, AtomicBoolean> hasFallenBack = new BoundedCache<>();
@@ -51,7 +56,30 @@ final class SchemaSerde<T> implements Serde<T> {
   @Override
   public byte[] serialize(String topic, T value) throws IOException {
     List<Version> known = writers.get(topic, () -> List.of(subjects.latest(topic)));
-    byte[] form = json.serialize(topic, value);
+    JsonValue form = new JsonValue(ByteBuffer.wrap(json.serialize(topic, value)));
+    try {
+      return encodeWithFallback(topic, known, form.inStandardBase64());
+    } catch (UrlAlphabetException doubt) {
+      if (allVersions.get(topic, () -> subjects.versions(topic)).stream()
+          .skip(1)
+          .anyMatch(one -> takesAsText(one, form))) {
+        throw new IOException(doubt.getMessage(), doubt);
+      }
+      return encodeWithFallback(topic, known, form);
+    }
+  }
+
+  private static boolean takesAsText(Version version, JsonValue form) {
+    try {
+      byte[] unused = Subjects.encode(version.id(), version.schema(), form.inStandardBase64());
+      return version.schema().format() != SchemaFormat.JSON;
+    } catch (IOException | UrlAlphabetException e) {
+      return false;
+    }
+  }
+
+  private byte[] encodeWithFallback(String topic, List<Version> known, JsonValue form)
+      throws IOException {
     try {
       return encode(topic, known, form);
     } catch (IOException refusal) {
@@ -81,7 +109,7 @@ final class SchemaSerde<T> implements Serde<T> {
   }
 
   /** Encodes with the first version that fits, or throws the refusal of the very first. */
-  private byte[] encode(String topic, List<Version> versions, byte[] form) throws IOException {
+  private byte[] encode(String topic, List<Version> versions, JsonValue form) throws IOException {
     IOException refusal = null;
     for (Version version : versions) {
       try {

@@ -111,8 +111,7 @@ record Subjects(Schemas schemas, boolean ofKeys) {
   }
 
   /** A value in Confluent's wire format, made of its JSON form. */
-  static byte[] encode(int id, ParsedSchema schema, byte[] json) throws IOException {
-    JsonValue form = new JsonValue(ByteBuffer.wrap(json));
+  static byte[] encode(int id, ParsedSchema schema, JsonValue form) throws IOException {
     return SchemaPrefix.write(id, schema.fromJsonTruncatingTimes(form, MAX_VALUE_BYTES));
   }
 }

@@ -192,4 +192,32 @@ final class SerdeVersionsTest {
     assertThat(read(serde, registry, "{'id':1,'kind':'CASH'}"))
         .isEqualTo(new Paid(1, Kind.OTHER, "none"));
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"AVRO", "PROTOBUF"})
+  void shouldNotStoreATextAsOtherBytes(String format) throws IOException {
+    // given
+    String schema =
+        format.equals("AVRO")
+            ? payment(",{'name':'fax','type':'%s'}")
+            : "syntax='proto3'; message M { int32 id=1; %s fax=2; }";
+    FakeRegistry changed = new FakeRegistry(schema.formatted("string"), schema.formatted("bytes"));
+    FakeRegistry binary = new FakeRegistry(schema.formatted("bytes"), schema.formatted("bytes"));
+    changed.format = format;
+    binary.format = format;
+    Old uuid = new Old(1, "123e4567-e89b-12d3-a456-426614174000");
+
+    // then
+    assertThat(idOf(changed.values(Old.class), uuid)).isOne();
+    assertThat(idOf(changed.values(Old.class), new Old(1, "+/8="))).isEqualTo(2);
+    assertThatThrownBy(() -> idOf(changed.values(Old.class), new Old(1, "order-17")))
+        .hasMessageContaining("may be a text");
+    assertThatThrownBy(() -> idOf(binary.values(Old.class), uuid))
+        .hasMessageContaining("not a UUID");
+    assertThat(
+            binary
+                .values(JsonObject.class)
+                .serialize("t", JsonObject.of("id", 1, "fax", new byte[] {-5, -1})))
+        .endsWith(-5, -1);
+  }
 }

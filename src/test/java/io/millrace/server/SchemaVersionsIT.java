@@ -248,6 +248,26 @@ final class SchemaVersionsIT {
   }
 
   @Test
+  void shouldNotStoreATextAsOtherBytes() throws Exception {
+    // given
+    String uuid = "{'ref':'123e4567-e89b-12d3-a456-426614174000'}";
+    broker.post("/v1/topics/refs", "{}");
+    register("refs", record("{'name':'ref','type':'string'}"));
+    register("refs", record("{'name':'ref','type':'bytes'}"));
+
+    // when
+    int ofUuid = write("refs", "a", uuid);
+    int ofText = write("refs", "b", "{'ref':'order-17'}");
+    broker.send("DELETE", "/registry/subjects/refs-value/versions/1", "");
+    int ofBytes = write("refs", "c", "{'ref':'-_8'}");
+
+    // then
+    assertThat(List.of(ofUuid, ofText, ofBytes)).containsExactly(200, 400, 200);
+    assertThat(get(broker.authorization(), "refs/records?decode=schema"))
+        .contains(uuid, "{'ref':'+/8='}");
+  }
+
+  @Test
   void shouldGiveAUrlWhatAvrosOwnReaderGives() throws Exception {
     for (int seed = 0; seed < Seeds.count(20); seed++) {
       // given

@@ -22,6 +22,7 @@ import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
+import io.millrace.schema.format.UrlAlphabetException;
 import io.millrace.schema.format.VisibleFields;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -423,35 +424,63 @@ public final class RecordSchemas {
    */
   public ByteBuffer encode(View view, String topic, int schemaId, ByteBuffer json) {
     String subject = topic + "-value";
+    JsonValue value = new JsonValue(json);
+    if (schemaId != 0) {
+      return encodeBy(view, subject, schemaId, value);
+    }
     try {
-      return encodeBy(view, subject, schemaId, json);
-    } catch (StreamException refusal) {
-      if (schemaId != 0 || refusal.code() != ErrorCode.INVALID_RECORD) {
-        throw refusal;
+      return encodeWithFallback(view, subject, value.inStandardBase64());
+    } catch (UrlAlphabetException doubt) {
+      if (fallbacks.of(latest.get(), subject).stream()
+          .anyMatch(id -> takesAsText(view, subject, id, value))) {
+        throw new StreamException(
+            ErrorCode.INVALID_RECORD, String.valueOf(doubt.getMessage()), doubt);
       }
-      return encodeByEarlier(view, subject, json).orElseThrow(() -> refusal);
+      return encodeWithFallback(view, subject, value);
     }
   }
 
-  private Optional<ByteBuffer> encodeByEarlier(View view, String subject, ByteBuffer json) {
-    for (int id : fallbacks.of(latest.get(), subject)) {
-      view.retriedBytes += RETRY_BYTES + json.remaining();
-      try {
-        ByteBuffer encoded = encodeBy(view, subject, id, json);
-        fallbacks.onUsed(subject, id);
-        return Optional.of(encoded);
-      } catch (StreamException e) {
-        if (e.code() != ErrorCode.INVALID_RECORD) {
-          throw e;
+  private boolean takesAsText(View view, String subject, int id, JsonValue value) {
+    try {
+      return retry(view, subject, id, value.inStandardBase64()).isPresent();
+    } catch (UrlAlphabetException e) {
+      return false;
+    }
+  }
+
+  private ByteBuffer encodeWithFallback(View view, String subject, JsonValue value) {
+    try {
+      return encodeBy(view, subject, 0, value);
+    } catch (StreamException refusal) {
+      if (refusal.code() == ErrorCode.INVALID_RECORD) {
+        for (int id : fallbacks.of(latest.get(), subject)) {
+          Optional<ByteBuffer> encoded = retry(view, subject, id, value);
+          if (encoded.isPresent()) {
+            fallbacks.onUsed(subject, id);
+            return encoded.get();
+          }
         }
       }
+      throw refusal;
     }
-    return Optional.empty();
+  }
+
+  /** A value in an earlier version; empty if it does not fit. */
+  private Optional<ByteBuffer> retry(View view, String subject, int id, JsonValue value) {
+    view.retriedBytes += RETRY_BYTES + value.json().remaining();
+    try {
+      return Optional.of(encodeBy(view, subject, id, value));
+    } catch (StreamException e) {
+      if (e.code() != ErrorCode.INVALID_RECORD) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   /** As {@link #encode}, for a key. */
   public ByteBuffer encodeKey(View view, String topic, int schemaId, ByteBuffer json) {
-    return encodeBy(view, topic + "-key", schemaId, json);
+    return encodeBy(view, topic + "-key", schemaId, new JsonValue(json));
   }
 
   /** Whether a schema of a topic's keys has this format. */
@@ -462,7 +491,7 @@ public final class RecordSchemas {
         .isPresent();
   }
 
-  private ByteBuffer encodeBy(View view, String subject, int schemaId, ByteBuffer json) {
+  private ByteBuffer encodeBy(View view, String subject, int schemaId, JsonValue value) {
     SchemaImage image = latest.get();
     List<SchemaVersion> versions = image.liveVersions(subject);
     if (schemaId == 0 && versions.isEmpty()) {
@@ -478,7 +507,7 @@ public final class RecordSchemas {
                 () -> new StreamException(ErrorCode.INVALID_REQUEST, "no schema has the id " + id));
     try {
       ParsedSchema parsed = parsed(image, inContext, schema);
-      byte[] content = parser.convert(maxBytes -> parsed.fromJson(new JsonValue(json), maxBytes));
+      byte[] content = parser.convert(maxBytes -> parsed.fromJson(value, maxBytes));
       return ByteBuffer.wrap(SchemaPrefix.write(id, content));
     } catch (SchemaMemoryException e) {
       ErrorCode error = e.isRetriable() ? ErrorCode.THROTTLED : ErrorCode.INVALID_RECORD;

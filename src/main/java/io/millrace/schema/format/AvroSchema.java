@@ -216,7 +216,7 @@ final class AvroSchema implements ParsedSchema {
   }
 
   private byte[] encode(AvroForm chosen, JsonValue value, int maxBytes) throws IOException {
-    JsonNode json = JsonTree.parseValue(value.json(), maxBytes);
+    JsonNode json = JsonTree.parseValue(value, maxBytes);
     if (isPlainBytes()) {
       return JsonValues.readBytes(json);
     }

@@ -15,7 +15,9 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -65,8 +67,28 @@ final class JsonTree {
   private static final ObjectReader SCHEMA_READER =
       MAPPER.reader().with(JsonReadFeature.ALLOW_JAVA_COMMENTS);
 
+  private static final ObjectReader VALUE_READER = MAPPER.reader();
+
+  private static final ObjectReader STANDARD_BASE64_READER =
+      VALUE_READER.with(
+          new JsonNodeFactory() {
+            @Override
+            public TextNode textNode(String text) {
+              return new StandardText(text);
+            }
+          });
+
   private static final Pattern ADVICE =
       Pattern.compile("(: enable `| \\((bound as|start marker|not recognized)).*", Pattern.DOTALL);
+
+  /** A text of a value with {@link JsonValue#isStandardBase64}. */
+  static final class StandardText extends TextNode {
+    private static final long serialVersionUID = 1L;
+
+    private StandardText(String text) {
+      super(text);
+    }
+  }
 
   private JsonTree() {}
 
@@ -97,6 +119,17 @@ final class JsonTree {
    * @param maxBytes the limit of the conversion that it is parsed for
    */
   static JsonNode parseValue(ByteBuffer json, int maxBytes) throws IOException {
+    return parseValue(VALUE_READER, json, maxBytes);
+  }
+
+  /** The same for a value that is to be encoded. */
+  static JsonNode parseValue(JsonValue value, int maxBytes) throws IOException {
+    return parseValue(
+        value.isStandardBase64() ? STANDARD_BASE64_READER : VALUE_READER, value.json(), maxBytes);
+  }
+
+  private static JsonNode parseValue(ObjectReader reader, ByteBuffer json, int maxBytes)
+      throws IOException {
     long heapBytes = 2L * json.remaining();
     boolean isAscii = true;
     for (int at = json.position(); at < json.limit(); at++) {
@@ -110,7 +143,7 @@ final class JsonTree {
         // The parser would put replacement characters in place of what it cannot decode.
         CharBuffer unused = StandardCharsets.UTF_8.newDecoder().decode(json.duplicate());
       }
-      JsonNode tree = MAPPER.readTree(new ByteBufferBackedInputStream(json.duplicate()));
+      JsonNode tree = reader.readTree(new ByteBufferBackedInputStream(json.duplicate()));
       if (tree.isMissingNode()) {
         throw new InvalidValueException("is empty");
       }

@@ -20,6 +20,10 @@ final class JsonValues {
   /** As in JSON; cells of CSV are texts. */
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]+(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
 
+  /** A UUID is valid in the URL alphabet of base64, but one in 10^22 values of 27 bytes is one. */
+  private static final Pattern UUID =
+      Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
   private JsonValues() {}
 
   static void require(boolean valid, JsonNode value, String expected) throws InvalidValueException {
@@ -122,9 +126,18 @@ final class JsonValues {
 
   static byte[] readBytes(JsonNode value) throws InvalidValueException {
     require(value.isTextual(), value, "base64");
+    // Vert.x writes bytes in the URL alphabet.
+    String standard = value.textValue().replace('-', '+').replace('_', '/');
+    boolean isUrlAlphabet = !standard.equals(value.textValue());
+    if (isUrlAlphabet && UUID.matcher(value.textValue()).matches()) {
+      throw new InvalidValueException("must be base64, not a UUID");
+    }
     try {
-      // Vert.x writes bytes in the URL alphabet.
-      return Base64.getDecoder().decode(value.textValue().replace('-', '+').replace('_', '/'));
+      byte[] bytes = Base64.getDecoder().decode(standard);
+      if (isUrlAlphabet && value instanceof JsonTree.StandardText) {
+        throw new UrlAlphabetException();
+      }
+      return bytes;
     } catch (IllegalArgumentException e) {
       throw new InvalidValueException("is not base64: " + e.getMessage());
     }

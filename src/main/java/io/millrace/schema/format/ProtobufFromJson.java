@@ -10,7 +10,6 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.UnknownFieldSet;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
@@ -37,7 +36,7 @@ final class ProtobufFromJson {
     this.unknownFields = unknownFields;
   }
 
-  byte[] convert(Descriptor type, ByteBuffer json, int maxBytes) throws IOException {
+  byte[] convert(Descriptor type, JsonValue json, int maxBytes) throws IOException {
     return bytes(message(type, JsonTree.parseValue(json, maxBytes), "")).toByteArray();
   }
 

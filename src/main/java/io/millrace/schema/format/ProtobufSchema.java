@@ -259,7 +259,7 @@ final class ProtobufSchema implements ParsedSchema {
     Descriptor message = MessageIndexes.find(value.message(), file);
     byte[] indexes = MessageIndexes.write(message);
     byte[] bytes =
-        new ProtobufFromJson(types, value.unknownFields()).convert(message, value.json(), maxBytes);
+        new ProtobufFromJson(types, value.unknownFields()).convert(message, value, maxBytes);
     ValueTooLargeException.requireOutput(indexes.length + bytes.length, maxBytes);
     return ByteBuffer.allocate(indexes.length + bytes.length).put(indexes).put(bytes).array();
   }
