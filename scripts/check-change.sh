@@ -31,6 +31,15 @@ is_changed() { grep -qE "$1" <<<"$changed"; }
 # names: for each path, the word by which sources refer to the file.
 names() { sed -E 's|.*/||; s/\.(java|class|avsc)$//'; }
 
+# changed_records: the records of the changed IDL files, before and after the change, each as the name of a Java file.
+changed_records() {
+  local file
+  matching '\.avdl$' <<<"$changed" | while IFS= read -r file; do
+    git show "$base:$file" 2>/dev/null || :
+    [[ ! -f $file ]] || cat "$file"
+  done | sed -n 's/^record \([A-Za-z0-9]*\) .*/\1.java/p' | sort -u
+}
+
 # related_tests: the tests of the change, the nearest first. A fuzzer needs a JVM of its own, and is left out.
 related_tests() {
   local name folder
@@ -38,11 +47,11 @@ related_tests() {
     echo "$changed"
     if is_changed '^src/main/java/'; then printf '%s\n' "$TESTS"/architecture/{Architecture,SourceSize,PackageInfo,MutantSources}Test.java; fi
     if is_changed '^src/test/java/'; then printf '%s\n' "$TESTS"/architecture/{TestRules,SourceSize}Test.java; fi
-    if is_changed '^src/main/avro/'; then find "$TESTS" -name '*Baseline*Test.java'; fi
+    if is_changed '^src/main/avro/'; then find "$TESTS" -name '*Baseline*Test.java' -o -name StreamMessagesPageTest.java; fi
     if is_changed '^docs/|\.md$'; then echo "$TESTS/architecture/ManualTest.java"; fi
     if is_changed '^scripts/'; then echo "$TESTS/architecture/ScriptsTest.java"; fi
     names <<<"$changed" | while IFS= read -r name; do find "$TESTS" -name "$name*" | sort; done
-    matching -rlwF "$(names <<<"$changed")" "$TESTS" | sort
+    matching -rlwF "$({ echo "$changed" && changed_records; } | names)" "$TESTS" | sort
     sed -n 's|^src/main/java/\(.*\)/.*|src/test/java/\1|p' <<<"$changed" | while IFS= read -r folder; do printf '%s\n' "$folder"/*; done
   } | matching -E "^$TESTS/.*(Test|IT)\.java$" | awk '!/FuzzTest|\/violation\// && !seen[$0]++' |
     while IFS= read -r name; do [[ ! -f $name ]] || echo "$name"; done
@@ -81,7 +90,8 @@ forget_affected() {
   local edited words
   mkdir -p target/classes target/test-classes
   edited=$(
-    matching -E '^src/.*\.(java|avsc)$' <<<"$changed"
+    matching -E '^src/.*\.java$' <<<"$changed"
+    changed_records
     outdated_classes target/classes src/main/java
     outdated_classes target/test-classes src/test/java
   )

@@ -12,8 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.avro.Schema;
 import org.apache.avro.SchemaNormalization;
+import org.apache.avro.SchemaParser;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,8 +33,11 @@ class ReleasedBaselinesTest {
   /** Schemas of stored records, a folder for each version. A released version gets no more. */
   private static final Path STORED = Path.of("src/main/resources");
 
-  /** Schemas of messages. New ones are added beside them. */
-  private static final Path MESSAGES = Path.of("src/main/avro");
+  /** Schemas of messages, which the build generates from the IDL. New ones may be added. */
+  private static final Path MESSAGES = Path.of("target/avro-schemas");
+
+  /** The last release whose messages were written in JSON. It has those of all earlier ones. */
+  private static final String LAST_IN_JSON = "abc47a7";
 
   /** Sample frames of the coordinators' messages. */
   private static final Path SENT = Path.of("src/test/resources/schemas");
@@ -48,11 +55,13 @@ class ReleasedBaselinesTest {
         List.of("metadata-schemas", "group-schemas", "transaction-schemas", "share-schemas")) {
       for (Path version : list(STORED.resolve(kind))) {
         today.add(name(STORED, version) + " has " + list(version).size() + " schemas");
-        addSchemas(name(STORED, version), version);
+        for (Path file : list(version)) {
+          today.addAll(lines(name(STORED, file), Files.readString(file)));
+        }
       }
     }
-    addSchemas("bus", MESSAGES.resolve("bus"));
-    addSchemas("v1", MESSAGES.resolve("client"));
+    addMessages("bus", MESSAGES.resolve("bus"));
+    addMessages("v1", MESSAGES.resolve("client"));
     for (Path entry : list(SENT)) {
       for (String frame : Files.readAllLines(entry)) {
         today.add(name(SENT, entry) + " " + frame.split(" ")[0] + " " + fingerprint(frame));
@@ -83,20 +92,51 @@ class ReleasedBaselinesTest {
         .containsExactlyInAnyOrderElementsOf(commands);
   }
 
-  private void addSchemas(String listedAs, Path folder) throws IOException {
+  /**
+   * Adds the messages of a folder. A release's fingerprint is that of a JSON text, and Avro has
+   * several spellings for one schema. So a released text counts as today's too, if it parses to
+   * today's schema.
+   */
+  private void addMessages(String listedAs, Path folder) throws IOException {
+    Map<String, String> released = new TreeMap<>();
+    for (String line : Released.lines(LAST_IN_JSON, "messages.txt.gz")) {
+      String[] nameAndText = line.split(" ", 2);
+      if (line.startsWith(listedAs + "/")) {
+        released.put(nameAndText[0], nameAndText[1]);
+      }
+    }
+    SchemaParser parser = new SchemaParser();
+    released.values().forEach(parser::parse);
+    Map<String, String> parsed = new TreeMap<>();
+    for (Schema schema : parser.getParsedNamedSchemas()) {
+      parsed.put(listedAs + "/" + schema.getName() + ".avsc", schema.toString());
+    }
+
     for (Path file : list(folder)) {
       String name = listedAs + "/" + file.getFileName();
-      JsonNode schema = JSON.readTree(file.toFile());
-      removeDocs(schema);
-      if (ENVELOPES.contains(name)) {
-        JsonNode fields = schema.get("fields");
-        JsonNode contents = ((ObjectNode) fields.get(fields.size() - 1)).remove("type");
-        for (int i = 0; i < contents.size(); i++) {
-          today.add(name + " branch " + i + " " + contents.get(i));
-        }
+      List<String> lines = lines(name, Files.readString(file));
+      today.addAll(lines);
+      if (released.containsKey(name) && lines.containsAll(lines(name, parsed.get(name)))) {
+        today.addAll(lines(name, released.get(name)));
       }
-      today.add(name + " " + fingerprint(schema.toString()));
     }
+  }
+
+  /** The lines of one schema in a release's list. */
+  private static List<String> lines(String name, String text) throws IOException {
+    List<String> lines = new ArrayList<>();
+    JsonNode schema = JSON.readTree(text);
+    removeDocs(schema);
+    if (ENVELOPES.contains(name)) {
+      JsonNode fields = schema.get("fields");
+      JsonNode contents = ((ObjectNode) fields.get(fields.size() - 1)).remove("type");
+      for (int i = 0; i < contents.size(); i++) {
+        JsonNode branch = contents.get(i);
+        lines.add(name + " branch " + i + " " + (branch.isObject() ? branch.get("name") : branch));
+      }
+    }
+    lines.add(name + " " + fingerprint(schema.toString()));
+    return lines;
   }
 
   private static void removeDocs(JsonNode node) {

@@ -11,10 +11,10 @@ import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Avro schemas of messages between nodes. The build copies them from {@code src/main/avro/bus}
- * to the resource folder {@code bus-schemas/}. Each has the name of its record, and is parsed at
- * its first use. No classes are generated from them, because {@link ShapeFactory} fills the bus's
- * own records.
+ * The Avro schemas of messages between nodes. The build generates them from {@code
+ * src/main/avro/bus} into the resource folder {@code bus-schemas/}. Each has the name of its
+ * record, and is parsed at its first use. No classes are generated from them, because {@link
+ * ShapeFactory} fills the bus's own records.
  *
  * <p>Threading: any thread.
  */

@@ -23,7 +23,7 @@ final class StreamMessagesPageTest {
       # Stream protocol messages
 
       This page lists the fields of every message in wire order. It is generated from the Avro \
-      schemas in `src/main/avro/client`. The [protocol guide](stream-protocol.md) has the \
+      IDL files in `src/main/avro/client`. The [protocol guide](stream-protocol.md) has the \
       encoding, the semantics and an example of each message.
 
       A fingerprint is the eight bytes that follow `C3 01`, in wire order. Defaults apply only to \
