@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.model.Feature;
 import io.millrace.testing.Released;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class ReleasedBaselinesTest {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Schemas of stored records, a folder for each version. A released version gets no more. */
+  /** Schemas of stored records, in the version that added or changed each. */
   private static final Path STORED = Path.of("src/main/resources");
 
   /** Schemas of messages, which the build generates from the IDL. New ones may be added. */
@@ -51,14 +52,9 @@ class ReleasedBaselinesTest {
   @Test
   void shouldKeepEveryReleasedBaseline() throws IOException {
     // when
-    for (String kind :
-        List.of("metadata-schemas", "group-schemas", "transaction-schemas", "share-schemas")) {
-      for (Path version : list(STORED.resolve(kind))) {
-        today.add(name(STORED, version) + " has " + list(version).size() + " schemas");
-        for (Path file : list(version)) {
-          today.addAll(lines(name(STORED, file), Files.readString(file)));
-        }
-      }
+    addStored("metadata-schemas", Feature.latestVersion());
+    for (String kind : List.of("group-schemas", "transaction-schemas", "share-schemas")) {
+      addStored(kind, list(STORED.resolve(kind)).size());
     }
     addMessages("bus", MESSAGES.resolve("bus"));
     addMessages("v1", MESSAGES.resolve("client"));
@@ -90,6 +86,25 @@ class ReleasedBaselinesTest {
         .map(line -> line.substring(line.indexOf('"') + 1, line.length() - 1))
         .isNotEmpty()
         .containsExactlyInAnyOrderElementsOf(commands);
+  }
+
+  /** Adds all schemas of each version: its own, and those that it keeps from earlier ones. */
+  private void addStored(String kind, int latestVersion) throws IOException {
+    Map<String, String> schemas = new TreeMap<>();
+    for (int number = 1; number <= latestVersion; number++) {
+      String version = kind + "/v" + number;
+      Path folder = STORED.resolve(version);
+      for (Path file : Files.exists(folder) ? list(folder) : List.<Path>of()) {
+        String text = Files.readString(file);
+        assertThat(schemas.put(file.getFileName().toString(), text))
+            .as("%s equals its predecessor, so delete it", file)
+            .isNotEqualTo(text);
+      }
+      today.add(version + " has " + schemas.size() + " schemas");
+      for (Map.Entry<String, String> schema : schemas.entrySet()) {
+        today.addAll(lines(version + "/" + schema.getKey(), schema.getValue()));
+      }
+    }
   }
 
   /**

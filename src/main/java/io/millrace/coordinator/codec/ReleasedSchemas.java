@@ -12,7 +12,7 @@ import org.apache.avro.SchemaParser;
 
 /**
  * The Avro schemas of values as earlier releases wrote them: resources in a folder for each
- * release.
+ * release, which has only the schemas that the release added or changed.
  *
  * @param folder the folder that all releases are in
  * @param releases those whose schemas a log may contain, oldest first
@@ -22,7 +22,7 @@ public record ReleasedSchemas(String folder, List<String> releases) {
     releases = List.copyOf(releases);
   }
 
-  /** The schema as it was in a release, if that release had it. */
+  /** The schema of that name, if the release added or changed it. */
   public Optional<Schema> find(String release, String name) {
     String resource = "/" + folder + "/" + release + "/" + name + ".avsc";
     try (InputStream in = ReleasedSchemas.class.getResourceAsStream(resource)) {

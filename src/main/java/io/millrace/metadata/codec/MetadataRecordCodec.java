@@ -41,8 +41,8 @@ import org.apache.avro.specific.SpecificRecordBase;
  */
 public final class MetadataRecordCodec {
   /**
-   * Releases whose schemas a log may contain, oldest first, one for each metadata version; each has
-   * a folder of resources.
+   * Releases whose schemas a log may contain, oldest first, one for each metadata version. A
+   * release's folder of resources has only the schemas that it added or changed.
    */
   static final List<String> RELEASES =
       List.of("v1", "v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12");
@@ -76,21 +76,27 @@ public final class MetadataRecordCodec {
     static final Map<Long, Schema> BY_FINGERPRINT = new HashMap<>();
 
     static {
+      Map<String, Schema> byName = new HashMap<>();
       for (String release : RELEASES) {
-        Map<String, Schema> byName = new HashMap<>();
         for (Schema schema : CURRENT) {
-          for (Schema then : released(release, schema.getName())) {
+          for (Schema then : changedIn(release, schema.getName())) {
             byName.put(then.getName(), then);
             BY_FINGERPRINT.put(SchemaNormalization.parsingFingerprint64(then), then);
           }
         }
-        BY_NAME.add(byName);
+        BY_NAME.add(Map.copyOf(byName));
       }
     }
   }
 
   /** The schema as it was in a release: one, or none if the release did not have it. */
   static List<Schema> released(String release, String name) {
+    Schema schema = Released.BY_NAME.get(RELEASES.indexOf(release)).get(name);
+    return schema == null ? List.of() : List.of(schema);
+  }
+
+  /** The schema that a release added or changed: one, or none. */
+  private static List<Schema> changedIn(String release, String name) {
     String resource = "/metadata-schemas/" + release + "/" + name + ".avsc";
     try (InputStream in = MetadataRecordCodec.class.getResourceAsStream(resource)) {
       if (in == null) {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.SchemaCompatibility.SchemaCompatibilityType;
@@ -26,24 +28,37 @@ public abstract class SchemaBaseline {
 
   @Test
   protected void shouldKeepWhatIsWrittenAsTheNewestBaseline() throws IOException {
-    String newest = released.releases().get(released.releases().size() - 1);
-    Path target = Path.of("target", released.folder());
-    Files.createDirectories(target);
+    assertStored(
+        released.folder(),
+        current,
+        name ->
+            released.releases().stream()
+                .flatMap(release -> released.find(release, name).stream())
+                .reduce((older, newer) -> newer));
+  }
+
+  /**
+   * Fails for each schema that differs from its newest stored one, and writes it to a folder of
+   * that name in {@code target}.
+   */
+  public static void assertStored(
+      String folder, List<Schema> current, Function<String, Optional<Schema>> newest)
+      throws IOException {
+    Path target = Files.createDirectories(Path.of("target", folder));
+    List<Path> changed = new ArrayList<>();
     for (Schema schema : current) {
-      Files.writeString(
-          target.resolve(schema.getName() + ".avsc"),
-          SchemaFormatter.format("json/pretty", schema) + "\n");
+      Optional<Long> stored = newest.apply(schema.getName()).map(ReleasedSchemas::fingerprint);
+      if (!stored.equals(Optional.of(ReleasedSchemas.fingerprint(schema)))) {
+        Path file = target.resolve(schema.getName() + ".avsc");
+        changed.add(Files.writeString(file, SchemaFormatter.format("json/pretty", schema) + "\n"));
+      }
     }
-    assertThat(current)
-        .allSatisfy(
-            schema ->
-                assertThat(released.find(newest, schema.getName()))
-                    .as(
-                        "before a release: copy %s to src/main/resources/%s/%s/; after it: to a new"
-                            + " folder, named in the codec",
-                        target, released.folder(), newest)
-                    .map(ReleasedSchemas::fingerprint)
-                    .contains(ReleasedSchemas.fingerprint(schema)));
+    assertThat(changed)
+        .as(
+            "copy these files to an unreleased version in src/main/resources/%s, which the codec"
+                + " must list",
+            folder)
+        .isEmpty();
   }
 
   @Test

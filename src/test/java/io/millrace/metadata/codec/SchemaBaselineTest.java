@@ -2,19 +2,17 @@ package io.millrace.metadata.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordinator.codec.SchemaBaseline;
 import io.millrace.metadata.MetadataRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.SchemaCompatibility.SchemaCompatibilityType;
-import org.apache.avro.SchemaFormatter;
 import org.apache.avro.SchemaNormalization;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumWriter;
@@ -41,26 +39,12 @@ class SchemaBaselineTest {
   void shouldKeepWhatIsWrittenAsTheNewestBaseline() throws IOException {
     // given
     String newest = MetadataRecordCodec.RELEASES.get(MetadataRecordCodec.RELEASES.size() - 1);
-    Path target = Path.of("target", "metadata-schemas");
-    Files.createDirectories(target);
-    for (Schema schema : MetadataRecordCodec.CURRENT) {
-      Files.writeString(
-          target.resolve(schema.getName() + ".avsc"),
-          SchemaFormatter.format("json/pretty", schema) + "\n");
-    }
 
     // then
-    assertThat(MetadataRecordCodec.CURRENT)
-        .allSatisfy(
-            schema ->
-                assertThat(MetadataRecordCodec.released(newest, schema.getName()))
-                    .as(
-                        "before a release: copy target/metadata-schemas/ to"
-                            + " src/main/resources/metadata-schemas/%s/; after it: to a new folder,"
-                            + " named in MetadataRecordCodec.RELEASES",
-                        newest)
-                    .extracting(SchemaNormalization::parsingFingerprint64)
-                    .containsExactly(SchemaNormalization.parsingFingerprint64(schema)));
+    SchemaBaseline.assertStored(
+        "metadata-schemas",
+        MetadataRecordCodec.CURRENT,
+        name -> MetadataRecordCodec.released(newest, name).stream().findAny());
   }
 
   @ParameterizedTest
