@@ -7,6 +7,7 @@ import static io.millrace.diagnosis.Sentences.sentence;
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PublicReason;
 import io.millrace.model.ShellCommand;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The record of what clients of this node were refused lately: connections, log-ins, operations
  * that no ACL allows, records that a topic does not take or has no longer. Only requests that are
- * refused cost anything.
+ * refused cost anything. Users who may only describe a topic get these problems, so a refusal of
+ * records is kept as its {@link PublicReason}.
  *
  * <p>Threading: thread-safe.
  */
@@ -120,7 +122,7 @@ public final class Refusals {
   public void onLimit(String clientId, String address, String reason) {
     addAndLog(
         new Refusal(Kind.CLIENT_REFUSED, clientId, address, LIMIT, Resource.CLUSTER),
-        reason.substring(0, Math.min(MAX_REASON, reason.length())));
+        shortened(reason));
   }
 
   /**
@@ -166,13 +168,13 @@ public final class Refusals {
    * settings avoid; others are left out.
    */
   public void onRecords(
-      String clientId, String address, String topic, ErrorCode error, String reason) {
+      String clientId, String address, String topic, ErrorCode error, PublicReason reason) {
     boolean isReadOnly = error == ErrorCode.POLICY_VIOLATION;
     if (isReadOnly || OF_RECORDS.contains(error)) {
       String what = isReadOnly ? READ_ONLY : "write";
       addAndLog(
           new Refusal(Kind.RECORDS_REFUSED, clientId, address, what, Resource.topic(topic)),
-          reason);
+          shortened(reason.text()));
     }
   }
 
@@ -182,11 +184,11 @@ public final class Refusals {
    *
    * @param topic as the client named it; empty if it gave an unknown id
    */
-  public void onDropped(String clientId, String address, String topic, String reason) {
+  public void onDropped(String clientId, String address, String topic, PublicReason reason) {
     String name = printable(topic.substring(0, Math.min(TopicName.MAX_LENGTH, topic.length())));
     Resource resource = Resource.topic(name.isEmpty() ? "?" : name);
     Refusal refusal = new Refusal(Kind.RECORDS_REFUSED, clientId, address, SILENT, resource);
-    String cause = reason.substring(0, Math.min(MAX_REASON, reason.length()));
+    String cause = shortened(reason.text());
     add(refusal, cause);
     if (isDueForLog(refusal)) {
       LOG.warn(
@@ -240,6 +242,10 @@ public final class Refusals {
       loggedThisMinute.clear();
     }
     return loggedThisMinute.size() < MAX_LINES_PER_MINUTE && loggedThisMinute.add(refusal);
+  }
+
+  private static String shortened(String reason) {
+    return reason.substring(0, Math.min(MAX_REASON, reason.length()));
   }
 
   private static String printable(String text) {

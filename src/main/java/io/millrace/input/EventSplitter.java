@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PublicReason;
 import io.millrace.model.StreamException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -117,7 +118,7 @@ public final class EventSplitter {
       refusal = Optional.of("is UTF-16 or UTF-32; send it as UTF-8");
     }
     if (refusal.isPresent()) {
-      throw new StreamException(ErrorCode.UNSUPPORTED_MEDIA_TYPE, "the body " + refusal.get());
+      throw StreamException.ofPublic(ErrorCode.UNSUPPORTED_MEDIA_TYPE, "the body " + refusal.get());
     }
   }
 
@@ -183,7 +184,9 @@ public final class EventSplitter {
       // The parser notices a truncated line only in the next one.
       boolean isAtValue = e.getLocation() == null || (line > 0 && format != EventFormat.JSON);
       throw invalid(
-          isAtValue ? line : e.getLocation().getLineNr(), "is not JSON: " + Json.reason(e));
+          isAtValue ? line : e.getLocation().getLineNr(),
+          "is not JSON: " + Json.reason(e),
+          "is not JSON");
     } catch (IOException e) {
       throw new UncheckedIOException("bytes in memory cannot be read", e);
     }
@@ -253,7 +256,7 @@ public final class EventSplitter {
       keyField.read(parser);
       Optional<String> problem = keyField.problem();
       if (problem.isPresent()) {
-        throw invalid(line, problem.get());
+        throw invalid(line, problem.get(), "has no key in the field that keyField names");
       }
       key = keyField.key();
     } else {
@@ -274,7 +277,7 @@ public final class EventSplitter {
 
   private void add(int number, @Nullable ByteBuffer key, int from, int endExclusive) {
     if (events.size() == maxEvents) {
-      throw new StreamException(
+      throw StreamException.ofPublic(
           ErrorCode.MESSAGE_TOO_LARGE,
           "the body has more than " + maxEvents + " events; send fewer in each request");
     }
@@ -287,8 +290,18 @@ public final class EventSplitter {
   }
 
   private StreamException invalid(int number, String predicate) {
+    return invalid(number, predicate, predicate);
+  }
+
+  /**
+   * @param predicate for the sender; it may quote the event
+   */
+  private StreamException invalid(int number, String predicate, String publicPredicate) {
+    String place = format.place(events.size() + skipped, linesBefore + number) + " ";
     return new StreamException(
         ErrorCode.INVALID_RECORD,
-        format.place(events.size() + skipped, linesBefore + number) + " " + predicate);
+        place + predicate,
+        new PublicReason(place + publicPredicate),
+        null);
   }
 }

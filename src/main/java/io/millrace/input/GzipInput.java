@@ -1,6 +1,7 @@
 package io.millrace.input;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PublicReason;
 import io.millrace.model.StreamException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -157,7 +158,11 @@ public final class GzipInput extends InputStream {
   private StreamException invalid(String reason) {
     return isFile
         ? new StreamException(ErrorCode.INVALID_RECORD, "the input is not valid gzip: " + reason)
-        : new StreamException(ErrorCode.INVALID_REQUEST, "the body is not valid gzip: " + reason);
+        : new StreamException(
+            ErrorCode.INVALID_REQUEST,
+            "the body is not valid gzip: " + reason,
+            new PublicReason("the body is not valid gzip"),
+            null);
   }
 
   @Override

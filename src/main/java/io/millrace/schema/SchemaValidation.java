@@ -2,6 +2,7 @@ package io.millrace.schema;
 
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PublicReason;
 import io.millrace.model.RecordError;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -156,7 +157,7 @@ public final class SchemaValidation {
       }
       Optional<SchemaPrefix> named = SchemaPrefix.of(isKey, record.headers(), content);
       if (named.isEmpty()) {
-        refuse("names no schema, which the topic demands (confluent.*.schema.validation)");
+        refuse(PublicReason.NO_SCHEMA);
         return;
       }
       SchemaPrefix prefix = named.get();
@@ -169,7 +170,7 @@ public final class SchemaValidation {
         known = wanted;
       } else if (isFinal || isMissing(wanted)) {
         missing.remove(wanted); // It may be registered before the next batch.
-        refuse("has " + wanted + ", which the registry does not have for this topic");
+        refuse("has " + wanted + ", " + PublicReason.UNKNOWN_SCHEMA);
       } else {
         isUnsure = true;
       }

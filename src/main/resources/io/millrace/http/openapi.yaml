@@ -2512,7 +2512,7 @@ components:
         state: {type: string, enum: [waiting, locked, delayed, moving, scheduled, withheld, dead]}
         deliveryCount: {type: integer}
         dueMs: {$ref: '#/components/schemas/LongOrNull'}
-        reason: {type: string, description: "The worker's text for a dead letter, while the partition's leader remembers it."}
+        reason: {type: string, description: "The worker's text for a dead letter, while the partition's leader remembers it. Requires READ on the topic."}
     Preview:
       type: object
       description: What a change would delete.

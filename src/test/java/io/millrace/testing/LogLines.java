@@ -3,6 +3,7 @@ package io.millrace.testing;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,6 +18,9 @@ public final class LogLines implements AutoCloseable {
         @Override
         protected void append(ILoggingEvent event) {
           lines.add(event.getFormattedMessage());
+          if (logger.isDebugEnabled() && event.getThrowableProxy() != null) {
+            lines.add(ThrowableProxyUtil.asString(event.getThrowableProxy()));
+          }
         }
       };
 
@@ -30,6 +34,13 @@ public final class LogLines implements AutoCloseable {
     logger.setAdditive(false);
     appender.start();
     logger.addAppender(appender);
+  }
+
+  /** The lines from the level DEBUG on, and the stack traces. */
+  public static LogLines withDebug(String loggerName) {
+    LogLines log = new LogLines(loggerName);
+    log.logger.setLevel(Level.DEBUG);
+    return log;
   }
 
   /** All so far. */

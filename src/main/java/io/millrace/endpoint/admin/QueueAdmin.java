@@ -274,7 +274,7 @@ public final class QueueAdmin {
                                 deadline)
                             .map(
                                 found -> {
-                                  all.set(index, found.get(0));
+                                  all.set(index, shown(found.get(0)));
                                   return left
                                       - (int)
                                           found.get(0).status().runs().stream()
@@ -284,6 +284,14 @@ public final class QueueAdmin {
       }
     }
     return room.map(all);
+  }
+
+  /** A worker's reason for a dead letter often quotes the record, so it is only for readers. */
+  private QueuePartition shown(QueuePartition listed) {
+    return access.allowed(List.of(READ), TOPIC, listed.partition().topic().value()).isEmpty()
+        ? new QueuePartition(
+            listed.partition(), listed.status().withoutReasons(), listed.behindMs())
+        : listed;
   }
 
   /** Finishes the records that no worker has; each partition has its own result. */

@@ -16,7 +16,7 @@ public record BodyLimit(int bytes, String name) {
   }
 
   StreamException exceeded() {
-    return new StreamException(
+    return StreamException.ofPublic(
         ErrorCode.FRAME_TOO_LARGE,
         "the request's body is too large: the limit is " + bytes + " bytes (" + name + ")");
   }

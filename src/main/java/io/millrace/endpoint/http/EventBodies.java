@@ -79,7 +79,7 @@ final class EventBodies {
       case "ndjson" -> EventFormat.NDJSON;
       case "lines" -> EventFormat.LINES;
       default ->
-          throw new StreamException(
+          throw StreamException.ofPublic(
               ErrorCode.INVALID_REQUEST, "format must be json, ndjson or lines");
     };
   }
@@ -96,7 +96,7 @@ final class EventBodies {
       case "text/plain" -> EventFormat.LINES;
       default -> {
         if (!mediaType.endsWith("+json")) {
-          throw new StreamException(
+          throw StreamException.ofPublic(
               ErrorCode.UNSUPPORTED_MEDIA_TYPE,
               "the Content-Type must be application/json, application/x-ndjson or text/plain");
         }
@@ -116,7 +116,7 @@ final class EventBodies {
       case "", "identity" -> false;
       case "gzip", "x-gzip" -> true;
       default ->
-          throw new StreamException(
+          throw StreamException.ofPublic(
               ErrorCode.UNSUPPORTED_MEDIA_TYPE, "the Content-Encoding must be gzip, or absent");
     };
   }
@@ -165,7 +165,7 @@ final class EventBodies {
     MemoryBudget.Reservation reservation = budget.reserve(wanted, () -> isGranted.set(true));
     if (!reservation.grantedAtOnce() && !isGranted.get()) {
       reservation.release();
-      throw new StreamException(
+      throw StreamException.ofPublic(
           ErrorCode.THROTTLED,
           "there is no memory for the decompressed body now (request.memory.bytes); send it again");
     }

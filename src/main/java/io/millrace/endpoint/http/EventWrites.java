@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventWrites {
   /** The way in which the checks of all endpoints name a record of a request. */
-  private static final Pattern RECORD = Pattern.compile("record (\\d+)");
+  private static final Pattern RECORD = Pattern.compile("^record (\\d+)");
 
   private final SessionLoop loop;
   private final EventBodies bodies;
@@ -68,7 +68,7 @@ final class EventWrites {
       String keyField = request.getParam("keyField");
       byte[] key = RecordWrites.key(request);
       if (keyField != null && (key != null || keyField.isEmpty())) {
-        throw new StreamException(
+        throw StreamException.ofPublic(
             ErrorCode.INVALID_REQUEST, "keyField must name a field, and cannot be used with key");
       }
       int partition = ReadQuery.number(request, "partition", -1, Integer.MAX_VALUE);
@@ -221,6 +221,6 @@ final class EventWrites {
     }
     Event event = events.get(Integer.parseInt(record.group(1)));
     String place = format.place(event.index(), event.line());
-    return new StreamException(refusal.code(), record.replaceFirst(place), refusal);
+    return refusal.reworded(text -> RECORD.matcher(text).replaceFirst(place));
   }
 }

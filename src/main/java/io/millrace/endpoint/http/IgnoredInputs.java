@@ -2,6 +2,7 @@ package io.millrace.endpoint.http;
 
 import io.millrace.endpoint.RouteInputs;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PublicReason;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SimilarNames;
 import io.netty.buffer.ByteBuf;
@@ -115,7 +116,7 @@ final class IgnoredInputs implements RouteInputs.Check {
       if (inputs.parameters().stream().noneMatch(name::equalsIgnoreCase)) {
         checkUnused(method, inputs, name, given.getValue(), "in the query");
       } else if (!inputs.areRepeatable() && !given.getValue().equals(query.get(name))) {
-        throw new StreamException(
+        throw StreamException.ofPublic(
             ErrorCode.INVALID_REQUEST,
             "the parameter '%s' has several values, so nothing was done; give it once"
                 .formatted(name));
@@ -228,8 +229,8 @@ final class IgnoredInputs implements RouteInputs.Check {
   }
 
   static StreamException refusal(String name, String place, String advice) {
+    String mistake = "'%s' has no effect %s, so nothing was done".formatted(name, place);
     return new StreamException(
-        ErrorCode.INVALID_REQUEST,
-        "'%s' has no effect %s, so nothing was done; %s".formatted(name, place, advice));
+        ErrorCode.INVALID_REQUEST, mistake + "; " + advice, new PublicReason(mistake), null);
   }
 }

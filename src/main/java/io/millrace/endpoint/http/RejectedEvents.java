@@ -3,11 +3,13 @@ package io.millrace.endpoint.http;
 import io.millrace.diagnosis.Refusals;
 import io.millrace.endpoint.HttpPeer;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PublicReason;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The invalid events of one request. Shippers drop a refused batch and pages never see the
@@ -19,14 +21,13 @@ final class RejectedEvents {
   /** Each skipped event costs an exception on the event loop. */
   private static final int MAX_SKIPPED = 10_000;
 
-  private static final int MAX_REASON_LENGTH = 400;
   private static final Set<Integer> FINAL_STATUSES = Set.of(400, 413, 415);
   private static final String KEY = "rejectedEvents";
 
   private boolean skips;
   private boolean isPassedOn;
   private int count;
-  private String reason = "";
+  private @Nullable StreamException first;
 
   private RejectedEvents() {}
 
@@ -41,7 +42,7 @@ final class RejectedEvents {
           case "fail" -> false;
           case "skip" -> true;
           default ->
-              throw new StreamException(
+              throw StreamException.ofPublic(
                   ErrorCode.INVALID_REQUEST, "onInvalid must be fail or skip");
         };
   }
@@ -57,7 +58,9 @@ final class RejectedEvents {
       return reply;
     }
     reply.put("rejected", rejected.count);
-    return rejected.count == 0 ? reply : reply.put("rejectedReason", rejected.reason);
+    return rejected.first == null
+        ? reply
+        : reply.put("rejectedReason", rejected.first.getMessage());
   }
 
   boolean skips() {
@@ -72,13 +75,18 @@ final class RejectedEvents {
   void add(StreamException refusal) {
     if (!skips) {
       throw refusal;
+    } else if (first == null) {
+      first = refusal;
     } else if (count == MAX_SKIPPED) {
+      StreamException many =
+          first.reworded(
+              text ->
+                  "the body has more than %s invalid events, such as: %s"
+                      .formatted(MAX_SKIPPED, text));
       throw new StreamException(
-          ErrorCode.INVALID_RECORD,
-          "the body has more than %s invalid events, such as: %s".formatted(MAX_SKIPPED, reason));
-    } else if (count++ == 0) {
-      reason = String.valueOf(refusal.getMessage());
+          ErrorCode.INVALID_RECORD, String.valueOf(many.getMessage()), many.publicReason(), first);
     }
+    count++;
   }
 
   /** Notes that a session has the valid events. It reports their refusal itself. */
@@ -88,12 +96,14 @@ final class RejectedEvents {
 
   private void report(RoutingContext context, String topic, Refusals refusals) {
     String text;
-    if (!context.failed() && count > 0) {
-      text = "skipped %s of a request's events (onInvalid=skip): %s".formatted(count, reason);
+    if (!context.failed() && first != null) {
+      text =
+          "skipped %s of a request's events (onInvalid=skip): %s"
+              .formatted(count, first.publicReason().text());
     } else if (!isPassedOn
         && FINAL_STATUSES.contains(context.response().getStatusCode())
         && context.failure() instanceof StreamException refusal) {
-      text = "all events of a request were refused: " + refusal.getMessage();
+      text = "all events of a request were refused: " + refusal.publicReason().text();
     } else {
       return;
     }
@@ -103,7 +113,7 @@ final class RejectedEvents {
           HttpPeer.of(context).address(),
           topic,
           ErrorCode.INVALID_RECORD,
-          text.substring(0, Math.min(MAX_REASON_LENGTH, text.length())));
+          new PublicReason(text));
     }
   }
 }

@@ -8,6 +8,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PublicReason;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Identity;
 import io.millrace.protocol.kafka.EncodedResponse;
@@ -399,7 +400,7 @@ public final class KafkaConnection implements FrameHandler {
   }
 
   /** Reports that a batch without acks was refused, in the log and to {@code why}. */
-  public void onDropped(String topic, String reason) {
+  public void onDropped(String topic, PublicReason reason) {
     loop.logins().journal().refusals().onDropped(clientId, peer, topic, reason);
   }
 

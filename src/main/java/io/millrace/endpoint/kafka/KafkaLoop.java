@@ -17,6 +17,7 @@ import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.PublicReason;
 import io.millrace.model.RecordConverter;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.access.Identity;
@@ -253,7 +254,7 @@ public final class KafkaLoop {
 
   /** Remembers that a topic did not take the records of a producer. */
   public void onRefusedRecords(
-      KafkaCall call, PartitionId partition, ErrorCode error, String reason) {
+      KafkaCall call, PartitionId partition, ErrorCode error, PublicReason reason) {
     TopicImage topic = call.access().topic(Operation.WRITE, partition.topicId());
     if (topic != null) {
       String clientId = Objects.requireNonNullElse(call.head().clientId(), "");

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Metrics;
+import io.millrace.model.PublicReason;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.link.MirrorImage;
@@ -18,11 +19,13 @@ import io.millrace.schema.SchemaMemoryException;
 import io.millrace.schema.SchemaParser;
 import io.millrace.schema.SchemaVersion;
 import io.millrace.schema.format.InvalidSchemaException;
+import io.millrace.schema.format.InvalidValueException;
 import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
 import io.millrace.schema.format.UrlAlphabetException;
+import io.millrace.schema.format.ValueTooLargeException;
 import io.millrace.schema.format.VisibleFields;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -495,7 +498,7 @@ public final class RecordSchemas {
     SchemaImage image = latest.get();
     List<SchemaVersion> versions = image.liveVersions(subject);
     if (schemaId == 0 && versions.isEmpty()) {
-      throw new StreamException(
+      throw StreamException.ofPublic(
           ErrorCode.INVALID_REQUEST,
           "the subject '" + subject + "' has no schema; register one, or name a schemaId");
     }
@@ -504,7 +507,9 @@ public final class RecordSchemas {
     SchemaContent schema =
         view.schema(image, inContext)
             .orElseThrow(
-                () -> new StreamException(ErrorCode.INVALID_REQUEST, "no schema has the id " + id));
+                () ->
+                    StreamException.ofPublic(
+                        ErrorCode.INVALID_REQUEST, "no schema has the id " + id));
     try {
       ParsedSchema parsed = parsed(image, inContext, schema);
       byte[] content = parser.convert(maxBytes -> parsed.fromJson(value, maxBytes));
@@ -512,6 +517,12 @@ public final class RecordSchemas {
     } catch (SchemaMemoryException e) {
       ErrorCode error = e.isRetriable() ? ErrorCode.THROTTLED : ErrorCode.INVALID_RECORD;
       throw new StreamException(error, String.valueOf(e.getMessage()), e);
+    } catch (InvalidValueException e) {
+      PublicReason reason = new PublicReason(e.publicMessage());
+      throw new StreamException(
+          ErrorCode.INVALID_RECORD, String.valueOf(e.getMessage()), reason, e);
+    } catch (ValueTooLargeException e) {
+      throw StreamException.ofPublic(ErrorCode.INVALID_RECORD, String.valueOf(e.getMessage()));
     } catch (InvalidSchemaException | IOException e) {
       throw new StreamException(ErrorCode.INVALID_RECORD, String.valueOf(e.getMessage()), e);
     }

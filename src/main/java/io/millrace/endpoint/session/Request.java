@@ -89,11 +89,7 @@ public final class Request {
           .journal()
           .refusals()
           .onRecords(
-              origin.clientId(),
-              origin.clientHost(),
-              topic,
-              error.code(),
-              String.valueOf(error.getMessage()));
+              origin.clientId(), origin.clientHost(), topic, error.code(), error.publicReason());
     }
     fail(error);
   }

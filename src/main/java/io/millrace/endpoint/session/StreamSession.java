@@ -177,7 +177,7 @@ public final class StreamSession implements FrameHandler {
     String text = String.valueOf(e.getMessage());
     String silentTopic = Request.silentTopic(message);
     if (silentTopic != null) {
-      loop.services().journal().refusals().onDropped(clientId, peer, silentTopic, text);
+      loop.services().journal().refusals().onDropped(clientId, peer, silentTopic, e.publicReason());
     }
     sendError(RequestIds.requestId(message), RequestIds.streamId(message), e.code(), text);
   }
@@ -523,7 +523,7 @@ public final class StreamSession implements FrameHandler {
   /** Sends everything written before, then closes. */
   public void close(CloseCode code, String reason) {
     if (phase != Phase.CLOSED) {
-      LOG.debug("closing {} with {}: {}", peer, code, reason);
+      LOG.debug("closing {} with {}", peer, code); // The reason can quote a malformed record.
       streams.keepLocks();
       onClosed();
       transport.close(code, reason);

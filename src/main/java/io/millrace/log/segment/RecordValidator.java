@@ -2,6 +2,7 @@ package io.millrace.log.segment;
 
 import io.millrace.log.AppendOutcome.Refused;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PublicReason;
 import io.millrace.model.RecordError;
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
@@ -31,9 +32,6 @@ final class RecordValidator {
 
   /** The maximum number of invalid records that an answer lists. */
   static final int MAX_ERRORS = 1_000;
-
-  private static final String NO_KEY =
-      "has no key; the topic is compacted (cleanup.policy), so every record needs one";
 
   private final LogConfig config;
   private final long nowMs;
@@ -117,7 +115,7 @@ final class RecordValidator {
       boolean isDropped = forwarded.drops(reader);
       hasForwarded |= isDropped || forwarded.strips(reader);
       if (config.compaction().compacts() && reader.keySizeBytes() < 0 && !isDropped) {
-        refuse(index, NO_KEY);
+        refuse(index, PublicReason.NO_KEY);
       } else if (!config.logAppendTime() && !isAllowed(timestampMs, config, nowMs)) {
         error = ErrorCode.INVALID_TIMESTAMP;
         refuse(index, outOfBounds(timestampMs, config, nowMs));

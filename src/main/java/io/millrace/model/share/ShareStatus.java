@@ -60,6 +60,24 @@ public record ShareStatus(
     return at < 0 ? "" : reason.substring(at + start.length(), end < 0 ? reason.length() : end);
   }
 
+  /** The same, without the workers' texts for dead letters. */
+  public ShareStatus withoutReasons() {
+    return error != ErrorCode.NONE
+        ? this
+        : new ShareStatus(
+            error,
+            "",
+            startOffset,
+            endOffset,
+            logEndOffset,
+            waitingOffset,
+            nextDueMs,
+            counts,
+            obstacles,
+            runs,
+            purged);
+  }
+
   /** The same, with one more obstacle. */
   public ShareStatus with(ShareObstacle obstacle, String sentence) {
     Map<ShareObstacle, String> all = new EnumMap<>(ShareObstacle.class);

@@ -193,7 +193,7 @@ final class AvroScalars {
   /** A whole number with as many bytes as the schema says. */
   private static byte[] extended(byte[] number, int size) throws InvalidValueException {
     if (number.length > size) {
-      throw new InvalidValueException("is too large for " + size + " bytes");
+      throw InvalidValueException.breaking("is too large for " + size + " bytes");
     }
     byte[] bytes = new byte[size];
     Arrays.fill(bytes, number[0] < 0 ? (byte) -1 : 0);

@@ -225,7 +225,7 @@ final class AvroTypes {
         } else if (otherwise != null) {
           out.writeFixed(otherwise);
         } else {
-          throw new InvalidValueException("is missing").within(name);
+          throw InvalidValueException.breaking("is missing").within(name);
         }
       }
       if (found < json.size()) {
@@ -237,8 +237,8 @@ final class AvroTypes {
       Set<String> unknown = new HashSet<>();
       json.fieldNames().forEachRemaining(unknown::add);
       fields.forEach(field -> unknown.remove(field.name.getValue()));
-      return new InvalidValueException(
-          "has members that the schema does not: " + String.join(", ", unknown));
+      return InvalidValueException.breaking(
+          "has members that the schema does not", ": " + String.join(", ", unknown));
     }
   }
 
@@ -352,7 +352,7 @@ final class AvroTypes {
       String name = json.isObject() && json.size() == 1 ? json.fieldNames().next() : "";
       Integer index = indexes.get(name);
       if (index == null) {
-        throw new InvalidValueException(
+        throw InvalidValueException.breaking(
             "must be an object with one member, which names the type: " + names);
       }
       out.writeIndex(index);

@@ -113,7 +113,7 @@ record Column(List<Choice> choices, boolean nullable) {
         try {
           columns.apply(name).write(name, in.getText(), isNumber, out);
         } catch (InvalidValueException e) {
-          throw e.within(name);
+          throw e.withinUndeclared(name);
         }
       }
       out.writeEndObject();

@@ -49,11 +49,11 @@ record DecimalText(int precision, int scale) {
       }
       return scaled.unscaledValue().toByteArray();
     } catch (NumberFormatException e) {
-      throw new InvalidValueException(
-          "is no decimal number such as -1234.5: " + JsonValues.shown(value));
+      throw InvalidValueException.breaking(
+          "is no decimal number such as -1234.5", ": " + JsonValues.shown(value));
     } catch (ArithmeticException e) {
-      throw new InvalidValueException(
-          "is no number with " + scale + " decimal places: " + e.getMessage());
+      throw InvalidValueException.breaking(
+          "is no number with " + scale + " decimal places", ": " + e.getMessage());
     }
   }
 }

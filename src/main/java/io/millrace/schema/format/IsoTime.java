@@ -186,6 +186,6 @@ record IsoTime(Kind kind, long unitsPerSecond, boolean truncates) {
   }
 
   private static InvalidValueException invalid(String expected, RuntimeException cause) {
-    return new InvalidValueException("is no " + expected + ": " + cause.getMessage());
+    return InvalidValueException.breaking("is no " + expected, ": " + cause.getMessage());
   }
 }

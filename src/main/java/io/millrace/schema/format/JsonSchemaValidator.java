@@ -173,8 +173,17 @@ final class JsonSchemaValidator {
       throw new InvalidValueException("cannot be checked: " + e.getMessage());
     }
     if (!faults.isEmpty()) {
-      throw new InvalidValueException("is not as the schema says: " + text(faults));
+      String problem = "is not as the schema says: ";
+      throw new InvalidValueException(
+          problem + text(faults), problem + keywordOf(faults.iterator().next()));
     }
+  }
+
+  /** The keyword of the schema that a value fails. A fault's own text has names from the value. */
+  private static String keywordOf(ValidationMessage fault) {
+    JsonNode keyword = fault.getSchemaNode();
+    return fault.getSchemaLocation().getFragment()
+        + (keyword == null ? "" : " is " + JsonValues.shown(keyword));
   }
 
   private static String text(Set<ValidationMessage> faults) {

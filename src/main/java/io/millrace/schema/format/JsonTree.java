@@ -145,17 +145,17 @@ final class JsonTree {
       }
       JsonNode tree = reader.readTree(new ByteBufferBackedInputStream(json.duplicate()));
       if (tree.isMissingNode()) {
-        throw new InvalidValueException("is empty");
+        throw InvalidValueException.breaking("is empty");
       }
       return tree;
     } catch (InvalidValueException e) {
       throw e;
     } catch (CharacterCodingException e) {
-      throw new InvalidValueException("is not UTF-8");
+      throw InvalidValueException.breaking("is not UTF-8");
     } catch (JsonProcessingException e) {
-      throw new InvalidValueException("is not JSON: " + reason(e));
+      throw InvalidValueException.breaking("is not JSON", ": " + reason(e));
     } catch (IOException e) {
-      throw new InvalidValueException("is not JSON: " + e.getMessage());
+      throw InvalidValueException.breaking("is not JSON", ": " + e.getMessage());
     }
   }
 

@@ -26,9 +26,14 @@ final class JsonValues {
 
   private JsonValues() {}
 
+  /**
+   * Refuses an invalid value.
+   *
+   * @param expected has no part of the value
+   */
   static void require(boolean valid, JsonNode value, String expected) throws InvalidValueException {
     if (!valid) {
-      throw new InvalidValueException("must be " + expected + ", not " + shown(value));
+      throw InvalidValueException.breaking("must be " + expected, ", not " + shown(value));
     }
   }
 
@@ -130,7 +135,7 @@ final class JsonValues {
     String standard = value.textValue().replace('-', '+').replace('_', '/');
     boolean isUrlAlphabet = !standard.equals(value.textValue());
     if (isUrlAlphabet && UUID.matcher(value.textValue()).matches()) {
-      throw new InvalidValueException("must be base64, not a UUID");
+      throw InvalidValueException.breaking("must be base64", ", not a UUID");
     }
     try {
       byte[] bytes = Base64.getDecoder().decode(standard);
@@ -139,7 +144,7 @@ final class JsonValues {
       }
       return bytes;
     } catch (IllegalArgumentException e) {
-      throw new InvalidValueException("is not base64: " + e.getMessage());
+      throw InvalidValueException.breaking("is not base64", ": " + e.getMessage());
     }
   }
 
@@ -157,7 +162,7 @@ final class JsonValues {
   static byte[] utf8(String text) throws InvalidValueException {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     if (!new String(utf8, StandardCharsets.UTF_8).equals(text)) {
-      throw new InvalidValueException("is not valid Unicode");
+      throw InvalidValueException.breaking("is not valid Unicode");
     }
     return utf8;
   }

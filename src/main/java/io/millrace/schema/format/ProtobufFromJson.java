@@ -42,8 +42,8 @@ final class ProtobufFromJson {
 
   private static ByteString bytes(DynamicMessage message) throws InvalidValueException {
     if (!message.isInitialized()) {
-      throw new InvalidValueException(
-          "lacks required fields: " + String.join(", ", message.findInitializationErrors()));
+      throw InvalidValueException.breaking(
+          "lacks required fields", ": " + String.join(", ", message.findInitializationErrors()));
     }
     return message.toByteString();
   }
@@ -87,7 +87,7 @@ final class ProtobufFromJson {
     String url = JsonValues.unicode(json.get(WellKnownType.TYPE_MEMBER).asText());
     Descriptor type = types.find(url);
     if (type == null) {
-      throw new InvalidValueException("has a type that the schema lacks: " + url);
+      throw InvalidValueException.breaking("has a type that the schema lacks", ": " + url);
     }
     ObjectNode rest = JsonTree.copy(json);
     rest.remove(WellKnownType.TYPE_MEMBER);
@@ -112,11 +112,12 @@ final class ProtobufFromJson {
       if (member.getValue().isNull() && (field == null || !isNullAValue(field))) {
         continue;
       }
+      if (field == null) {
+        String problem = "is no field of " + message.getDescriptorForType().getName();
+        throw new InvalidValueException(problem, "has a member that " + problem)
+            .withinUndeclared(name);
+      }
       try {
-        if (field == null) {
-          throw new InvalidValueException(
-              "is no field of " + message.getDescriptorForType().getName());
-        }
         requireAlone(field, name, given);
         setField(message, field, member.getValue(), pointer + "/" + name);
       } catch (InvalidValueException e) {
@@ -226,7 +227,7 @@ final class ProtobufFromJson {
     try {
       return Long.parseUnsignedLong(json.asText());
     } catch (NumberFormatException e) {
-      throw new InvalidValueException("must be an unsigned 64-bit integer, best as a text");
+      throw InvalidValueException.breaking("must be an unsigned 64-bit integer, best as a text");
     }
   }
 
@@ -237,7 +238,7 @@ final class ProtobufFromJson {
             ? field.getEnumType().findValueByName(json.textValue())
             : field.getEnumType().findValueByNumberCreatingIfUnknown(JsonValues.readInt(json));
     if (value == null) {
-      throw new InvalidValueException("must be one of " + field.getEnumType().getValues());
+      throw InvalidValueException.breaking("must be one of " + field.getEnumType().getValues());
     }
     return value;
   }

@@ -17,6 +17,7 @@ import io.millrace.endpoint.kafka.TopicLookup;
 import io.millrace.model.Acks;
 import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
+import io.millrace.model.PublicReason;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.TopicSettings;
@@ -131,7 +132,8 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
               sequenced);
         } else {
           answer.refuse(slot, error, reason(error));
-          answer.onDropped(topic == null ? asked.name() : topic.name().value(), reason(error));
+          answer.onDropped(
+              topic == null ? asked.name() : topic.name().value(), new PublicReason(reason(error)));
         }
       }
     }

@@ -11,6 +11,7 @@ import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.model.PublicReason;
 import io.millrace.model.RecordError;
 import io.millrace.model.access.Operation;
 import io.millrace.model.config.RequestSizes;
@@ -99,14 +100,14 @@ final class ProduceResponseBuilder {
       String reason = RequestSizes.batchTooLarge(batch.sizeBytes(), loop.maxBatchBytes());
       batch.cancel();
       refuse(slot, Errors.MESSAGE_TOO_LARGE, reason);
-      report(partition, ErrorCode.MESSAGE_TOO_LARGE, reason);
+      report(partition, ErrorCode.MESSAGE_TOO_LARGE, new PublicReason(reason));
       return;
     }
     if (isRepeated(partition)) {
       batch.cancel();
       String reason = "the request has the partition twice";
       refuse(slot, Errors.INVALID_REQUEST, reason);
-      report(partition, ErrorCode.INVALID_REQUEST, reason);
+      report(partition, ErrorCode.INVALID_REQUEST, new PublicReason(reason));
       return;
     }
     entries.add(
@@ -153,7 +154,7 @@ final class ProduceResponseBuilder {
         .setLogStartOffset(NO_OFFSET);
   }
 
-  private void report(PartitionId partition, ErrorCode error, String reason) {
+  private void report(PartitionId partition, ErrorCode error, PublicReason reason) {
     if (silent) {
       TopicImage topic = call.access().topic(Operation.WRITE, partition.topicId());
       onDropped(topic == null ? "" : topic.name().value(), reason);
@@ -163,7 +164,7 @@ final class ProduceResponseBuilder {
   }
 
   /** Tells the operator of a refused batch, if the client gets no response. */
-  void onDropped(String topic, String reason) {
+  void onDropped(String topic, PublicReason reason) {
     if (silent) {
       call.connection().onDropped(topic, reason);
     }
@@ -202,7 +203,10 @@ final class ProduceResponseBuilder {
       } else {
         Errors error = error(result.error(), isLate);
         refuse(slot, error, result);
-        report(entries.get(i).partition(), result.error(), result.reason());
+        report(
+            entries.get(i).partition(),
+            result.error(),
+            PublicReason.ofBatch(result.error(), result.reason()));
         if (error == Errors.NOT_LEADER_OR_FOLLOWER && call.version() >= CURRENT_LEADER_VERSION) {
           addCurrentLeader(slot, entries.get(i).partition());
         }

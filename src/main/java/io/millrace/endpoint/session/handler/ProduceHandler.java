@@ -147,7 +147,7 @@ final class ProduceHandler implements MessageHandler<Produce> {
   private static void answer(Request request, Produce message, Acks acks, BatchResult result) {
     if (result.error() != ErrorCode.NONE) {
       request.refuseRecords(
-          message.getTopic(), new StreamException(result.error(), result.reason()));
+          message.getTopic(), StreamException.ofBatch(result.error(), result.reason()));
     } else if (acks == Acks.NONE) {
       request.endSilently();
     } else {

@@ -197,7 +197,7 @@ public final class ConditionalRequest {
       request.succeed(PlainRequest.reply(message.getRequestId(), List.of(part)));
     } else {
       request.refuseRecords(
-          topic.name().value(), new StreamException(part.error(), at(part) + part.reason()));
+          topic.name().value(), StreamException.ofBatch(part.error(), at(part) + part.reason()));
     }
   }
 

@@ -64,7 +64,10 @@ final class KeyEncoder {
    * @param refusal null unless there are versions that are not deleted, and none allows the key
    */
   private record Encodings(
-      List<ByteBuffer> live, List<ByteBuffer> all, boolean isJson, @Nullable String refusal) {}
+      List<ByteBuffer> live,
+      List<ByteBuffer> all,
+      boolean isJson,
+      @Nullable StreamException refusal) {}
 
   int versionCount() {
     return versions.size();
@@ -82,7 +85,7 @@ final class KeyEncoder {
     List<ByteBuffer> spellings = isIndexed ? JsonSpellings.of(key) : List.of();
     Encodings encoded = encode(key, spellings);
     if (encoded.all().isEmpty() && encoded.refusal() != null) {
-      throw new StreamException(ErrorCode.INVALID_RECORD, encoded.refusal());
+      throw encoded.refusal();
     }
     List<ByteBuffer> given = join(encoded.isJson() ? spellings : List.of(), List.of(key));
     List<ByteBuffer> requoted =
@@ -104,7 +107,7 @@ final class KeyEncoder {
     List<ByteBuffer> live = new ArrayList<>();
     List<ByteBuffer> deleted = new ArrayList<>();
     boolean isJson = false;
-    String refusal = null;
+    StreamException refusal = null;
     List<ByteBuffer> readings = join(List.of(key), quoted(key).stream().toList());
     for (SchemaVersion version : versions) {
       List<ByteBuffer> forms = version.deleted() ? deleted : live;
@@ -121,7 +124,9 @@ final class KeyEncoder {
           if (e.code() != ErrorCode.INVALID_RECORD) {
             throw e;
           } else if (refusal == null && !version.deleted()) {
-            refusal = "the schema of '" + name + "-key' does not allow the key: " + e.getMessage();
+            refusal =
+                e.reworded(
+                    text -> "the schema of '" + name + "-key' does not allow the key: " + text);
           }
         }
       }

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.write;
 
+import io.millrace.model.StreamException;
 import io.millrace.schema.format.SchemaPrefix;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -21,7 +22,7 @@ record KeyForms(
     List<ByteBuffer> texts,
     List<ByteBuffer> bare,
     boolean isSpelled,
-    @Nullable String refusal) {
+    @Nullable StreamException refusal) {
   static final KeyForms NONE = new KeyForms(List.of(), List.of(), List.of(), false, null);
 
   /** The one form of a key that stays as it is. */

@@ -65,7 +65,7 @@ public final class NodeProducers {
   /** See {@link EndpointProducers#reserve}. */
   void reserve(long sizeBytes) {
     if (!tryReserve(sizeBytes)) {
-      throw new StreamException(
+      throw StreamException.ofPublic(
           ErrorCode.THROTTLED,
           waitingBytes.get()
               + " bytes of records wait to be written, the limit is "

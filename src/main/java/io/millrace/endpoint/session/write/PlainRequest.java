@@ -8,6 +8,7 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.Acks;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PublicReason;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.PlainRecord;
@@ -155,7 +156,7 @@ public final class PlainRequest {
       PlainRecord record = records.get(index);
       Long timestampMs = record.getTimestampMs();
       if (timestampMs != null && timestampMs < 0) {
-        throw new StreamException(
+        throw StreamException.ofPublic(
             ErrorCode.INVALID_TIMESTAMP,
             "record " + index + " has timestampMs " + timestampMs + ", expected 0 or later");
       }
@@ -223,7 +224,11 @@ public final class PlainRequest {
                 : " (" + appended + " of " + message.getRecords().size() + " records are written)");
     // The id makes a retry safe, and its sender must not conclude that nothing is written.
     boolean isOpen = messageId != null && failed.error().retriable() && mayHaveWritten;
-    return new StreamException(isOpen ? ErrorCode.UNKNOWN_OUTCOME : failed.error(), text);
+    return new StreamException(
+        isOpen ? ErrorCode.UNKNOWN_OUTCOME : failed.error(),
+        text,
+        PublicReason.ofBatch(failed.error(), text),
+        null);
   }
 
   /** The reply to a request whose parts are all written. */

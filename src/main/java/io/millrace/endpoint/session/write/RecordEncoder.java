@@ -12,6 +12,7 @@ import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.endpoint.session.read.KeyLookup;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PublicReason;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
@@ -193,22 +194,22 @@ public final class RecordEncoder {
     Set<ByteBuffer> earlier = new HashSet<>();
     boolean isAuthorized = false;
     for (int index = 0; index < all.size(); index++) {
-      String miss = miss(all.get(index), stored, !earlier.add(records.get(index).getKey()));
+      StreamException miss =
+          miss(all.get(index), stored, !earlier.add(records.get(index).getKey()));
       if (miss != null) {
         // The forms of a key are only for those who may write it.
         if (!isAuthorized) {
           WrittenKeys.requireTopic(access, name, records);
           isAuthorized = true;
         }
-        onInvalid.accept(
-            new StreamException(ErrorCode.INVALID_RECORD, "record " + index + ": " + miss), index);
+        onInvalid.accept(ofRecord(index, miss), index);
       }
     }
     return records;
   }
 
   /** Why a record is not allowed, or may leave a stored form of its key; otherwise null. */
-  private @Nullable String miss(Encoded one, Stored stored, boolean isRepeated) {
+  private @Nullable StreamException miss(Encoded one, Stored stored, boolean isRepeated) {
     KeyForms key = one.key();
     List<ByteBuffer> forms =
         Stream.concat(stored.among(key, key.usable()), stored.among(key, key.bare()))
@@ -217,20 +218,33 @@ public final class RecordEncoder {
     if (forms.isEmpty() && key.refusal() != null) {
       return key.refusal();
     } else if (one.value() == null && forms.size() > 1) {
-      return "the key is stored in several forms, and one deletion would leave the others; delete each without encode, by keyBase64: "
-          + forms.stream().map(RecordEncoder::base64).collect(Collectors.joining(", "));
+      return missed(
+          "the key is stored in several forms, and one deletion would leave the others; delete each without encode, by keyBase64",
+          forms.stream().map(RecordEncoder::base64).collect(Collectors.joining(", ")));
     } else if (!forms.isEmpty() && stored.lacksSchemaId(key, forms.get(0))) {
-      return "the key is stored without the id of its schema; send the stored record's header %s, and keyBase64: %s"
-          .formatted(SchemaPrefix.KEY_HEADER, base64(forms.get(0)));
+      return missed(
+          "the key is stored without the id of its schema; send the stored record's header %s, and keyBase64"
+              .formatted(SchemaPrefix.KEY_HEADER),
+          base64(forms.get(0)));
     } else if (one.value() == null
         && forms.isEmpty()
         && key.isSpelled()
         && !isRepeated
         && topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)) {
-      return "the key is absent, or stored with other spaces or another order of its members; give it as a read shows it, or write this deletion anyway by keyBase64: "
-          + base64(key.usable().get(0));
+      return missed(
+          "the key is absent, or stored with other spaces or another order of its members; give it as a read shows it, or write this deletion anyway by keyBase64",
+          base64(key.usable().get(0)));
     }
     return null;
+  }
+
+  private static StreamException missed(String reason, CharSequence keys) {
+    return new StreamException(
+        ErrorCode.INVALID_RECORD, reason + ": " + keys, new PublicReason(reason), null);
+  }
+
+  private static StreamException ofRecord(int index, StreamException refusal) {
+    return refusal.reworded(text -> "record " + index + ": " + text);
   }
 
   private static CharSequence base64(ByteBuffer bytes) {
@@ -290,19 +304,18 @@ public final class RecordEncoder {
           growthBytes += one.growthBytes(keys.versionCount());
           reorderedForms += Math.max(0, forms.usable().size() - keys.versionCount() - 1);
           if (reorderedForms > MAX_REORDERED_FORMS) {
-            throw new StreamException(
+            throw StreamException.ofPublic(
                 ErrorCode.MESSAGE_TOO_LARGE,
                 "the members of the keys have too many orders to look up; send fewer records at a time");
           } else if (growthBytes > schemas.maxGrowthBytes()) {
-            throw new StreamException(
+            throw StreamException.ofPublic(
                 ErrorCode.MESSAGE_TOO_LARGE,
                 "the values grow by more than %s bytes when they are encoded; send fewer at a time"
                     .formatted(schemas.maxGrowthBytes()));
           }
           all.add(one);
         } catch (StreamException e) {
-          StreamException refusal =
-              new StreamException(e.code(), "record " + all.size() + ": " + e.getMessage(), e);
+          StreamException refusal = ofRecord(all.size(), e);
           if (e.code() != ErrorCode.INVALID_RECORD) {
             throw refusal;
           }

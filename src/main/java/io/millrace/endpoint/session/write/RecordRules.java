@@ -71,14 +71,14 @@ public final class RecordRules {
                   record.getKey(), record.getValue(), PlainBatch.headers(record));
       if (sizeBytes > maxBytes) {
         onInvalid.accept(
-            new StreamException(
+            StreamException.ofPublic(
                 ErrorCode.MESSAGE_TOO_LARGE,
                 "record %s needs up to %s bytes, and the topic's max.message.bytes is %s"
                     .formatted(index, sizeBytes, maxBytes)),
             index);
       } else if (needsKeys && record.getKey() == null) {
         onInvalid.accept(
-            new StreamException(
+            StreamException.ofPublic(
                 ErrorCode.INVALID_RECORD,
                 "record %s has no key, which a compacted topic needs".formatted(index)),
             index);

@@ -267,7 +267,7 @@ public final class TicketWrites {
     } else {
       request.refuseRecords(
           message.getTopic(),
-          new StreamException(
+          StreamException.ofBatch(
               EndpointProducer.ID_LOST.contains(error) ? ErrorCode.PRODUCER_FENCED : error,
               "partition %s of '%s': %s"
                   .formatted(
