@@ -160,6 +160,7 @@ public final class AsyncSchemaRegistry {
    * delivered, such as the result of a lookup by key.
    */
   public Future<Void> prefetch(ConsumerRecord record) {
+    decoded.keySet().forEach(subjects -> schemas.onRead(subjects.of(record.topic())));
     return loop.callbacks().forCaller(fetch(List.of(record)).mapEmpty());
   }
 

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,12 @@ final class PrefetchedSchemas implements Schemas {
   private static final int MAX_NAMED = 10_000;
 
   private static final int MAX_SUBJECTS = 10_000;
+
+  /**
+   * Serdes read topics that were never named, such as dead letters. After so many unknown schemas
+   * in a row, such a topic counts as binary data until a serde reads it.
+   */
+  private static final int MAX_MISSES = 8;
 
   /** A serde that keeps missing something asks the registry at most this often. */
   private static final long REFRESH_NANOS = 1_000_000_000;
@@ -75,6 +82,12 @@ final class PrefetchedSchemas implements Schemas {
 
     private volatile boolean isFollowed;
 
+    /** Of a subject: whether a serde or its application has asked for one of its schemas. */
+    private volatile boolean isRead;
+
+    /** Of a subject: the unknown schemas that its records have named in a row. */
+    private final AtomicInteger misses = new AtomicInteger();
+
     // Guarded by this.
     private Future<?> fetching = Future.succeededFuture();
     private long begunNanos = nanoTime.getAsLong() - REFRESH_NANOS;
@@ -99,10 +112,18 @@ final class PrefetchedSchemas implements Schemas {
       return answered;
     }
 
-    synchronized Future<?> fetch() {
+    boolean isBinary() {
+      return !isRead && misses.get() >= MAX_MISSES;
+    }
+
+    Future<?> fetch() {
+      return fetch(this::ask);
+    }
+
+    synchronized Future<?> fetch(Supplier<?> asking) {
       if (fetching.isComplete()) {
         begunNanos = nanoTime.getAsLong();
-        fetching = run(this::ask);
+        fetching = run(asking);
       }
       return fetching;
     }
@@ -115,7 +136,7 @@ final class PrefetchedSchemas implements Schemas {
     /** The last answer. The question is asked again, since the caller may need a newer one. */
     V get() {
       Future<V> known = answer;
-      if (isDue()) {
+      if (known == null || isDue()) {
         var unused = fetch();
       }
       if (known == null) {
@@ -142,6 +163,7 @@ final class PrefetchedSchemas implements Schemas {
   Future<?> fetchVersions(String subject) {
     Entry<List<Version>> entry = entry(subject);
     entry.isFollowed = true;
+    entry.isRead = true;
     return run(entry::ask).compose(answer -> answer);
   }
 
@@ -173,13 +195,32 @@ final class PrefetchedSchemas implements Schemas {
    * @return succeeds also if there is no such schema; fails if the registry does not answer
    */
   Future<?> fetch(String subject, SchemaPrefix prefix) {
+    Entry<List<Version>> owner = entry(subject);
+    if (owner.isBinary()) {
+      return Future.succeededFuture();
+    }
     Entry<ParsedSchema> entry = entry(subject, prefix);
     // Kept, since the version may be deleted before its record is handled.
     among(subject, prefix).ifPresent(schema -> entry.answer = Future.succeededFuture(schema));
     Future<?> known = entry.answer;
     return known == null || (known.failed() && entry.isDue())
-        ? entry.fetch()
+        ? entry.fetch(() -> askUnlessBinary(owner, entry))
         : Future.succeededFuture();
+  }
+
+  /** Checks again in the fetcher's turn, since all records of a chunk are asked for at once. */
+  private Future<?> askUnlessBinary(Entry<List<Version>> owner, Entry<ParsedSchema> entry) {
+    if (owner.isBinary()) {
+      return Future.succeededFuture();
+    }
+    Future<?> answer = entry.ask();
+    owner.misses.updateAndGet(count -> answer.failed() ? count + 1 : 0);
+    return answer;
+  }
+
+  /** Lets {@link #fetch} look up all schemas that the records of a subject name. */
+  void onRead(String subject) {
+    entry(subject).isRead = true;
   }
 
   private Optional<ParsedSchema> among(String subject, SchemaPrefix prefix) {
@@ -214,6 +255,7 @@ final class PrefetchedSchemas implements Schemas {
 
   @Override
   public ParsedSchema named(String subject, SchemaPrefix prefix) {
+    onRead(subject);
     return among(subject, prefix).orElseGet(() -> entry(subject, prefix).get());
   }
 

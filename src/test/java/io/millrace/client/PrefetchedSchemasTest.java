@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class PrefetchedSchemasTest {
@@ -108,6 +109,44 @@ final class PrefetchedSchemasTest {
     // when
     registry.add("'long'");
     nowNanos += TimeUnit.SECONDS.toNanos(1);
+    prefetch();
+
+    // then
+    assertThat(read()).isEqualTo(7);
+  }
+
+  private void prefetchUnknown(int firstId, int count) {
+    ByteBuffer none = ByteBuffer.allocate(0);
+    IntStream.range(firstId, firstId + count)
+        .forEach(id -> schemas.fetch("t-value", new SchemaPrefix(id, null, none, none)));
+    runFetches();
+  }
+
+  @Test
+  void shouldStopAskingAboutBinaryValuesUntilASerdeReadsTheirTopic() throws IOException {
+    // given
+    prefetchUnknown(100, 400);
+    prefetchUnknown(500, 400);
+    assertThat(registry.requests).isEqualTo(8);
+
+    // when
+    assertThatThrownBy(() -> serde.deserialize("t", List.of(), new byte[] {0, 0, 0, 0, 99}))
+        .matches(failure -> ((StreamException) failure).retriable());
+    prefetchUnknown(900, 20);
+    registry.add("'long'");
+    prefetch();
+
+    // then
+    assertThat(read()).isEqualTo(7);
+  }
+
+  @Test
+  void shouldFetchForATopicThatWasNeverNamedDespiteSomeUnknownIds() throws IOException {
+    // given
+    registry.add("'long'");
+    prefetchUnknown(100, 7);
+
+    // when
     prefetch();
 
     // then
