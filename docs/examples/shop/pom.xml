@@ -79,6 +79,7 @@
         <version>1.12.2</version>
         <configuration>
           <stringType>String</stringType>
+          <enableDecimalLogicalType>true</enableDecimalLogicalType>
         </configuration>
         <executions>
           <execution>

@@ -200,7 +200,14 @@ final class AvroLibrary {
       try {
         return read(reader, bytes, start);
       } catch (IOException e) {
-        if (!(e.getCause() instanceof EOFException)) {
+        if (e.getCause() instanceof ClassCastException && isGenerated(type)) {
+          // The fault is the class's. As that of a record, it would have every valid one skipped.
+          throw new StreamException(
+              ErrorCode.INVALID_CONFIG,
+              "%s cannot hold the values of its own schema; if that has a decimal, generate the class with enableDecimalLogicalType: %s"
+                  .formatted(type.getName(), e.getMessage()),
+              e.getCause());
+        } else if (!(e.getCause() instanceof EOFException)) {
           throw e;
         }
         Object unused = read(asWritten, bytes, start);
