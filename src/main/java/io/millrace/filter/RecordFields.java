@@ -9,6 +9,8 @@ import io.millrace.record.RecordReader;
 import io.millrace.schema.format.SchemaPrefix;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +56,10 @@ public final class RecordFields {
     private final JsonPaths paths;
     private boolean isDecoded;
     private @Nullable ByteBuffer bySchema;
+
+    /** The reason that its schema gives no JSON, without a hidden part; empty if there is none. */
+    private String error = "";
+
     private boolean isSearched;
     private JsonPaths.@Nullable Found found;
 
@@ -66,12 +72,12 @@ public final class RecordFields {
     /** The JSON that its schema makes of it; null if it has none that fits. */
     @Nullable ByteBuffer bySchema() {
       if (!isDecoded && stored != null) {
-        bySchema =
-            decoder
-                .decode(isKey, stored, headers)
-                .filter(decoded -> decoded.error().isEmpty())
-                .map(ContentDecoder.Decoded::json)
-                .orElse(null);
+        ContentDecoder.Decoded decoded = decoder.decode(isKey, stored, headers).orElse(null);
+        if (decoded != null && decoded.error().isEmpty()) {
+          bySchema = decoded.json();
+        } else if (decoded != null) {
+          error = ContentDecoder.UNDECODABLE;
+        }
         isDecoded = true;
       }
       return bySchema;
@@ -101,8 +107,13 @@ public final class RecordFields {
     views = views == null ? new HashMap<>(2) : views;
     Content content = views.get(view);
     if (content == null) {
-      ByteBuffer seen = view.of(value.stored, headers, decoder);
+      ContentDecoder.Decoded decoded = view.of(value.stored, headers, decoder).orElse(null);
+      ByteBuffer seen =
+          decoded == null
+              ? view.ofPlain(value.stored)
+              : decoded.error().isEmpty() ? decoded.json() : null;
       content = new Content(false, seen, value.paths);
+      content.error = decoded == null ? "" : decoded.error();
       content.isDecoded = true;
       content.isSearched = seen == null;
       content.bySchema = value.stored.equals(seen) ? null : seen;
@@ -206,7 +217,8 @@ public final class RecordFields {
       batch.appendAt(offset, timestampMs, key.stored, value.stored, headers);
       return;
     }
-    appendSelectedTo(batch, select.of(Objects.requireNonNullElse(value.bySchema(), value.stored)));
+    ByteBuffer selected = select.of(Objects.requireNonNullElse(value.bySchema(), value.stored));
+    appendSelectedTo(batch, selected, value.error);
   }
 
   /** The same with the value in a view, or the selected parts of that. */
@@ -214,19 +226,28 @@ public final class RecordFields {
     if (value.stored == null) {
       appendTo(batch, null);
     } else {
-      ByteBuffer seen = valueIn(view).stored;
-      appendSelectedTo(batch, seen == null || select == null ? seen : select.of(seen));
+      Content resolved = valueIn(view);
+      ByteBuffer seen = resolved.stored;
+      appendSelectedTo(
+          batch, seen == null || select == null ? seen : select.of(seen), resolved.error);
     }
   }
 
-  private void appendSelectedTo(RecordBatchBuilder batch, @Nullable ByteBuffer selected) {
+  private void appendSelectedTo(
+      RecordBatchBuilder batch, @Nullable ByteBuffer selected, String error) {
     hasMissed |= selected == null;
+    List<RecordHeader> shown = new ArrayList<>(headers);
+    // The value no longer has that schema.
+    shown.removeIf(one -> one.key().equals(SchemaPrefix.VALUE_HEADER));
+    if (selected == null && !error.isEmpty()) {
+      shown.add(
+          new RecordHeader(ContentDecoder.ERROR_HEADER, StandardCharsets.UTF_8.encode(error)));
+    }
     batch.appendAt(
         offset,
         timestampMs,
         key.stored,
         selected == null ? ByteBuffer.wrap(NOTHING_SELECTED) : selected,
-        // The value no longer has that schema.
-        headers.stream().filter(one -> !one.key().equals(SchemaPrefix.VALUE_HEADER)).toList());
+        shown);
   }
 }

@@ -4,6 +4,7 @@ import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,14 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param shown the selection of its ticket, which applies to the value as written; null for all
  */
 record ValueView(int schemaVersion, @Nullable Projection shown) {
-  /** A value in this form; null if it cannot be resolved. One without a schema keeps its names. */
-  @Nullable ByteBuffer of(ByteBuffer stored, List<RecordHeader> headers, ContentDecoder decoder) {
+  /** A value in this form; empty if it names no schema. */
+  Optional<ContentDecoder.Decoded> of(
+      ByteBuffer stored, List<RecordHeader> headers, ContentDecoder decoder) {
     List<List<Object>> visible = shown == null ? ContentDecoder.WHOLE : shown.paths();
-    ContentDecoder.Decoded decoded =
-        decoder.decodeAs(schemaVersion, visible, stored, headers).orElse(null);
-    if (decoded == null) {
-      return shown == null ? stored : shown.of(stored);
-    }
-    return decoded.error().isEmpty() ? decoded.json() : null;
+    return decoder.decodeAs(schemaVersion, visible, stored, headers);
+  }
+
+  /** The visible parts of a value without a schema, which keeps its names; null if it has none. */
+  @Nullable ByteBuffer ofPlain(ByteBuffer stored) {
+    return shown == null ? stored : shown.of(stored);
   }
 }

@@ -376,7 +376,9 @@ public final class RecordSchemas {
       if (use != Use.SHOWING && e instanceof SchemaMemoryException full && full.isRetriable()) {
         throw new StreamException(ErrorCode.THROTTLED, String.valueOf(e.getMessage()), e);
       }
-      return failed(id.id(), String.valueOf(e.getMessage()));
+      boolean hidesParts = reader != null && !reader.visible().equals(VisibleFields.ALL);
+      return failed(
+          id.id(), hidesParts ? ContentDecoder.UNDECODABLE : String.valueOf(e.getMessage()));
     }
   }
 

@@ -17,6 +17,12 @@ public interface ContentDecoder {
   /** The paths that make all of a value visible. */
   List<List<Object>> WHOLE = List.of(List.of());
 
+  /** The header that says why a selection has left nothing of a value that names a schema. */
+  String ERROR_HEADER = "__schema_error";
+
+  /** The error for a reader who may see only parts of a value; the cause could tell of others. */
+  String UNDECODABLE = "it cannot be decoded with the schema that it names";
+
   /**
    * A key or value as JSON.
    *

@@ -76,6 +76,9 @@ public final class JsonRecordWriter {
             : decoder.decode(isKey, content, record.headers()).orElse(null);
     if (decoded == null) {
       writeBytes(name, content, target);
+      if (decoder != null && !isKey) {
+        writeErrorOfSelection(record, target);
+      }
       return;
     }
     if (!decoded.error().isEmpty()) {
@@ -96,6 +99,17 @@ public final class JsonRecordWriter {
       }
     }
     writeSchema(isKey, decoded, target);
+  }
+
+  private static void writeErrorOfSelection(RecordReader record, ByteBuf target) {
+    ByteBuffer last = null;
+    for (RecordHeader header : record.headers()) {
+      last = header.key().equals(ContentDecoder.ERROR_HEADER) ? header.value() : last;
+    }
+    if (last != null) {
+      writeMember(false, "schemaError", target);
+      JsonText.writeString(target, StandardCharsets.UTF_8.decode(last.duplicate()).toString());
+    }
   }
 
   private static void writeSchema(boolean isKey, ContentDecoder.Decoded decoded, ByteBuf target) {
