@@ -196,8 +196,14 @@ final class SchemaCommand extends CommandGroup {
   void register(@Mixin ClientOptions client, @Mixin Address address, @Mixin SchemaFile schema)
       throws InterruptedException {
     RegistryOptions registry = client.registry(address.url);
-    JsonObject answer = schema.post(registry, schema.path(), schema.body());
+    JsonObject body = schema.body();
+    JsonObject answer = schema.post(registry, schema.path(), body);
     print("id " + answer.getInteger("id"));
+    warnOfChanges(new SchemaReaders(registry, schema.subject), body);
+  }
+
+  private void warnOfChanges(SchemaReaders readers, JsonObject body) throws InterruptedException {
+    readers.warnings(body).forEach(warning -> err().println("warning: " + Escapes.show(warning)));
   }
 
   @Command(
@@ -223,6 +229,9 @@ final class SchemaCommand extends CommandGroup {
       print(schema.readAs(body));
     }
     SchemaReaders readers = new SchemaReaders(registry, schema.subject);
+    if (allowed) {
+      warnOfChanges(readers, body);
+    }
     readers.broken(body, versions).forEach(this::print);
     readers.groups().forEach(this::print);
     return allowed ? ExitCode.OK : ExitCode.FAILED;

@@ -3,6 +3,8 @@ package io.millrace.cli;
 import io.millrace.model.StreamException;
 import io.millrace.model.schema.SubjectName;
 import io.millrace.schema.format.ParsedSchema;
+import io.millrace.schema.format.SchemaFormat;
+import io.millrace.schema.format.SchemaWarnings;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -20,11 +22,13 @@ final class SchemaReaders {
   private static final String NONE = "-";
 
   private final RegistryOptions registry;
+  private final RegistrySchemas schemas;
   private final String subject;
   private final String topic;
 
   SchemaReaders(RegistryOptions registry, String subject) {
     this.registry = registry;
+    this.schemas = new RegistrySchemas(registry);
     this.subject = "/subjects/" + RegistryOptions.segment(subject);
     this.topic = SubjectName.of(subject).topic();
   }
@@ -35,7 +39,6 @@ final class SchemaReaders {
    * @param schema as in a request to register it
    */
   List<String> broken(JsonObject schema, JsonArray versions) throws InterruptedException {
-    RegistrySchemas schemas = new RegistrySchemas(registry);
     ParsedSchema written;
     try {
       written = schemas.parsed("in the file", schema);
@@ -57,6 +60,28 @@ final class SchemaReaders {
       }
     }
     return lines;
+  }
+
+  /**
+   * The {@link SchemaWarnings} of a valid schema, or the reason that they are not known.
+   *
+   * @param schema as in a request to register it
+   */
+  List<String> warnings(JsonObject schema) throws InterruptedException {
+    if (!SchemaFormat.AVRO.name().equals(schema.getString("schemaType"))) {
+      return List.of();
+    }
+    try {
+      List<Integer> versions =
+          new JsonArray(registry.send("GET", subject + "/versions", null))
+              .stream().map(Integer.class::cast).toList();
+      return SchemaWarnings.of(
+          schemas.parsed("in the file", schema),
+          versions,
+          version -> schemas.schema(subject + "/versions/" + version));
+    } catch (StreamException e) {
+      return List.of("not all versions are compared: " + e.getMessage());
+    }
   }
 
   /** The consumer groups that read the topic, with their members' clients. */

@@ -2,10 +2,13 @@ package io.millrace.client;
 
 import io.millrace.record.RecordHeader;
 import io.millrace.schema.format.InvalidSchemaException;
+import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
+import io.millrace.schema.format.VisibleFields;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -99,10 +102,28 @@ final class AvroSerde<T> implements Serde<T> {
       };
     }
     try {
+      if (own != null) {
+        ParsedSchema wanted = Subjects.parse(own.toString());
+        if (wanted.needsConversionOf(written)) {
+          return converting(written, wanted, avro.reader(type, own, own));
+        }
+      }
       Object schema = avro.parse(written.resolvedText());
       return avro.reader(type, schema, own == null ? schema : own);
     } catch (InvalidSchemaException e) {
       throw ClientExceptions.of(e);
     }
+  }
+
+  /** A reader that rewrites each value in the wanted schema before Avro sees it. */
+  private static AvroLibrary.Reader converting(
+      ParsedSchema written, ParsedSchema wanted, AvroLibrary.Reader ofWanted) {
+    int maxBytes = Subjects.MAX_VALUE_BYTES;
+    return (bytes, start) -> {
+      ByteBuffer value = ByteBuffer.wrap(bytes, start, bytes.length - start);
+      ByteBuffer json = written.toJson(value, value, maxBytes).json();
+      ByteBuffer resolved = wanted.resolve(written, json, VisibleFields.ALL, maxBytes);
+      return ofWanted.read(wanted.fromJson(new JsonValue(resolved), maxBytes), 0);
+    };
   }
 }

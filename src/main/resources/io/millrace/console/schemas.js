@@ -44,12 +44,13 @@ function Draft({name, base, done}) {
       say(`Registered with id ${id}.`);
       done();
     } else {
-      setFits(await request('POST', `registry/compatibility/subjects/${encodeURIComponent(name)}/versions?verbose=true`, body));
+      setFits(await request('POST', `registry/compatibility/subjects/${encodeURIComponent(name)}/versions?verbose=true&warnings=true`, body));
     }
   });
   return html`<form class="stack" onSubmit=${submit}>
     <textarea rows="18" aria-label="Schema" value=${draft} onInput=${typing((text) => { setDraft(text); setFits(null); })} spellcheck="false"></textarea>
     <p class="effect ${fits && !fits.is_compatible ? 'warn' : ''}" role="status">${fits && (fits.is_compatible ? 'The schema is compatible.' : html`The schema is incompatible: <${Text} of=${(fits.messages || []).join(' ')} />`)}</p>
+    ${(fits?.warnings ?? []).map((/** @type {string} */ warning) => html`<p class="effect warn" role="alert">Warning: <${Text} of=${warning} />.</p>`)}
     <${Failed} error=${error} />
     <p class="actions"><button class="main">${fits?.is_compatible ? 'Register it' : 'Check compatibility'}</button><button type="button" onClick=${done}>Cancel</button></p></form>`;
 }

@@ -197,6 +197,25 @@ class ApplyIT {
   }
 
   @Test
+  void shouldWarnOfAChangedUnitUnlessTheVersionIsBreaking() throws IOException {
+    // given
+    String version =
+        "{type: avro, schema: '{\"type\":\"long\",\"logicalType\":\"timestamp-%s\"}', breaking: %s}";
+    String file = "schemas: {subjects: {times: {compatibility: full, versions: [%s, %s]}}}";
+    String millis = version.formatted("millis", false);
+
+    // then
+    assertThat(
+            apply(broker, file.formatted(millis, version.formatted("micros", false)), "--dry-run")
+                .err())
+        .contains("warning: subject times: compared with version 1, the schema changes from");
+    assertThat(
+            apply(broker, file.formatted(millis, version.formatted("micros", true)), "--dry-run")
+                .err())
+        .doesNotContain("warning");
+  }
+
+  @Test
   void shouldWarnOfADeletionThatCannotBeUndone() throws IOException {
     try (CommandBroker own = new CommandBroker(folder.resolve("final"), "log.trash.ms", "0")) {
       // given

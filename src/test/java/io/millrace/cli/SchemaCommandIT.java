@@ -69,6 +69,23 @@ class SchemaCommandIT {
     }
   }
 
+  private void warnsOfAChangedUnit(List<String> admin) throws Exception {
+    // given
+    String time = "{\"type\":\"long\",\"logicalType\":\"timestamp-%s\"}";
+    String millis = file("millis.avsc", time.formatted("millis"));
+    String micros = file("micros.avsc", time.formatted("micros"));
+    String warning = "warning: compared with version 1, the schema changes from timestamp-millis";
+
+    // then
+    assertThat(run(admin, "schema", "register", "times-value", millis)).doesNotContain("warning");
+    assertThat(run(admin, "schema", "check", "times-value", micros))
+        .startsWith("0")
+        .contains(warning);
+    assertThat(run(admin, "schema", "register", "times-value", micros))
+        .startsWith("0")
+        .contains(warning);
+  }
+
   private String file(String name, String content) throws IOException {
     return Files.writeString(folder.resolve(name), content).toString();
   }
@@ -122,6 +139,7 @@ class SchemaCommandIT {
           .isEqualTo("0 BACKWARD");
       assertThat(run(tcp, "topic", "create", "orders")).startsWith("0");
       saysWhoWouldBreak(admin, tcp.get(1), adminLogin);
+      warnsOfAChangedUnit(admin);
       String rows = file("rows", "{\"id\":\"1\"}\n\n{\"id\":2}\n\n{\"id\":true}\n\n");
       assertThat(run(tcp, "produce", "orders", "--schema-id=1", "--registry", registry, rows))
           .startsWith("1 ")

@@ -73,6 +73,32 @@ final class AvroSerdeTest {
   }
 
   @Test
+  void shouldGiveAGeneratedClassATimeOfAnotherUnit() {
+    // given
+    FakeRegistry sales = new FakeRegistry(GeneratedSale.TEXT.replace("micros", "millis"));
+
+    // when
+    GeneratedSale read =
+        received(new byte[] {0, 0, 0, 0, 1, 14, 0}).value(sales.values(GeneratedSale.class));
+
+    // then
+    assertThat(read.get("placed")).isEqualTo(Instant.ofEpochMilli(7));
+  }
+
+  @Test
+  void shouldBlameAClassThatCannotReadItsOwnSchema() {
+    // given
+    Serde<GeneratedSale> sales = new FakeRegistry(GeneratedSale.TEXT).values(GeneratedSale.class);
+
+    // then
+    assertThatThrownBy(() -> received(new byte[] {0, 0, 0, 0, 1, 14, 2, 2, 5}).value(sales))
+        .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_CONFIG)
+        .hasMessageContaining("enableDecimalLogicalType");
+    assertThatThrownBy(() -> received(new byte[] {0, 0, 0, 0, 1, 14, 2, 2}).value(sales))
+        .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_RECORD);
+  }
+
+  @Test
   void shouldReadALastArrayWhoseItemsHaveGrown() {
     // given
     String schema =

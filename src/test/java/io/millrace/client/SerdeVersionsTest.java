@@ -220,4 +220,22 @@ final class SerdeVersionsTest {
                 .serialize("t", JsonObject.of("id", 1, "fax", new byte[] {-5, -1})))
         .endsWith(-5, -1);
   }
+
+  @Test
+  void shouldNotFallBackToAnotherScaleAndReadADecimalAsWritten() throws IOException {
+    // given
+    String price =
+        ",{'name':'fax','type':{'type':'bytes','logicalType':'decimal','precision':9,'scale':%s}}";
+    FakeRegistry registry = new FakeRegistry(payment(price.formatted(4)));
+    Old exact = new Old(1, "12.3456");
+    byte[] stored = registry.values(Old.class).serialize("t", exact);
+
+    // when
+    registry.add(payment(price.formatted(2)));
+
+    // then
+    assertThat(registry.values(Old.class).deserialize("t", List.of(), stored)).isEqualTo(exact);
+    assertThatThrownBy(() -> idOf(registry.values(Old.class), exact))
+        .hasMessageContaining("2 decimal places");
+  }
 }

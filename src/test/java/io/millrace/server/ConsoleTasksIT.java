@@ -609,6 +609,9 @@ class ConsoleTasksIT {
     // when
     console.click("Register");
     console.click("Try a new version");
+    console.fill("textarea", USER.formatted("").replace("string", "bytes"));
+    console.click("Check compatibility");
+    page.awaitText("Warning: compared with version 1, 'name' changes from string to bytes");
     console.fill("textarea", USER.formatted(",{\"name\":\"age\",\"type\":\"int\",\"default\":0}"));
     console.click("Check compatibility");
     console.click("Register it");

@@ -196,6 +196,62 @@ final class SchemaVersionsIT {
         .doesNotContain("subscribed");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "/records?",
+        "/keys/b?",
+        "/history/b?",
+        "/rows?",
+        "?from=earliest&",
+        "?from=table&"
+      })
+  void shouldTellAReaderOfSelectedFieldsWhatCannotBeResolved(String route) throws Exception {
+    // given
+    String path = "orders" + route + "schemaVersion=1";
+    String error =
+        "'value':'{}','schemaError':'it cannot be read as version 1: 'item' is not written";
+
+    // then
+    assertThat(get(ticket("select", "item,owner"), path))
+        .contains(error)
+        .doesNotContain("jam", "EUR", "valueBase64");
+    assertThat(get(broker.authorization(), path + "&select=owner")).contains(error);
+    assertThat(get(ticket("select", "owner"), path)).contains("{'owner':8}").doesNotContain("rror");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"decode=schema", "schemaVersion=1"})
+  void shouldNotTellAReaderOfSelectedFieldsWhyAValueIsUndecodable(String form) throws Exception {
+    // given
+    String topic = "undecodable" + form.length();
+    broker.post("/v1/topics/" + topic, "{}");
+    byte[] value = SchemaPrefix.write(register(topic, record(OLD)), new byte[] {0, 2, 9, 9, 9});
+    broker.post(
+        "/v1/topics/" + topic + "/records",
+        JsonObject.of("valueBase64", Base64.getEncoder().encodeToString(value)).encode());
+
+    // then
+    assertThat(get(ticket("select", "item"), topic + "/records?" + form))
+        .contains(
+            "'value':'{}','schemaError':'it cannot be decoded with the schema that it names'");
+  }
+
+  @Test
+  void shouldNotFallBackToAVersionOfAnotherScale() throws Exception {
+    // given
+    String price =
+        "{'name':'price','type':{'type':'bytes','logicalType':'decimal','precision':12,'scale':%s}}";
+    broker.post("/v1/topics/prices", "{}");
+    register("prices", record(price.formatted(4)));
+    register("prices", record(price.formatted(2)));
+
+    // then
+    assertThat(write("prices", "a", "{'price':'12.3456'}")).isEqualTo(400);
+    assertThat(write("prices", "a", "{'price':'12.34'}")).isEqualTo(200);
+    assertThat(get(broker.authorization(), "prices/records?schemaVersion=1")).contains("'12.3400'");
+  }
+
   @Test
   void shouldKeepTheVersionAndTheLimitsOfEachLiveReader() throws Exception {
     // given
@@ -268,7 +324,7 @@ final class SchemaVersionsIT {
   }
 
   @Test
-  void shouldGiveAUrlWhatAvrosOwnReaderGives() throws Exception {
+  void shouldGiveAUrlTheWrittenValueOrAnError() throws Exception {
     for (int seed = 0; seed < Seeds.count(20); seed++) {
       // given
       AvroChange change = new AvroChange(Seeds.random(seed).nextLong());
@@ -283,7 +339,7 @@ final class SchemaVersionsIT {
         records.add(
             JsonObject.of(
                 "valueBase64", Base64.getEncoder().encodeToString(SchemaPrefix.write(id, value))));
-        expected.add(change.expected(value));
+        change.expected(value).ifPresent(expected::add);
       }
       broker.post("/v1/topics/" + topic + "/records", records.encode());
 
@@ -292,9 +348,9 @@ final class SchemaVersionsIT {
           follow(broker.authorization(), topic + "?from=earliest&schemaVersion=latest");
 
       // then
-      assertThat(new ObjectMapper().readTree(messages.toString()).findValues("valueJson"))
-          .as("seed %s", seed)
-          .isEqualTo(expected);
+      JsonNode read = new ObjectMapper().readTree(messages.toString());
+      assertThat(read.findValues("valueJson")).as("seed %s", seed).isEqualTo(expected);
+      assertThat(read.findValues("schemaError")).hasSize(records.size() - expected.size());
     }
   }
 }

@@ -3,9 +3,11 @@ package io.millrace.cli.apply;
 import io.millrace.cli.apply.SchemasSection.Reference;
 import io.millrace.cli.apply.SchemasSection.Subject;
 import io.millrace.cli.apply.SchemasSection.Version;
+import io.millrace.model.StreamException;
 import io.millrace.model.schema.SchemaMode;
 import io.millrace.schema.format.CompatibilityLevel;
 import io.millrace.schema.format.ParsedSchema;
+import io.millrace.schema.format.SchemaWarnings;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -188,19 +191,23 @@ final class SchemaPlanner {
     List<Integer> numbers = new ArrayList<>(registry.versions(subject));
     int last = numbers.isEmpty() ? 0 : Collections.max(numbers);
     IntStream.rangeClosed(last + 1, last + pending.size()).forEach(numbers::add);
-    List<String> problems =
-        level.problems(
-            schema,
-            numbers,
-            number ->
-                (number > last
-                        ? pending.get(number - last - 1).text
-                        : registry.text(subject, number))
-                    .parse(true));
-    if (!problems.isEmpty() && !version.isBreaking()) {
+    IntFunction<ParsedSchema> earlier =
+        number ->
+            (number > last ? pending.get(number - last - 1).text : registry.text(subject, number))
+                .parse(true);
+    List<String> problems = level.problems(schema, numbers, earlier);
+    if (version.isBreaking()) {
+      return;
+    } else if (!problems.isEmpty()) {
       throw version
           .source()
           .invalid(problems.get(0) + "; to register it anyway, give it 'breaking: true'");
+    }
+    try {
+      SchemaWarnings.of(schema, numbers, earlier::apply)
+          .forEach(warning -> plan.warn("subject %s: %s".formatted(subject, warning)));
+    } catch (StreamException e) {
+      plan.warn("subject %s: not all versions are compared: %s".formatted(subject, e.getMessage()));
     }
   }
 

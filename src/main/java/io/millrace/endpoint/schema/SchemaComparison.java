@@ -6,15 +6,19 @@ import io.millrace.model.schema.SchemaException;
 import io.millrace.model.schema.SchemaReference;
 import io.millrace.model.schema.SubjectName;
 import io.millrace.schema.SchemaImage;
+import io.millrace.schema.SchemaMemoryException;
 import io.millrace.schema.SchemaParser;
 import io.millrace.schema.SchemaVersion;
 import io.millrace.schema.format.CompatibilityLevel;
 import io.millrace.schema.format.InvalidSchemaException;
 import io.millrace.schema.format.ParsedSchema;
+import io.millrace.schema.format.SchemaWarnings;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -251,6 +255,20 @@ final class SchemaComparison {
                         .filter(version -> version.version() == number)
                         .findFirst()
                         .orElseThrow()));
+  }
+
+  /** The {@link SchemaWarnings} of the schema after these versions. */
+  List<String> warnings(List<SchemaVersion> versions) {
+    Map<Integer, SchemaVersion> byNumber = new TreeMap<>();
+    versions.forEach(version -> byNumber.put(version.version(), version));
+    try {
+      return SchemaWarnings.of(
+          parsed,
+          List.copyOf(byNumber.keySet()),
+          number -> parseStored(Objects.requireNonNull(byNumber.get(number))));
+    } catch (InvalidSchemaException | SchemaMemoryException e) {
+      return List.of("not all versions are compared: " + e.getMessage());
+    }
   }
 
   private CompatibilityLevel level() {

@@ -181,24 +181,39 @@ final class SubjectRequests {
    */
   Future<JsonNode> check(RegistryCall call, boolean one) {
     SchemaDraft draft = SchemaDraft.of(call, maxCharacters);
+    boolean warns = call.flag("warnings");
     return reads
         .newest()
         .compose(
             image -> {
               List<SchemaVersion> versions = compared(call, image, one);
-              return compare(call, image, draft, comparison -> comparison.problems(versions));
+              return compare(
+                  call,
+                  image,
+                  draft,
+                  comparison ->
+                      new Verdict(
+                          comparison.problems(versions),
+                          warns ? comparison.warnings(versions) : List.of()));
             })
-        .recover(failure -> invalid(call, failure))
+        .recover(
+            failure -> invalid(call, failure).map(problems -> new Verdict(problems, List.of())))
         .map(
-            problems -> {
+            verdict -> {
+              List<String> problems = verdict.problems();
               ObjectNode json =
                   RegistryCall.MAPPER.createObjectNode().put("is_compatible", problems.isEmpty());
               if (call.flag("verbose")) {
                 json.set("messages", SchemaView.texts(problems));
               }
+              if (warns) {
+                json.set("warnings", SchemaView.texts(verdict.warnings()));
+              }
               return json;
             });
   }
+
+  private record Verdict(List<String> problems, List<String> warnings) {}
 
   /** Clients that want messages are told so why a schema is invalid, not by an error. */
   private static Future<List<String>> invalid(RegistryCall call, Throwable failure) {

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -27,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Avro's schema resolution for the JSON form of one value. Avro's own reader compares whole schemas
  * first, without a bound on time or memory, and cannot leave out what a ticket hides. This one
  * follows the value, so its work is bounded by the limit of the result.
+ *
+ * <p>Unlike Avro's reader, it converts a {@link LogicalChange}, or else fails.
  *
  * <p>Fields are hidden by their names as written, and defaults by their names in the reader's
  * schema. A hidden part changes neither the result nor whether there is one.
@@ -146,7 +147,7 @@ final class AvroResolver {
         .orElse(null);
   }
 
-  private static boolean isAlias(Schema reader, Schema writer) {
+  static boolean isAlias(Schema reader, Schema writer) {
     return switch (reader.getType()) {
       case RECORD, ENUM, FIXED -> reader.getAliases().contains(writer.getFullName());
       default -> false;
@@ -154,7 +155,7 @@ final class AvroResolver {
   }
 
   /** Like Avro's reader for Java, it does not compare the names of records. */
-  private static boolean canRead(Schema reader, Schema writer) {
+  static boolean canRead(Schema reader, Schema writer) {
     if (reader.getType() != writer.getType()) {
       return Resolver.Promote.isValid(writer, reader);
     }
@@ -267,8 +268,11 @@ final class AvroResolver {
       return json.isTextual()
           ? json
           : isFloat ? FloatNode.valueOf((float) number) : DoubleNode.valueOf(number);
-    } else if (writer.getType() == reader.getType()
-        && Objects.equals(writer.getLogicalType(), reader.getLogicalType())) {
+    }
+    LogicalChange change = LogicalChange.between(writer, reader);
+    if (change.isMisread()) {
+      return converted(writer, reader, json, change);
+    } else if (writer.getType() == reader.getType() && change != LogicalChange.ANNOTATED) {
       return json;
     }
     BoundedOutput written = new BoundedOutput(maxBytes);
@@ -280,6 +284,28 @@ final class AvroResolver {
     }
     // An int has the bytes of a long, and a text those of bytes.
     return read(reader, written.toByteArray(), maxBytes);
+  }
+
+  /** The text of a decimal or time is the same in every scale and unit that can hold it. */
+  private JsonNode converted(Schema writer, Schema reader, JsonNode json, LogicalChange change)
+      throws IOException {
+    String problem = "cannot be read as";
+    // A number that is no time of day is shown as a count of the writer's units.
+    boolean isCount =
+        LogicalChange.nameOf(writer).startsWith("time-") && !json.asText().contains(":");
+    if (change == LogicalChange.RESCALED && !isCount) {
+      try {
+        BoundedOutput bytes = new BoundedOutput(maxBytes);
+        AvroScalars.of(reader, false)
+            .toAvro(json, EncoderFactory.get().directBinaryEncoder(bytes, null));
+        return read(reader, bytes.toByteArray(), maxBytes);
+      } catch (InvalidValueException inexact) {
+        problem = "has no exact value as";
+      }
+    }
+    throw new InvalidValueException(
+        "is written as %s, and %s %s"
+            .formatted(LogicalChange.nameOf(writer), problem, LogicalChange.nameOf(reader)));
   }
 
   private void use(int bytes) throws ValueTooLargeException {

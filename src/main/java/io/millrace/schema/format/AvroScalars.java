@@ -71,8 +71,8 @@ final class AvroScalars {
           new Scalar(
               (in, out) -> out.writeString(readText(in)),
               (json, out) -> out.writeBytes(JsonValues.readText(json)));
-      case BYTES -> ofBytes(logical);
-      case FIXED -> ofFixed(schema.getFixedSize(), logical);
+      case BYTES -> ofBytes(decimalOf(schema));
+      case FIXED -> ofFixed(schema.getFixedSize(), decimalOf(schema), name);
       case ENUM -> ofEnum(schema.getEnumSymbols());
       default -> throw new IllegalArgumentException(schema.getType() + " has parts");
     };
@@ -148,32 +148,34 @@ final class AvroScalars {
         (json, out) -> out.writeLong(time.parse(json)));
   }
 
-  private static AvroForm ofBytes(@Nullable LogicalType logical) {
-    if (logical instanceof LogicalTypes.Decimal decimal) {
-      DecimalText text = new DecimalText(decimal.getPrecision(), decimal.getScale());
-      if (text.isUsable()) {
-        return new Scalar(
-            (in, out) -> out.writeString(text.text(readBytes(in))),
-            (json, out) -> out.writeBytes(text.unscaled(json)));
-      }
+  /** The text form of a decimal; null for other types, and for decimals too long to have one. */
+  static @Nullable DecimalText decimalOf(Schema schema) {
+    if (!(schema.getLogicalType() instanceof LogicalTypes.Decimal decimal)) {
+      return null;
+    }
+    int size = schema.getType() == Schema.Type.FIXED ? schema.getFixedSize() : 1;
+    DecimalText text = new DecimalText(decimal.getPrecision(), decimal.getScale());
+    return text.isUsable() && size > 0 && size <= DecimalText.MAX_BYTES ? text : null;
+  }
+
+  private static AvroForm ofBytes(@Nullable DecimalText text) {
+    if (text != null) {
+      return new Scalar(
+          (in, out) -> out.writeString(text.text(readBytes(in))),
+          (json, out) -> out.writeBytes(text.unscaled(json)));
     }
     return new Scalar(
         (in, out) -> JsonValues.writeBytes(out, readBytes(in)),
         (json, out) -> out.writeBytes(JsonValues.readBytes(json)));
   }
 
-  private static AvroForm ofFixed(int size, @Nullable LogicalType logical) {
-    if (logical instanceof LogicalTypes.Decimal decimal
-        && size > 0
-        && size <= DecimalText.MAX_BYTES) {
-      DecimalText text = new DecimalText(decimal.getPrecision(), decimal.getScale());
-      if (text.isUsable()) {
-        return new Scalar(
-            (in, out) -> out.writeString(text.text(readFixed(in, size))),
-            (json, out) -> out.writeFixed(extended(text.unscaled(json), size)));
-      }
+  private static AvroForm ofFixed(int size, @Nullable DecimalText text, String logical) {
+    if (text != null) {
+      return new Scalar(
+          (in, out) -> out.writeString(text.text(readFixed(in, size))),
+          (json, out) -> out.writeFixed(extended(text.unscaled(json), size)));
     }
-    if (logical != null && logical.getName().equals("uuid") && size == UUID_BYTES) {
+    if (logical.equals("uuid") && size == UUID_BYTES) {
       return new Scalar(
           (in, out) -> {
             ByteBuffer bytes = ByteBuffer.wrap(readFixed(in, size));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryEncoder;
@@ -114,6 +115,25 @@ final class AvroSchema implements ParsedSchema {
       // The comparison recurses along a chain of types, without a bound.
       return List.of(CompatibilityLevel.TOO_DEEP);
     }
+  }
+
+  @Override
+  public boolean needsConversionOf(ParsedSchema written) {
+    return written instanceof AvroSchema other
+        && new AvroDifferences(other.schema, schema, true).isMisread();
+  }
+
+  @Override
+  public boolean allowsFallbackTo(ParsedSchema earlier) {
+    return ParsedSchema.super.allowsFallbackTo(earlier)
+        && new AvroDifferences(((AvroSchema) earlier).schema, schema, true).keepsValues();
+  }
+
+  /** The sentences of {@link SchemaWarnings}, for readers of either version. */
+  Stream<String> warningsAfter(AvroSchema earlier) {
+    return Stream.concat(
+        new AvroDifferences(earlier.schema, schema, true).warnings().stream(),
+        new AvroDifferences(schema, earlier.schema, false).warnings().stream());
   }
 
   @Override

@@ -106,7 +106,8 @@ public interface ParsedSchema {
   }
 
   /**
-   * A value of another schema as a value of this one, by Avro's rules of schema resolution.
+   * A value of another schema as a value of this one, by Avro's rules of schema resolution. A
+   * decimal or time of another scale or unit is converted if that is exact.
    *
    * @param json the value as the other schema shows it
    * @param visible by the names as written; other parts are left out, and get no default
@@ -116,6 +117,14 @@ public interface ParsedSchema {
       ParsedSchema written, ByteBuffer json, VisibleFields visible, int maxBytes)
       throws IOException {
     throw new IOException("only Avro is read as another version, not " + format());
+  }
+
+  /**
+   * Whether Avro's own reader would misread values of another schema, because it ignores a changed
+   * logical type. {@link #resolve} does not.
+   */
+  default boolean needsConversionOf(ParsedSchema written) {
+    return false;
   }
 
   /**

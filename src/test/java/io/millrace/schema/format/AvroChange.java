@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.avro.JsonProperties;
+import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
@@ -26,7 +28,7 @@ import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
 
-/** A random record schema, and a later version that can read it. */
+/** A random record schema, and a later version that can read it by Avro's rules. */
 public final class AvroChange {
   public final Schema before;
   public final Schema after;
@@ -49,6 +51,10 @@ public final class AvroChange {
   }
 
   private Schema changed(Schema type) {
+    if (random.nextInt(3) == 0
+        && (type.getLogicalType() != null || type.getType() == Schema.Type.LONG)) {
+      return withOtherLogicalType(type);
+    }
     return switch (type.getType()) {
       case RECORD -> record(type);
       case ARRAY -> Schema.createArray(changedPart(type.getElementType()));
@@ -69,6 +75,31 @@ public final class AvroChange {
       case FLOAT -> widened(type, Schema.Type.DOUBLE);
       default -> type;
     };
+  }
+
+  private Schema withOtherLogicalType(Schema type) {
+    if (type.getLogicalType() instanceof LogicalTypes.Decimal decimal) {
+      int scale = Math.max(0, decimal.getScale() + random.nextInt(5) - 1);
+      return LogicalTypes.decimal(Math.max(20 + random.nextInt(4), scale), scale)
+          .addToSchema(raw(type));
+    } else if (type.getType() == Schema.Type.FIXED) {
+      return LogicalTypes.decimal(38, 2).addToSchema(raw(type));
+    }
+    List<LogicalType> times =
+        List.of(
+            LogicalTypes.timestampMillis(),
+            LogicalTypes.timestampMicros(),
+            LogicalTypes.timestampNanos(),
+            LogicalTypes.localTimestampMillis(),
+            LogicalTypes.localTimestampMicros(),
+            LogicalTypes.timeMicros());
+    return times.get(random.nextInt(times.size())).addToSchema(Schema.create(Schema.Type.LONG));
+  }
+
+  private static Schema raw(Schema type) {
+    return type.getType() == Schema.Type.FIXED
+        ? Schema.createFixed(type.getFullName(), null, null, type.getFixedSize())
+        : Schema.create(type.getType());
   }
 
   private Schema widened(Schema type, Schema.Type... wider) {
@@ -137,14 +168,24 @@ public final class AvroChange {
     return encode(before, avro.value(before));
   }
 
-  /** The JSON form of what Avro's own reader makes of a value. */
-  public JsonNode expected(byte[] value) throws IOException, InvalidSchemaException {
+  /**
+   * The JSON form of what Avro's own reader makes of a value, with {@link ExactValues} in place of
+   * its numbers; empty if one of them has none.
+   */
+  public Optional<JsonNode> expected(byte[] value) throws IOException, InvalidSchemaException {
+    try {
+      return Optional.of(
+          json(ExactValues.of(before, read(value, before), after, read(value, after))));
+    } catch (ArithmeticException inexact) {
+      return Optional.empty();
+    }
+  }
+
+  private Object read(byte[] value, Schema reader) throws IOException {
     GenericData plain = new GenericData().setFastReaderEnabled(false);
-    return json(
-        new GenericDatumReader<>(before, after, plain)
-            .read(
-                null,
-                DecoderFactory.get().directBinaryDecoder(new ByteArrayInputStream(value), null)));
+    return new GenericDatumReader<>(before, reader, plain)
+        .read(
+            null, DecoderFactory.get().directBinaryDecoder(new ByteArrayInputStream(value), null));
   }
 
   /** The JSON form of an object of the later version. */
