@@ -96,6 +96,11 @@ public final class ClientSettings {
   public static final Setting<Boolean> TLS_VERIFY_HOSTNAME =
       Setting.bool("tls.verify.hostname", true)
           .doc("Whether the broker's certificate must name the host that was connected to.");
+  public static final Setting<Boolean> TRACING_ENABLE =
+      Setting.bool("tracing.enable", true)
+          .doc(
+              "Whether the client uses the tracer of Vert.x, if there is one. If false, it makes no"
+                  + " spans, and adds no trace headers to records.");
 
   private static final List<Setting<?>> ALL = Setting.constantsOf(ClientSettings.class);
 

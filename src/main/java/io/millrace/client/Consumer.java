@@ -179,7 +179,8 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    * results are written.
    *
    * <p>If a broker refuses a result, its input record has failed, and is retried or skipped. The
-   * later records of that partition are then handled again.
+   * later records of that partition are then handled again. {@link RebalanceListener#onRewound}
+   * says from which offset.
    *
    * <p>{@code enable.auto.commit} has no effect, and {@link #commit()} fails. The transactional id
    * is {@code group.id}, a hyphen and a random suffix. Results are partitioned by the {@code
@@ -458,6 +459,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     if (group == null) {
       throw noGroup();
     }
+    delivery.handlers().rewindListener(listener);
     run(() -> group.listener(listener == null ? null : callbacks().ordering(listener)));
     return this;
   }

@@ -50,7 +50,12 @@ final class ConsumerDelivery {
     this.loop = loop;
     this.schemas = new SchemaGate(loop);
     this.stream = stream;
-    this.handlers = new ConsumerHandlers(loop, stream.connection().metrics(), writes);
+    this.handlers =
+        new ConsumerHandlers(
+            loop,
+            stream.connection().metrics(),
+            writes,
+            new Interception(settings, settings.get(ConsumerSettings.GROUP_ID)));
     this.credit =
         new CreditWindow(
             settings.get(ConsumerSettings.FETCH_MAX_RECORDS),

@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicPartition;
 import io.vertx.core.Handler;
 import java.util.Objects;
 import java.util.Set;
@@ -38,7 +39,8 @@ final class ConsumerHandlers {
   private final EventLoop loop;
   private final ClientMetrics metrics;
   private final PipeWrites writes;
-  private final Interception interception = new Interception();
+  private final Interception interception;
+  private volatile @Nullable RebalanceListener rewindListener;
   private @Nullable Handler<ConsumerGap> onBufferedGap; // Null unless the handlers only buffer.
   private @Nullable Handler<ConsumerRecord> onRecord;
   private @Nullable Handler<RecordChunk> onChunk;
@@ -51,10 +53,26 @@ final class ConsumerHandlers {
   private @Nullable TableListener table;
   private boolean isTableLoading;
 
-  ConsumerHandlers(EventLoop loop, ClientMetrics metrics, PipeWrites writes) {
+  ConsumerHandlers(
+      EventLoop loop, ClientMetrics metrics, PipeWrites writes, Interception interception) {
+    this.interception = interception;
     this.writes = writes;
     this.loop = loop;
     this.metrics = metrics;
+  }
+
+  /** Sets the listener that hears of refused results. Any thread. */
+  void rewindListener(@Nullable RebalanceListener listener) {
+    rewindListener = listener;
+  }
+
+  /** Tells the application of a refused result, on the thread of its handler. */
+  void handleRewind(ConsumerRecord refused) {
+    RebalanceListener listener = rewindListener;
+    if (listener != null) {
+      TopicPartition partition = TopicPartition.of(refused.topic(), refused.partition());
+      loop.runReporting(() -> listener.onRewound(partition, refused.offset()));
+    }
   }
 
   Interception interception() {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The application's code in a {@link GroupRunner}, and the limits of its calls.
  *
  * @param skipPolicy null to skip nothing
+ * @param rewindListener takes the record whose result a broker has refused, and does not throw
  */
 record GroupHandling(
     Function<List<ConsumerRecord>, Future<?>> handler,
@@ -17,7 +18,8 @@ record GroupHandling(
     int maxRecords,
     int maxBytes,
     ProcessOptions.@Nullable SkipPolicy skipPolicy,
-    java.util.function.Consumer<ConsumerGap> gapListener) {
+    java.util.function.Consumer<ConsumerGap> gapListener,
+    java.util.function.Consumer<ConsumerRecord> rewindListener) {
   /** The handling of code that is finished when it returns. */
   static GroupHandling blocking(
       GroupWorker.BatchHandler handler,
@@ -40,7 +42,8 @@ record GroupHandling(
             ? null
             : (record, failure, attempts) ->
                 outcome(() -> Future.succeededFuture(policy.shouldSkip(record, failure, attempts))),
-        gapListener);
+        gapListener,
+        record -> {});
   }
 
   /** The future of a call; it fails if the call throws. */

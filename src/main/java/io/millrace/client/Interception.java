@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.model.StreamException;
+import io.millrace.model.config.SettingValues;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -21,7 +22,22 @@ import org.jspecify.annotations.Nullable;
 final class Interception {
   private static final String NO_FUTURE = "the handler has returned null, expected a future";
 
+  private final boolean traces;
+  private final String group;
   private volatile @Nullable ClientInterceptor interceptor;
+
+  /**
+   * @param group the id of the consumer's group or the worker's queue; empty if there is none
+   */
+  Interception(SettingValues settings, String group) {
+    this.traces = settings.get(ClientSettings.TRACING_ENABLE);
+    this.group = group;
+  }
+
+  /** Null if tracing is disabled, or the caller's context has no tracer. */
+  @Nullable VertxTracing tracing() {
+    return traces ? VertxTracing.ofCaller(group) : null;
+  }
 
   /** A record as the interceptor has returned it, and the future that tells it the outcome. */
   record Send(ProducerRecord record, CompletableFuture<RecordMetadata> outcome) {
@@ -46,7 +62,7 @@ final class Interception {
 
   /** Begins a send; null without an interceptor and a tracer. */
   @Nullable Send begin(ProducerRecord record) {
-    VertxTracing tracing = VertxTracing.ofCaller();
+    VertxTracing tracing = tracing();
     return interceptor == null && tracing == null ? null : begin(record, tracing);
   }
 
@@ -78,7 +94,7 @@ final class Interception {
    * handler.
    */
   Future<PendingResults.Output> sendLater(Future<List<ProducerRecord>> made) {
-    VertxTracing tracing = VertxTracing.ofCaller();
+    VertxTracing tracing = tracing();
     return Objects.requireNonNull(made, NO_FUTURE)
         .compose(
             records -> {
@@ -104,7 +120,7 @@ final class Interception {
       List<ProducerRecord> records,
       Function<List<ProducerRecord>, Future<T>> send,
       Function<T, List<RecordMetadata>> written) {
-    return sendAll(records, VertxTracing.ofCaller(), send, written);
+    return sendAll(records, tracing(), send, written);
   }
 
   private <T> Future<T> sendAll(
@@ -145,7 +161,7 @@ final class Interception {
    */
   <T> Future<?> process(
       List<ConsumerRecord> records, Function<T, ? extends Future<?>> handler, T value) {
-    VertxTracing tracing = VertxTracing.ofCaller();
+    VertxTracing tracing = tracing();
     return tracing == null
         ? outcome(records, handler, value)
         : tracing.handle(records, () -> outcome(records, handler, value));
@@ -164,7 +180,7 @@ final class Interception {
 
   /** Calls a reactive handler with the value that stands for a record. */
   <T> void handle(ConsumerRecord record, Handler<T> handler, T value) throws Exception {
-    if (interceptor == null && VertxTracing.ofCaller() == null) {
+    if (interceptor == null && tracing() == null) {
       handler.handle(value);
       return;
     }

@@ -120,7 +120,15 @@ final class PartitionBacklog {
     batch.forEach(ConsumerRecord::rewind);
     isSplit = true;
     failures = 0;
+    tellRewound(batch.get(0));
     return onFailed(batch.subList(0, 1), refusal.cause());
+  }
+
+  /** The application hears of a partition that was lost meanwhile from its group. */
+  private void tellRewound(ConsumerRecord refused) {
+    if (results != null && !results.isDropped()) {
+      handling.rewindListener().accept(refused);
+    }
   }
 
   private Future<Boolean> handle(List<ConsumerRecord> records) {
@@ -144,6 +152,7 @@ final class PartitionBacklog {
         made ->
             made instanceof PendingResults.Output output
                 ? kept.add(records.get(0), output, after(records))
+                    .onFailure(refusal -> tellRewound(records.get(0)))
                 : Future.succeededFuture());
   }
 

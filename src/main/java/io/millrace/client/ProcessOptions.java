@@ -66,13 +66,18 @@ public final class ProcessOptions {
             : (record, failure, attempts) ->
                 loop.isOwnerClosing()
                     ? Future.succeededFuture(false)
-                    : continuing(context, ask(policy, record, failure, attempts)),
-        handlers::handleGap);
+                    : continuing(context, ask(handlers, policy, record, failure, attempts)),
+        handlers::handleGap,
+        handlers::handleRewind);
   }
 
   private static Future<Boolean> ask(
-      SkipPolicy policy, ConsumerRecord record, Throwable failure, int attempts) {
-    VertxTracing tracing = VertxTracing.ofCaller();
+      ConsumerHandlers handlers,
+      SkipPolicy policy,
+      ConsumerRecord record,
+      Throwable failure,
+      int attempts) {
+    VertxTracing tracing = handlers.interception().tracing();
     return tracing == null
         ? policy.shouldSkip(record, failure, attempts)
         : tracing.askPolicy(record, () -> policy.shouldSkip(record, failure, attempts));

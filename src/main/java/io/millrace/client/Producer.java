@@ -66,7 +66,7 @@ public final class Producer {
   private final UnpartitionedWrites unpartitioned;
   private final boolean hasOwnPartitioner;
   private final PendingFlushes flushes;
-  private final Interception interception = new Interception();
+  private final Interception interception;
   private final AtomicBoolean closing = new AtomicBoolean();
   private final Promise<Void> closed = Promise.promise();
   private boolean ended; // The loop's.
@@ -84,6 +84,7 @@ public final class Producer {
       RandomGenerator random) {
     this.settings = settings;
     this.loop = loop;
+    this.interception = new Interception(settings, "");
     BatchLimits limits = BatchLimits.of(settings);
     this.memory =
         new BufferMemory(settings.get(ProducerSettings.BUFFER_MEMORY), limits.arrayBytes());

@@ -37,7 +37,7 @@ public final class QueueWorker {
   private final RandomGenerator random;
   private final Promise<Void> closed = Promise.promise();
   private @Nullable JobRunner runner; // The loop's; set by process.
-  private final Interception interception = new Interception();
+  private final Interception interception;
   private volatile Handler<Throwable> onException =
       failure -> LOG.warn("A worker met an error: {}", failure.getMessage());
   private volatile Handler<@Nullable Void> onCaughtUp = nothing -> {};
@@ -47,6 +47,7 @@ public final class QueueWorker {
     this.settings = settings;
     this.loop = loop;
     this.random = random;
+    this.interception = new Interception(settings, settings.get(QueueWorkerSettings.GROUP_ID));
     this.stream = new WorkerStream(settings, loop, opener, random, false);
     loop.execute(stream.connection()::start);
   }

@@ -43,4 +43,19 @@ public interface RebalanceListener {
    * that were not committed are delivered again, here or to another member.
    */
   default void onLost(Set<TopicPartition> partitions) {}
+
+  /**
+   * A broker has refused a result of {@link Consumer#transform}. The partition's results before
+   * this offset are committed, and those from it on are discarded, so state that the handler has
+   * derived from them is invalid. This is called before the skip policy, and before the handler
+   * gets another record of the partition.
+   *
+   * <p>By default it calls {@link #onLost} and then {@link #onAssigned} with the offset.
+   *
+   * @param offset of the refused result's input, which is retried or skipped next
+   */
+  default void onRewound(TopicPartition partition, long offset) {
+    onLost(Set.of(partition));
+    onAssigned(Map.of(partition, offset));
+  }
 }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.endpoint.Listener;
 import io.millrace.model.TopicName;
+import io.millrace.model.TopicPartition;
 import io.millrace.record.RecordHeader;
 import io.millrace.testing.Await;
 import io.millrace.testing.TestNodes;
+import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.propagation.ContextPropagators;
@@ -29,11 +31,13 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.tracing.opentelemetry.OpenTelemetryTracingFactory;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -241,6 +245,99 @@ class ProcessingIT {
     // then
     assertThat(awaitOutputs(3)).containsExactly("a", "b", "c");
     assertThat(failures).containsOnly("large1", "large2", "null1", "null2");
+  }
+
+  @ParameterizedTest
+  @MethodSource(MODELS)
+  void shouldResetTheStateOfAHandlerWhoseResultsAreDiscarded(ThreadingModel model) {
+    // given
+    load("a b large c large d");
+    AtomicLong count = new AtomicLong();
+    RebalanceListener resetting =
+        new RebalanceListener() {
+          @Override
+          public void onAssigned(Map<TopicPartition, Long> positions) {
+            assertThat(Vertx.currentContext().threadingModel()).isEqualTo(model);
+            // The second refusal follows one skipped record.
+            positions.values().forEach(offset -> count.set(offset == 4 ? 3 : offset));
+          }
+        };
+    ProcessOptions options =
+        new ProcessOptions()
+            .skipIf((record, failure, attempts) -> Future.succeededFuture(attempts == 2));
+
+    // when
+    deploy(
+        model,
+        consumer ->
+            consumer
+                .rebalanceListener(resetting)
+                .transform(
+                    options,
+                    record -> {
+                      String padding = record.valueText().equals("large") ? " ".repeat(20_000) : "";
+                      String value = record.valueText() + count.incrementAndGet() + padding;
+                      return Future.succeededFuture(
+                          List.of(ProducerRecord.ofText(out, null, value)));
+                    }));
+
+    // then
+    assertThat(awaitOutputs(4)).containsExactly("a1", "b2", "c3", "d4");
+  }
+
+  @Test
+  void shouldLinkABatchToTheTracesOfItsRecords() {
+    // given
+    request(
+        1,
+        trace ->
+            producer.sendTransaction(
+                Transaction.of(Collections.nCopies(3, ProducerRecord.ofText(in, "key", trace)))));
+    String trace = spans.get(0).getTraceId();
+
+    // when
+    deploy(
+        ThreadingModel.EVENT_LOOP, consumer -> consumer.processBatches(batch -> producer.flush()));
+
+    // then
+    Await.until("the batch's span", () -> !spansNamed("millrace_batch").isEmpty());
+    SpanData batch = spansNamed("millrace_batch").get(0);
+    List<SpanData> linked =
+        batch.getLinks().stream().map(link -> span(link.getSpanContext().getSpanId())).toList();
+    assertThat(linked).map(SpanData::getTraceId).containsExactly(trace, trace, trace);
+    assertThat(linked).map(span -> tag(span, "millrace.offset")).containsExactly("0", "1", "2");
+    assertThat(tag(batch, "consumer.group.name")).isEqualTo(in);
+    assertThat(tag(batch, "destination.partition.id"))
+        .isNotNull()
+        .isEqualTo(tag(spansNamed("millrace_send").get(0), "destination.partition.id"));
+  }
+
+  private List<SpanData> spansNamed(String name) {
+    return spans.stream().filter(span -> span.getName().equals(name)).toList();
+  }
+
+  private static String tag(SpanData span, String name) {
+    return span.getAttributes().get(AttributeKey.stringKey("messaging." + name));
+  }
+
+  @Test
+  void shouldAddNoHeadersAndNoSpansIfTracingIsDisabled() {
+    // given
+    Map<String, String> untraced = Map.of("tracing.enable", "false");
+    Producer quiet = millrace.producer(untraced);
+    Consumer consumer = millrace.consumer(untraced);
+    consumer.transform(record -> Future.succeededFuture(List.of(copy(record))));
+    consumer.subscribe(Subscription.topics(in));
+
+    // when
+    request(1, trace -> quiet.send(ProducerRecord.ofText(out, null, "x")));
+    request(1, trace -> producer.send(ProducerRecord.ofText(in, null, "y")));
+
+    // then
+    assertThat(awaitOutputs(2)).containsExactly("x", "y");
+    assertThat(outputs).allMatch(output -> output.headers().isEmpty());
+    assertThat(spans).map(SpanData::getName).containsOnly("GET", "millrace_send");
+    assertThat(spansNamed("millrace_send")).hasSize(1);
   }
 
   @Test
