@@ -62,7 +62,7 @@ runs_the_guide() {
   local program
   sed "s|127.0.0.1:8080|$http|" "$GUIDE" | awk '/^```/ { file = /js$/ ? "guide-" ++count ".mjs" : ""; next } file { print >file }'
   for program in guide-*.mjs; do in_node "$program"; done >said
-  printf '%s\n' 'JFK {"gate":"B7"}' 'announcing JFK' 'ann 2' | diff - said
+  printf '%s\n' 'JFK {"gate":"B7"}' started 'announcing JFK' 'ann 2' | diff - said
 }
 
 # shellcheck disable=SC2119  # no settings

@@ -157,4 +157,17 @@ assert.deepEqual((await millrace.latest('paid', 'k', { decode })).valueJson, { i
 await assert.rejects(loopOf(millrace.subscribe({ ...asLatest, schemaVersion: 9 })), { name: 'NOT_FOUND' });
 await assert.rejects(loopOf(millrace.subscribe({ ...asLatest, topics: ['paid', 'orders'] })), { message: /one topic/ });
 assert.throws(() => millrace.subscribe({ ...asLatest, schemaVersion: 0 }), TypeError);
+
+// A producer that names its version ignores later ones.
+await post('/v1/topics/bids', { partitions: 1 });
+const bidIds = [await register('bids-value', ID), await register('bids-value', { ...ID, type: 'long' })];
+const bids = [{ valueJson: { id: 1 } }];
+await millrace.send('bids', bids, { schemaVersion: 1 });
+await millrace.sendTransaction({ bids }, { schemaVersions: { bids: 1 } });
+await millrace.send('bids', bids, { encode });
+const nextBid = loopOf(millrace.subscribe({ topics: ['bids'], start: 'earliest', decode }));
+for (const version of [1, 1, 2]) assert.equal((await nextBid()).schemaId, bidIds[version - 1]);
+await assert.rejects(millrace.send('bids', bids, { schemaVersion: 3 }), { name: 'NOT_FOUND', message: /bids-value.*version 3/ });
+await assert.rejects(millrace.send('bids', bids, { schemaVersion: 1, schemaId: bidIds[0] }), TypeError);
+await assert.rejects(millrace.sendTransaction({ bids }, { schemaVersions: { bids: '1' } }), TypeError);
 millrace.close();

@@ -282,33 +282,45 @@ export function rowOptions(given) {
   return withoutNulls({ cursor: given.after, limit: given.limit, select, schemaVersion: given.schemaVersion, decode: decodingOf(given) === 'schema' });
 }
 
-const PLAIN_SEND = Object.freeze({ condition: Object.freeze({}), schemaId: null });
+/** @typedef {{schemaId: number, schemaVersion?: number}} Encoding the schema of a write; the topic's latest, unless it has an id above 0 or a version */
+
+const PLAIN_SEND = Object.freeze({ condition: Object.freeze({}), encoding: null });
 
 /**
- * The options of send. The schemaId is null for records that are written as they are, and 0 for the topic's latest schema.
- * @type {(options: Members) => {condition: Members, schemaId: number | null, messageId?: string}}
+ * The options of send. The encoding is null for records that are written as they are.
+ * @type {(options: Members) => {condition: Members, encoding: Encoding | null, messageId?: string}}
  */
 export function sendOptions(options) {
   requireKind('the condition', options, OBJECT);
   if (Object.getPrototypeOf(options) === Object.prototype && !Object.keys(options).length) return PLAIN_SEND;
-  check(options, { ...CONDITIONS, messageId: MESSAGE_ID, encode: CODING, schemaId: { name: 'the id of a schema', fits: (id) => INT.fits(id) && id > 0 } });
-  const { encode, schemaId, messageId, ...condition } = options;
+  check(options, { ...CONDITIONS, messageId: MESSAGE_ID, encode: CODING, schemaVersion: intFrom(1), schemaId: { name: 'the id of a schema', fits: (id) => INT.fits(id) && id > 0 } });
+  const { encode, schemaId, schemaVersion, messageId, ...condition } = options;
   if ('messageId' in options) requireKind('messageId', messageId, MESSAGE_ID);
   // An offset that is undefined by mistake must not make the write unconditional.
   for (const [name, offset] of Object.entries(condition)) requireKind(name, offset, WHOLE);
-  if (encode === 'none' && schemaId != null) throw new TypeError('schemaId has no effect with encode none');
-  return { condition, messageId, schemaId: schemaId ?? (encode === 'schema' ? 0 : null) };
+  return { condition, messageId, encoding: encodingOf({ encode, schemaId, schemaVersion }) };
+}
+
+/** @type {(options: Members) => Encoding | null} */
+function encodingOf({ encode, schemaId, schemaVersion }) {
+  if (schemaId != null && schemaVersion != null) throw new TypeError('schemaId and schemaVersion both name the schema; give one of them');
+  if ((schemaId ?? schemaVersion) == null) return encode === 'schema' ? { schemaId: 0 } : null;
+  if (encode === 'none') throw new TypeError(`${schemaId == null ? 'schemaVersion' : 'schemaId'} has no effect with encode none`);
+  return { schemaId: schemaId ?? 0, schemaVersion };
 }
 
 /**
- * Whether the options of a transaction ask for schemas. An index passes for them, as forEach and map give one.
- * @type {(options?: Members) => boolean}
+ * The encoding of each topic of a transaction. An index passes for the options, as forEach and map give one.
+ * @type {(topics: string[], options?: Members) => (Encoding | null)[]}
  */
-export function encodesTransaction(options) {
-  const other = Object.keys(options ?? {}).find((name) => name !== 'encode');
-  if (other) throw new TypeError(`${other} has no effect: a transaction takes no condition, and no option but encode`);
-  check({ encode: options?.encode }, { encode: CODING });
-  return options?.encode === 'schema';
+export function transactionEncodings(topics, options) {
+  const other = Object.keys(options ?? {}).find((name) => name !== 'encode' && name !== 'schemaVersions');
+  if (other) throw new TypeError(`${other} has no effect: a transaction takes no condition, and no option but encode and schemaVersions`);
+  const { encode, schemaVersions } = options ?? {};
+  check({ encode, schemaVersions }, { encode: CODING, schemaVersions: OBJECT });
+  const versions = new Map(Object.entries(schemaVersions ?? {}));
+  for (const [topic, version] of versions) requireKind(`the schema version of ${topic}`, version, intFrom(1));
+  return topics.map((topic) => encodingOf({ encode, schemaVersion: versions.get(topic) }));
 }
 
 /**

@@ -24,6 +24,7 @@ const FEATURES = {
   erasure: 'erasure',
   presence: 'presence',
   schemaVersions: 'the option schemaVersion',
+  writerVersions: 'schema versions for writes',
   recordSchemas: 'encode and decode for this client',
 };
 

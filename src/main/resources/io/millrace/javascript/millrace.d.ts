@@ -68,6 +68,14 @@ export interface Encoding {
   encode?: 'schema' | 'none';
   /** The schema of the values, in place of the latest. */
   schemaId?: number;
+  /** The same by its version in the subject TOPIC-value, for a producer that must not follow new versions. */
+  schemaVersion?: number;
+}
+
+/** The options of a transaction. */
+export interface TransactionOptions extends Pick<Encoding, 'encode'> {
+  /** The schemaVersion by topic. These topics are encoded also without encode. */
+  schemaVersions?: Record<string, number>;
 }
 
 export interface NewRecord {
@@ -286,6 +294,11 @@ export type Condition = { ifKeyOffset: bigint | number } | { ifEndOffset: bigint
  * cannot go on.
  */
 export interface Reader<Item = ReceivedRecord> extends AsyncIterable<Item> {
+  /**
+   * Resolves when the subscription has begun, so that it misses no record that is written afterwards. It needs no running loop. It rejects if the
+   * reader ends or is closed before that.
+   */
+  readonly ready: Promise<void>;
   /** Behind the records that the loop got: store them with its results to go on there with start continue. */
   readonly positions: Position[];
   /** The positions as text that also detects a truncated log. It is null before the subscription has begun, and in a group. */
@@ -432,7 +445,7 @@ export class Millrace extends EventTarget {
    * Writes records so that readers see all or none of them, and exactly once: it is sent again after a lost connection. It fails at once for a missing
    * topic, and otherwise at maxBlockMs or timeoutMs. Nothing is written then, unless the error is UNKNOWN_OUTCOME.
    */
-  sendTransaction(recordsByTopic: Record<string, RecordToSend[]>, options?: Pick<Encoding, 'encode'>): Promise<void>;
+  sendTransaction(recordsByTopic: Record<string, RecordToSend[]>, options?: TransactionOptions): Promise<void>;
 
   /**
    * Erases records of a topic with erasure.enable, and resolves when reads leave them out. It needs DELETE on the topic, and a ticket cannot erase.

@@ -542,6 +542,10 @@ class Reader {
   /** The cluster and the positions at which the first stream began. */
   #start = null;
 
+  /** @type {(error?: Error) => void} */
+  #settleReady;
+  ready = new Promise((resolve, reject) => (this.#settleReady = (error) => (error ? reject(error) : resolve())));
+
   /** Of all streams, and of the open one. */
   schemaVersion = null;
   undecodableRecords = 0;
@@ -552,6 +556,7 @@ class Reader {
     this.#options = options;
     this.#stream = stream;
     this.#send = stream.send;
+    this.ready.catch(() => {}); // The loop throws the same error, so nobody has to await this.
     this.#onGap = options.onGap?.bind(options) ?? gapLogger();
     if (options.group && !options.instanceId) this.#memberId = randomId();
     if (autoCommit) return;
@@ -652,12 +657,14 @@ class Reader {
         this.#manual?.onSubscribed();
         this.#clusterId = this.#stream.clusterId();
         for (const position of message.positions) this.#begin(position);
+        if (this.isOutsideGroups) this.#settleReady();
         break;
       case 'schemaVersionUsed':
         this.schemaVersion = message.version;
         break;
       case 'assigned':
         this.#assigned(message);
+        this.#settleReady();
         break;
       case 'revoked':
         this.#revoked(message);
@@ -731,7 +738,8 @@ class Reader {
     for (const position of positions) {
       const key = keyOf(position);
       const start = BigInt(position.nextOffset);
-      const kept = this.#kept.get(key)?.offset ?? start;
+      const isSameLog = this.#logs.get(key)?.topicId === position.topicId;
+      const kept = isSameLog ? this.#kept.get(key)?.offset ?? start : start;
       this.#move(position, kept > start && start >= this.#committed.get(key) ? kept : start);
       this.#committed.set(key, start);
       this.#kept.delete(key);
@@ -828,6 +836,7 @@ class Reader {
   end(error) {
     if (this.#isEnded) return;
     this.#isEnded = true;
+    this.#settleReady(error ?? new MillraceError('CLOSED', 'the reader was closed before its subscription began'));
     this.#manual?.end();
     clearTimeout(this.#retry);
     // The record in hand may not be processed: the group continues with it.

@@ -8,9 +8,11 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 /** The most entries that the server takes in all lists of one message together. */
 const MAX_ITEMS = 65_536;
 
+/** @typedef {Parameters<typeof unsupported>[0]} Feature */
+
 /**
  * The kinds of requests. One that changes nothing is sent again on the next connection. An idempotent one is also sent again after a retriable error.
- * @type {Record<string, {changes?: string, isIdempotent?: boolean, feature?: Parameters<typeof unsupported>[0]}>}
+ * @type {Record<string, {changes?: string, isIdempotent?: boolean, feature?: Feature, versionFeature?: Feature}>}
  */
 const REQUESTS = {
   produceRecords: { changes: 'the records' },
@@ -30,7 +32,7 @@ const REQUESTS = {
   listRows: { feature: 'rows' },
   getLatest: { feature: 'keys' },
   getLatestDecoded: { feature: 'recordSchemas' },
-  encodeRecords: { isIdempotent: true, feature: 'recordSchemas' },
+  encodeRecords: { isIdempotent: true, feature: 'recordSchemas', versionFeature: 'writerVersions' },
 };
 
 /**
@@ -42,7 +44,7 @@ const REQUESTS = {
  * @property {boolean} [isIdempotent]
  * @property {boolean} [isHeld] true if hold has counted its records already
  * @property {boolean} [isInDoubt] true if it repeats a request that may have had its effect
- * @property {number | 'latest'} [schemaVersion] as which a lookup reads values
+ * @property {number | 'latest'} [schemaVersion] as which a lookup reads values, or encodeRecords writes them
  * @property {() => boolean} [isReady] whether the server has its stream; if not, it waits for resume
  * @property {(features: string[]) => Message | null} [adapt] the members that differ for a server with these features
  *
@@ -293,7 +295,7 @@ export class Requests {
     request.expiry = setTimeout(() => this.#expire(request), Math.min(Math.ceil(leftMs), MAX_TIMER_MS));
     if (!welcome || request.kind.isReady?.() === false) return;
     const { schemaVersion } = request.kind;
-    const feature = schemaVersion ? 'schemaVersions' : request.kind.feature;
+    const feature = schemaVersion ? request.kind.versionFeature ?? 'schemaVersions' : request.kind.feature;
     const error = feature && !welcome.features.includes(feature) ? unsupported(feature) : tooLarge(request.size, welcome);
     if (error) return this.#fail(request, error);
     request.isUnanswered = true;

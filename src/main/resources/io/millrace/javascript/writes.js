@@ -2,13 +2,14 @@
  * The writes of a client. The server encodes records by their schema in a request of its own, so that each attempt of a transaction has the same
  * bytes. Later sends wait for that, to keep their order.
  */
-import { OBJECT, encodesTransaction, requireKind, sendOptions } from './arguments.js';
+import { OBJECT, requireKind, sendOptions, transactionEncodings } from './arguments.js';
 import { MillraceError, requireGlobals } from './errors.js';
 import { toTopicRecords } from './records.js';
 import { Sender } from './sender.js';
 
 /**
  * @typedef {ReturnType<typeof toTopicRecords>} TopicRecords
+ * @typedef {import('./arguments.js').Encoding} Encoding
  * @typedef {{writes: Promise<void>, deletions: Promise<void> | null}} Earlier
  */
 
@@ -72,11 +73,11 @@ export class Writes {
    * @param {object} options
    */
   async send(topic, records, options) {
-    const { condition, schemaId, messageId } = sendOptions(options);
-    const given = toTopicRecords(topic, records, schemaId !== null);
+    const { condition, encoding, messageId } = sendOptions(options);
+    const given = toTopicRecords(topic, records, encoding !== null);
     const type = messageId !== undefined ? 'produceWithId' : Object.keys(condition).length ? 'produceIf' : 'produceRecords';
     const head = Object.assign({ type, messageId }, condition);
-    const sent = schemaId === null && !this.#lastTurn ? this.#submit(Object.assign(head, given)) : this.#sendInTurn(head, given, schemaId);
+    const sent = !encoding && !this.#lastTurn ? this.#submit(Object.assign(head, given)) : this.#sendInTurn(head, given, encoding);
     this.#note(sent, [given]);
     const reply = await sent;
     if (reply.type === 'conditionFailed') {
@@ -130,13 +131,13 @@ export class Writes {
   /**
    * @param {object} head the message without its records
    * @param {TopicRecords} given
-   * @param {number | null} schemaId
+   * @param {Encoding | null} encoding
    */
-  async #sendInTurn(head, given, schemaId) {
+  async #sendInTurn(head, given, encoding) {
     const sinceMs = performance.now();
     const release = this.#requests.hold(given);
     const cancellation = this.#cancellation;
-    const turn = Promise.allSettled([schemaId === null ? given : this.#encode(given, schemaId, sinceMs, this.#earlier()), this.#lastTurn?.then(() => {})]);
+    const turn = Promise.allSettled([encoding ? this.#encode(given, encoding, sinceMs, this.#earlier()) : given, this.#lastTurn?.then(() => {})]);
     this.#lastTurn = turn;
     const [encoded] = await turn;
     if (this.#lastTurn === turn) this.#lastTurn = null;
@@ -150,13 +151,13 @@ export class Writes {
    * The server gives a key the form in which it is stored, so earlier deletions end first. It refuses to delete some keys unless they are stored,
    * and an earlier write may be about to store one. A refusal counts only behind it.
    * @param {TopicRecords} given
-   * @param {number} schemaId
+   * @param {Encoding} encoding
    * @param {number} sinceMs
    * @param {Earlier} earlier
    */
-  async #encode(given, schemaId, sinceMs, earlier) {
+  async #encode(given, { schemaId, schemaVersion }, sinceMs, earlier) {
     if (earlier.deletions) await earlier.deletions;
-    const ask = () => this.#requests.add({ type: 'encodeRecords', ...given, schemaId }, sinceMs);
+    const ask = () => this.#requests.add({ type: 'encodeRecords', ...given, schemaId }, sinceMs, { schemaVersion });
     const { records } = await ask().catch((error) => {
       if (error.name !== 'INVALID_RECORD' || !deletes(given)) throw error;
       return earlier.writes.then(ask);
@@ -170,12 +171,12 @@ export class Writes {
    */
   async sendTransaction(recordsByTopic, options) {
     const sinceMs = performance.now();
-    const isEncoded = encodesTransaction(options);
     requireKind('the records by topic', recordsByTopic, OBJECT);
-    const given = Object.entries(recordsByTopic).map(([topic, records]) => toTopicRecords(topic, records, isEncoded));
+    const encodings = transactionEncodings(Object.keys(recordsByTopic), options);
+    const given = Object.entries(recordsByTopic).map(([topic, records], at) => toTopicRecords(topic, records, encodings[at] !== null));
     const earlier = this.#earlier();
     const committed = Promise.all([this.#lastCommit, earlier.writes]).then(async () =>
-      this.#commit(isEncoded ? await Promise.all(given.map((each) => this.#encode(each, 0, sinceMs, earlier))) : given, sinceMs),
+      this.#commit(await Promise.all(encodings.map((each, at) => (each ? this.#encode(given[at], each, sinceMs, earlier) : given[at]))), sinceMs),
     );
     this.#lastCommit = committed.catch(() => {}); // The error is for the caller of this one, not for the next.
     this.#note(committed, given);

@@ -111,6 +111,16 @@ class JavaScriptClientIT {
   }
 
   @Test
+  void shouldMissNothingAfterTheStart() throws Exception {
+    Tools.requireNode();
+    try (Server server = Server.open(BrokerSettings.of(SettingPairs.ofBroker(data)))) {
+      run(
+          "src/test/resources/javascript/starts.mjs",
+          "http://127.0.0.1:" + server.port(Listener.HTTP));
+    }
+  }
+
+  @Test
   void shouldCommitManuallyAndFlush() throws Exception {
     Tools.requireNode();
     try (Server server = Server.open(BrokerSettings.of(SettingPairs.ofBroker(data)))) {

@@ -54,9 +54,17 @@ public final class ReaderVersions {
    * @return fails with NOT_FOUND, with INVALID_REQUEST if it is not Avro, or with a retriable error
    */
   public static Future<Integer> resolve(SessionLoop loop, TopicName topic, int asked) {
-    if (asked == ContentDecoder.AS_WRITTEN) {
-      return Future.succeededFuture(asked);
-    }
+    return asked == ContentDecoder.AS_WRITTEN
+        ? Future.succeededFuture(asked)
+        : find(loop, topic, asked).map(ReaderVersions::numberOf);
+  }
+
+  /**
+   * A version of any format, once this node knows it.
+   *
+   * @return fails with NOT_FOUND, or with a retriable error
+   */
+  public static Future<SchemaVersion> find(SessionLoop loop, TopicName topic, int asked) {
     RecordSchemas schemas = loop.schemas();
     boolean isKnown = asked != LATEST && schemas.valueVersion(topic, asked).isPresent();
     return (isKnown ? Future.<Void>succeededFuture() : loop.readSchemas())
@@ -66,16 +74,13 @@ public final class ReaderVersions {
                 schemas.isLoaded() && schemas.valueVersion(topic, asked).isPresent()
                     ? Future.succeededFuture()
                     : Future.failedFuture(cause))
-        .map(
-            read ->
-                numberOf(
-                    schemas.valueVersion(topic, asked).orElseThrow(() -> missing(topic, asked))));
+        .map(read -> schemas.valueVersion(topic, asked).orElseThrow(() -> missing(topic, asked)));
   }
 
   private static StreamException missing(TopicName topic, int asked) {
     return new StreamException(
         ErrorCode.NOT_FOUND,
-        "the subject '%s-value' has no %s; register it, or read without a schema version"
+        "the subject '%s-value' has no %s; register it, or name no schema version"
             .formatted(topic, asked == LATEST ? "schema" : "version " + asked));
   }
 

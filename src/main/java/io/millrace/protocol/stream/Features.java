@@ -109,6 +109,9 @@ public final class Features {
   /** The server knows useSchemaVersion. */
   public static final String SCHEMA_VERSIONS = "schemaVersions";
 
+  /** The server takes useSchemaVersion before encodeRecords too. */
+  public static final String WRITER_VERSIONS = "writerVersions";
+
   /** The server restores a cluster or a topic from its object store. */
   public static final String RESTORE = "restore";
 

@@ -120,12 +120,14 @@ public final class GroupStream implements StreamMember {
     if (closed) {
       return;
     }
-    if (!joined.future().isComplete()) {
+    boolean isFirst = !joined.future().isComplete();
+    if (isFirst) {
       stream.open();
       committer.start();
       joined.complete();
     }
-    if (epochChanged) {
+    // The first "assigned" waits for the partitions' starts, so the client misses nothing after it.
+    if (isFirst ? wanted == null || wanted.isEmpty() : epochChanged) {
       tellAssigned(List.of());
     }
     if (wanted != null) {

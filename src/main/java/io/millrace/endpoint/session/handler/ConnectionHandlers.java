@@ -124,6 +124,7 @@ final class ConnectionHandlers {
                 Features.RECORD_SCHEMAS,
                 Features.REGISTRY,
                 Features.SCHEMA_VERSIONS,
+                Features.WRITER_VERSIONS,
                 Features.LOCATE_KEYS,
                 Features.MAINTENANCE,
                 Features.MOVE_PLANS,

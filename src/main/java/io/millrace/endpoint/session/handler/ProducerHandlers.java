@@ -7,6 +7,7 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
@@ -25,6 +26,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupRequest.CommitOffsets;
 import io.millrace.model.group.GroupRequest.Member;
 import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.message.EncodeRecords;
 import io.millrace.protocol.stream.message.InitProducer;
 import io.millrace.protocol.stream.message.ProduceRecords;
@@ -32,7 +34,9 @@ import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProducerInitialized;
 import io.millrace.protocol.stream.message.RecordsEncoded;
 import io.millrace.protocol.stream.message.TransactionProduced;
+import io.millrace.schema.SchemaVersion;
 import io.netty.buffer.ByteBuf;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 
@@ -73,12 +77,17 @@ final class ProducerHandlers {
   /** Encodes records by their schemas, for a write that the client sends afterwards. */
   static void encodeRecords(
       StreamSession session, EncodeRecords message, ByteBuf frame, ClientAccess access) {
+    int version = session.streams().takeSchemaVersion(message);
     TopicImage topic = WrittenKeys.requireTopic(access, message.getTopic(), message.getRecords());
     RecordEncoder encoder = new RecordEncoder(session.loop(), access, topic);
+    Future<Integer> schemaId =
+        version == ContentDecoder.AS_WRITTEN
+            ? Future.succeededFuture(message.getSchemaId())
+            : ReaderVersions.find(session.loop(), topic.name(), version).map(SchemaVersion::id);
     Request request = Request.begin(session, message, frame.readableBytes());
     frame.retain();
     request.answer(
-        encoder.encode(message.getRecords(), message.getSchemaId(), 0),
+        schemaId.compose(id -> encoder.encode(message.getRecords(), id, 0)),
         records -> {
           // The form of a key tells how it is stored, which is only for those who may write it.
           WrittenKeys.requireTopic(access, message.getTopic(), records);

@@ -1,0 +1,38 @@
+// The start of subscriptions: node starts.mjs URL. Run by JavaScriptClientIT.
+import assert from 'node:assert/strict';
+import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
+
+const url = process.argv[2];
+
+async function call(method, path, body = {}) {
+  const response = await fetch(`${url}/v1/topics/${path}`, { method, headers: { 'Content-Type': 'application/json' }, body: method === 'POST' ? JSON.stringify(body) : null });
+  assert.ok(response.ok, await response.text());
+}
+
+const write = (topic, ...values) => call('POST', `${topic}/records`, values.map((value) => ({ value })));
+const loopOf = (reader) => {
+  const loop = reader[Symbol.asyncIterator]();
+  return async () => (await loop.next()).value.value;
+};
+
+// A new client misses nothing after ready, alone or in a group.
+await call('POST', 'jobs');
+for (const options of [{}, { where: "value <> ''" }, { group: 'first' }]) {
+  const page = new Millrace(url);
+  const reader = page.subscribe({ topics: ['jobs'], ...options });
+  await reader.ready;
+  const value = JSON.stringify(Object.keys(options).join());
+  await write('jobs', value);
+  assert.equal(await loopOf(reader)(), value);
+  page.close();
+}
+
+// A member without partitions is ready too.
+const millrace = new Millrace(url);
+for (let member = 0; member < 2; member++) await millrace.subscribe({ topics: ['jobs'], group: 'spare' }).ready;
+
+await assert.rejects(millrace.subscribe({ topics: ['missing'] }).ready, { name: 'UNKNOWN_TOPIC_OR_PARTITION' });
+const closed = millrace.subscribe({ topics: ['jobs'] });
+closed.close();
+await assert.rejects(closed.ready, { name: 'CLOSED' });
+millrace.close();
