@@ -27,6 +27,31 @@ for (const options of [{}, { where: "value <> ''" }, { group: 'first' }]) {
   page.close();
 }
 
+// A member that was disconnected does not apply its offsets to another topic of the same name.
+let socket;
+let gate = Promise.resolve();
+class Held extends WebSocket {
+  send(text) {
+    socket = this;
+    gate.then(() => super.send(text));
+  }
+}
+const service = new Millrace(url, { WebSocket: Held });
+await call('POST', 'replaced');
+const member = service.subscribe({ topics: ['replaced'], group: 'kept' });
+const next = loopOf(member);
+await member.ready;
+await write('replaced', 'a', 'b');
+assert.deepEqual([await next(), await next()], ['a', 'b']);
+gate = new Promise((closed) => socket.addEventListener('close', closed)).then(async () => {
+  await call('DELETE', 'replaced');
+  await call('POST', 'replaced');
+  await write('replaced', 'x', 'y', 'z');
+});
+socket.close();
+assert.deepEqual([await next(), await next(), await next()], ['x', 'y', 'z']);
+service.close();
+
 // A member without partitions is ready too.
 const millrace = new Millrace(url);
 for (let member = 0; member < 2; member++) await millrace.subscribe({ topics: ['jobs'], group: 'spare' }).ready;

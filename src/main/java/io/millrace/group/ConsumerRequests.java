@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsumerRequests {
   private final Groups groups;
+  private final GroupAges ages;
   private final GroupContext context;
   private final GroupDowngrade downgrade;
   private final GroupUpgrade upgrade;
   private final HeartbeatRules rules;
 
-  ConsumerRequests(Groups groups, GroupContext context) {
+  ConsumerRequests(Groups groups, GroupAges ages, GroupContext context) {
+    this.ages = ages;
     this.groups = groups;
     this.context = context;
     this.downgrade = new GroupDowngrade(groups, context);
@@ -43,6 +45,7 @@ final class ConsumerRequests {
       batch.reply(requestId, ConsumerHeartbeatDone.refused(error));
       return;
     }
+    ages.onMember(batch, request.groupId());
     groupFor(batch, request.groupId(), group).consumerHeartbeat(batch, requestId, request, reader);
   }
 

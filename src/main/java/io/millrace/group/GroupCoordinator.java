@@ -30,6 +30,7 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
   private final GroupContext context;
   private final Groups groups = new Groups();
   private final Offsets offsets = new Offsets();
+  private final GroupAges ages = new GroupAges(offsets);
   private final ClassicRequests classicRequests;
   private final ConsumerRequests consumerRequests;
   private final StreamsRequests streamsRequests;
@@ -52,15 +53,15 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
   public GroupCoordinator(GroupDependencies parts) {
     this.context = new GroupContext(parts);
     this.classicRequests = new ClassicRequests(groups, context);
-    this.consumerRequests = new ConsumerRequests(groups, context);
+    this.consumerRequests = new ConsumerRequests(groups, ages, context);
     this.streamsRequests = new StreamsRequests(groups, context);
     this.producers = new OffsetProducers(context.config().maxProducers());
     this.growth = new GroupGrowth(groups, offsets, parts.memory());
-    this.offsetRequests = new OffsetRequests(groups, offsets, context.config(), growth);
+    this.offsetRequests = new OffsetRequests(groups, offsets, ages, context.config(), growth);
     this.shareRequests = new ShareRequests(groups, offsets, context, growth);
-    this.offsetFetches = new OffsetFetches(groups, offsets);
+    this.offsetFetches = new OffsetFetches(groups, offsets, ages);
     this.transactionalCommits = new TransactionalCommits(offsetRequests, producers);
-    this.expiry = new OffsetExpiry(groups, offsets, context);
+    this.expiry = new OffsetExpiry(groups, offsets, ages, context);
     this.reports = new GroupReports(groups, offsets);
     this.account = parts.memory().open(StateMemory.Kind.GROUPS);
   }
@@ -157,12 +158,13 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     String groupId = request.groupId();
     Group group = groups.find(groupId);
     GroupError error = GroupError.NONE;
-    if (group == null && !offsets.hasAny(groupId)) {
+    if (group == null && !offsets.hasAny(groupId) && !ages.has(groupId)) {
       error = GroupError.of(ErrorCode.GROUP_ID_NOT_FOUND);
     } else if (group != null && group.hasMembers()) {
       error = GroupError.of(ErrorCode.NON_EMPTY_GROUP);
     } else {
       offsets.deleteAll(batch, groupId);
+      ages.delete(batch, groupId);
       if (group != null) {
         group.delete(batch);
       }
@@ -206,6 +208,9 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
   public void replay(GroupRecord record) {
     if (record instanceof GroupRecord.OffsetCommitted committed) {
       offsets.replay(committed);
+      return;
+    } else if (record instanceof GroupRecord.GroupAgeStored age) {
+      ages.replay(age);
       return;
     }
     groups.onChanged(record.groupId());
@@ -262,7 +267,7 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
 
   @Override
   public void countMemory() {
-    account.set(groups.sizeBytes() + offsets.sizeBytes());
+    account.set(groups.sizeBytes() + offsets.sizeBytes() + ages.sizeBytes());
   }
 
   @Override

@@ -31,6 +31,17 @@ public sealed interface GroupRecord {
   record OffsetCommitted(String groupId, PartitionId partition, @Nullable OffsetCommitValue value)
       implements GroupRecord {}
 
+  /** The age of a group of the consumer protocol; it can outlast the group's other records. */
+  record GroupAgeStored(String groupId, @Nullable GroupAge value) implements GroupRecord {}
+
+  /**
+   * The age of a group.
+   *
+   * @param imageVersion topics that were created in a later image are newer than the group
+   * @param idleSinceMs since when it has had neither members nor offsets; -1 while it has some
+   */
+  record GroupAge(long imageVersion, long idleSinceMs) {}
+
   /** The state of a classic group when its last generation became stable or it became empty. */
   record ClassicGroupStored(String groupId, @Nullable ClassicGroupValue value)
       implements GroupRecord {}

@@ -49,6 +49,11 @@ final class GroupSizes {
     return OFFSETS_OF_GROUP_BYTES + bytesOf(groupId);
   }
 
+  /** Of a group's entry in {@link GroupAges}. */
+  static long ofAge(String groupId) {
+    return ENTRY_BYTES + bytesOf(groupId);
+  }
+
   /** Of a member, whose id is also in records and in the cause of a rebalance. */
   static long ofMember(String memberId, Optional<String> instanceId, ClientOrigin origin) {
     return MEMBER_BYTES

@@ -23,10 +23,12 @@ import org.jspecify.annotations.Nullable;
 final class OffsetExpiry {
   private final Groups groups;
   private final Offsets offsets;
+  private final GroupAges ages;
   private final GroupConfig config;
   private final Timers.Timer nextCheck;
 
-  OffsetExpiry(Groups groups, Offsets offsets, GroupContext context) {
+  OffsetExpiry(Groups groups, Offsets offsets, GroupAges ages, GroupContext context) {
+    this.ages = ages;
     this.groups = groups;
     this.offsets = offsets;
     this.config = context.config();
@@ -74,6 +76,7 @@ final class OffsetExpiry {
 
   private Set<String> allGroupIds() {
     Set<String> groupIds = new HashSet<>(offsets.groupIds());
+    groupIds.addAll(ages.groupIds());
     groups.all().forEach(group -> groupIds.add(group.groupId()));
     return groupIds;
   }
@@ -95,11 +98,18 @@ final class OffsetExpiry {
           }
         });
     expired.forEach(partition -> Offsets.delete(batch, groupId, partition));
-    if (group != null
-        && !group.hasMembers()
-        && !group.isKeptEmpty()
-        && expired.size() == positions.size()
-        && unstable.isEmpty()) {
+    if ((group != null && group.hasMembers())
+        || expired.size() < positions.size()
+        || !unstable.isEmpty()) {
+      ages.onOffsetsDropped(batch, groupId, expired.stream());
+      return;
+    }
+    if (expired.stream().allMatch(partition -> Offsets.isOrphan(batch.image(), partition))) {
+      ages.onIdle(batch, groupId, retentionMs);
+    } else {
+      ages.delete(batch, groupId);
+    }
+    if (group != null && !group.isKeptEmpty()) {
       group.delete(batch);
     }
   }

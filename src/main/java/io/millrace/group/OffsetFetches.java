@@ -10,6 +10,7 @@ import io.millrace.model.group.GroupReply.CommittedOffset;
 import io.millrace.model.group.GroupRequest.FetchOffsets;
 import io.millrace.model.group.GroupRequest.FindAddedPartitions;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -28,8 +29,10 @@ final class OffsetFetches {
 
   private final Groups groups;
   private final Offsets offsets;
+  private final GroupAges ages;
 
-  OffsetFetches(Groups groups, Offsets offsets) {
+  OffsetFetches(Groups groups, Offsets offsets, GroupAges ages) {
+    this.ages = ages;
     this.groups = groups;
     this.offsets = offsets;
   }
@@ -41,6 +44,7 @@ final class OffsetFetches {
     batch.reply(requestId, new GroupReply.OffsetsFetched(refusal, found));
   }
 
+  /** The partitions that are newer than the group's first commit in their topic, or the group. */
   GroupReply.AddedPartitions findAdded(ClusterImage image, FindAddedPartitions request) {
     Map<TopicId, Integer> initialCounts = new HashMap<>();
     offsets
@@ -52,10 +56,16 @@ final class OffsetFetches {
               }
             });
     List<TopicPartition> added = new ArrayList<>();
+    long groupVersion = ages.versionOf(request.groupId());
     for (TopicPartition asked : request.partitions()) {
-      Integer count =
-          image.topic(asked.topic()).map(topic -> initialCounts.get(topic.id())).orElse(null);
-      if (count != null && asked.partition() >= count) {
+      TopicImage topic = image.topic(asked.topic()).orElse(null);
+      if (topic == null) {
+        // The member's node has a newer image, and the member asks again.
+        return new GroupReply.AddedPartitions(
+            GroupError.of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION), List.of());
+      }
+      if (topic.createdVersion() > groupVersion
+          || asked.partition() >= initialCounts.getOrDefault(topic.id(), Integer.MAX_VALUE)) {
         added.add(asked);
       }
     }

@@ -13,6 +13,7 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class OffsetRequests {
   private final Groups groups;
   private final Offsets offsets;
+  private final GroupAges ages;
   private final GroupConfig config;
   private final GroupGrowth growth;
 
-  OffsetRequests(Groups groups, Offsets offsets, GroupConfig config, GroupGrowth growth) {
+  OffsetRequests(
+      Groups groups, Offsets offsets, GroupAges ages, GroupConfig config, GroupGrowth growth) {
+    this.ages = ages;
     this.growth = growth;
     this.groups = groups;
     this.offsets = offsets;
@@ -163,6 +167,12 @@ final class OffsetRequests {
       results.add(
           new PartitionResult(partition, deleteOne(batch, request.groupId(), group, partition)));
     }
+    ages.onOffsetsDropped(
+        batch,
+        request.groupId(),
+        results.stream()
+            .filter(result -> !result.error().isError())
+            .map(result -> Objects.requireNonNull(existing(batch.image(), result.partition()))));
     batch.reply(requestId, new GroupReply.OffsetsDeleted(GroupError.NONE, results));
   }
 

@@ -179,17 +179,29 @@ public sealed interface MetadataRecord {
    *
    * @param settings only those that are not at their defaults, as users write them
    * @param replicationGrows whether it gets more replicas as brokers join
+   * @param createdVersion see {@link io.millrace.model.image.TopicImage#createdVersion}
    */
   record TopicCreated(
       TopicId topicId,
       TopicName name,
       List<PartitionImage> partitions,
       Map<String, String> settings,
-      boolean replicationGrows)
+      boolean replicationGrows,
+      long createdVersion)
       implements MetadataRecord {
     public TopicCreated {
       partitions = List.copyOf(partitions);
       settings = Map.copyOf(settings);
+    }
+
+    /** A topic that counts as older than every group, such as a restored one. */
+    public TopicCreated(
+        TopicId topicId,
+        TopicName name,
+        List<PartitionImage> partitions,
+        Map<String, String> settings,
+        boolean replicationGrows) {
+      this(topicId, name, partitions, settings, replicationGrows, 0);
     }
 
     @Override

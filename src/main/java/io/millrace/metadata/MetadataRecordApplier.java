@@ -54,6 +54,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -195,7 +196,11 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                 record.name(),
                 PartitionRules.checked(record.partitions(), 0),
                 TopicSettings.of(record.settings()),
-                record.replicationGrows()));
+                record.replicationGrows(),
+                TopicImage.mostSettledReplicas(record.partitions()),
+                false,
+                Optional.empty(),
+                record.createdVersion()));
     return true;
   }
 
@@ -258,7 +263,8 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                 record.replicationGrows(),
                 record.replicationFactor(),
                 record.placedByHand(),
-                topic.mirror()));
+                topic.mirror(),
+                topic.createdVersion()));
     return true;
   }
 
@@ -484,6 +490,7 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                     ? topic.replicationFactor()
                     : TopicImage.mostSettledReplicas(partitions),
                 topic.placedByHand(),
-                topic.mirror()));
+                topic.mirror(),
+                topic.createdVersion()));
   }
 }

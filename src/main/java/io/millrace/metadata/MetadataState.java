@@ -164,7 +164,8 @@ public record MetadataState(
             topic.name(),
             topic.partitions(),
             topic.settings().given(),
-            topic.replicationGrows()));
+            topic.replicationGrows(),
+            topic.createdVersion()));
     if (cluster.supports(Feature.SAFE_OPERATIONS)) {
       records.add(
           new TopicReplicationChanged(

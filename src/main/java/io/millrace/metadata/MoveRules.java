@@ -94,7 +94,8 @@ final class MoveRules {
         topic.replicationGrows(),
         topic.replicationFactor(),
         byHand,
-        topic.mirror());
+        topic.mirror(),
+        topic.createdVersion());
   }
 
   private static Grant<Integer> begin(

@@ -69,7 +69,8 @@ public final class SurvivorState {
                   topic.replicationGrows(),
                   topic.replicationFactor(),
                   topic.placedByHand(),
-                  topic.mirror()));
+                  topic.mirror(),
+                  topic.createdVersion()));
     }
     return new MetadataState(
         image, last.controllerTerm(), last.lastProposal(), last.nextProducerId() + STEP);

@@ -96,7 +96,8 @@ final class TopicRules {
                 name,
                 placement.place(image, List.of(), partitions, replicationFactor),
                 given,
-                requestedReplicationFactor == -1 && (name.isInternal() || defaultReplicas == 0))),
+                requestedReplicationFactor == -1 && (name.isInternal() || defaultReplicas == 0),
+                image.supports(Feature.NEW_TOPICS) ? image.version() + 1 : 0)),
         topicOf(id));
   }
 

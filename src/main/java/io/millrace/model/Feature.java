@@ -123,7 +123,10 @@ public enum Feature {
   /** Committed offsets have the partition count at which their group began to read the topic. */
   ADDED_PARTITIONS(12),
   /** Queues store the owners and the ends of their locks, and workers disown fetches. */
-  STORED_LOCKS(12);
+  STORED_LOCKS(12),
+
+  /** Topics and groups store when they began, so a group reads newer topics from their start. */
+  NEW_TOPICS(13);
 
   private final int version;
 

@@ -47,6 +47,7 @@ class RowsTest {
               Feature.LOG_DOWNLOADS,
               Feature.HIDDEN_MARKERS,
               Feature.ADDED_PARTITIONS,
+              Feature.NEW_TOPICS,
               Feature.STORED_LOCKS,
               TopicSettings.ERASURE_HIDE_KEYLESS_MARKERS,
               Feature.TICKET_CONDITIONS,

@@ -21,6 +21,7 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.LongRun;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -111,6 +113,39 @@ final class JavaGroupMembersIT {
     consumer.handler(record -> tally.read(name, record.valueText()));
     await(consumer.subscribe(Subscription.topics("t")));
     return consumer;
+  }
+
+  @Test
+  void shouldReadTopicsThatAppearWhileTheGroupIsStopped() throws Exception {
+    // given
+    await(producer.send(ProducerRecord.ofText("t", null, "history")));
+    assertThat(readNew("g", Subscription.topics("t"))).isEmpty();
+
+    // when
+    await(admin.deleteTopic(new TopicName("t")));
+    for (String topic : List.of("t", "named", "shop.b")) {
+      await(admin.createTopic(new TopicName(topic), PARTITIONS, Map.of(), false));
+      await(producer.send(ProducerRecord.ofText(topic, null, "first in " + topic)));
+    }
+
+    // then
+    assertThat(readNew("g", Subscription.topics("t", "named")))
+        .containsExactlyInAnyOrder("first in t", "first in named");
+    assertThat(readNew("g", Subscription.pattern("shop.*"))).containsExactly("first in shop.b");
+    assertThat(readNew("young", Subscription.pattern(".*"))).isEmpty();
+  }
+
+  /** The values that a member with the default start gets until it has caught up. */
+  private List<String> readNew(String group, Subscription subscription) throws Exception {
+    List<String> values = new CopyOnWriteArrayList<>();
+    Promise<Void> caughtUp = Promise.promise();
+    Consumer consumer =
+        Consumer.create(vertx, Map.of("bootstrap.servers", tcp(), "group.id", group));
+    consumer.caughtUpHandler(end -> caughtUp.tryComplete());
+    consumer.handler(record -> values.add(record.valueText()));
+    await(consumer.subscribe(subscription).compose(joined -> caughtUp.future()));
+    await(consumer.close());
+    return values;
   }
 
   /** Tells the tally. */

@@ -21,6 +21,7 @@ import io.millrace.group.record.StoredClassicGroup;
 import io.millrace.group.record.StoredConsumerGroup;
 import io.millrace.group.record.StoredConsumerMember;
 import io.millrace.group.record.StoredCurrentAssignment;
+import io.millrace.group.record.StoredGroupAge;
 import io.millrace.group.record.StoredOffset;
 import io.millrace.group.record.StoredShareGroup;
 import io.millrace.group.record.StoredShareMember;
@@ -40,7 +41,7 @@ import java.util.List;
  */
 public final class GroupRecordCodec extends AvroRecordCodec<GroupRecord> {
   static final ReleasedSchemas RELEASED =
-      new ReleasedSchemas("group-schemas", List.of("v1", "v2", "v3", "v4"));
+      new ReleasedSchemas("group-schemas", List.of("v1", "v2", "v3", "v4", "v5"));
 
   static final List<RecordKind<? extends GroupRecord, ?, ?, ?>> KINDS =
       List.of(
@@ -166,7 +167,17 @@ public final class GroupRecordCodec extends AvroRecordCodec<GroupRecord> {
               ShareValues::encoded,
               ShareValues::decoded,
               (key, value) ->
-                  new GroupRecord.ShareMemberStored(key.getGroupId(), key.getMemberId(), value)));
+                  new GroupRecord.ShareMemberStored(key.getGroupId(), key.getMemberId(), value)),
+          new RecordKind<>(
+              (short) 13,
+              GroupRecord.GroupAgeStored.class,
+              GroupKey::new,
+              StoredGroupAge::new,
+              record -> new GroupKey(record.groupId()),
+              GroupRecord.GroupAgeStored::value,
+              age -> new StoredGroupAge(age.imageVersion(), age.idleSinceMs()),
+              age -> new GroupRecord.GroupAge(age.getImageVersion(), age.getIdleSinceMs()),
+              (key, value) -> new GroupRecord.GroupAgeStored(key.getGroupId(), value)));
 
   public GroupRecordCodec() {
     super(KINDS, RELEASED);

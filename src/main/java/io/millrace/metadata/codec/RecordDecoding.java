@@ -230,7 +230,8 @@ final class RecordDecoding {
         new TopicName(record.getName()),
         partitions(0, record.getPartitions()),
         record.getSettings(),
-        record.getReplicationGrows());
+        record.getReplicationGrows(),
+        record.getCreatedVersion());
   }
 
   private static MetadataRecord topicDeleted(TopicDeleted record) {

@@ -111,7 +111,8 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
         record.name().value(),
         states(record.partitions()),
         record.settings(),
-        record.replicationGrows());
+        record.replicationGrows(),
+        record.createdVersion());
   }
 
   @Override

@@ -24,6 +24,8 @@ import java.util.Optional;
  * @param placedByHand whether an operator chose brokers for its partitions, so that they are not
  *     moved for balance
  * @param mirror its origin, if it is or was a copy of another cluster's topic
+ * @param createdVersion the first image version that could have it; 0 for a restored topic, and
+ *     before {@link Feature#NEW_TOPICS}
  */
 public record TopicImage(
     TopicId id,
@@ -33,7 +35,8 @@ public record TopicImage(
     boolean replicationGrows,
     int replicationFactor,
     boolean placedByHand,
-    Optional<MirrorImage> mirror) {
+    Optional<MirrorImage> mirror,
+    long createdVersion) {
   public TopicImage {
     partitions = List.copyOf(partitions);
   }
@@ -53,7 +56,8 @@ public record TopicImage(
         replicationGrows,
         mostSettledReplicas(partitions),
         false,
-        Optional.empty());
+        Optional.empty(),
+        0);
   }
 
   /** Whether only the server writes to it; see {@link StateTopics#isInternal}. */
@@ -70,7 +74,8 @@ public record TopicImage(
         replicationGrows,
         replicationFactor,
         placedByHand,
-        Optional.of(next));
+        Optional.of(next),
+        createdVersion);
   }
 
   /** Its origin, as long as it is a mirror. */

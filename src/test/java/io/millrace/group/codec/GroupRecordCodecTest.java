@@ -87,7 +87,8 @@ class GroupRecordCodecTest {
             "00090267",
             "000a0267026d",
             "000b0267",
-            "000c0267026d");
+            "000c0267026d",
+            "000d0267");
   }
 
   /** Or a node that is not upgraded yet could not take a group over. */
@@ -96,7 +97,7 @@ class GroupRecordCodecTest {
   void shouldWriteWhatTheFirstReleaseReadsIfItCanSayIt(GroupRecord record) {
     // given
     boolean isNew =
-        record.getClass().getSimpleName().matches("(Streams|Share).*")
+        record.getClass().getSimpleName().matches("(Streams|Share|GroupAge).*")
             || (record instanceof GroupRecord.OffsetCommitted offset
                 && offset.value().initialPartitionCount() > 0)
             || (record instanceof GroupRecord.ConsumerMemberStored member

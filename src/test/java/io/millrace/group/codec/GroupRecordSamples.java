@@ -101,7 +101,8 @@ final class GroupRecordSamples {
         new GroupRecord.StreamsTopologyStored("g", topology()),
         new GroupRecord.StreamsMemberStored("g", "m", streamsMember()),
         new GroupRecord.ShareGroupStored("g", new GroupRecord.ShareGroupValue(4, -7, "why")),
-        new GroupRecord.ShareMemberStored("g", "m", shareMember()));
+        new GroupRecord.ShareMemberStored("g", "m", shareMember()),
+        new GroupRecord.GroupAgeStored("g", new GroupRecord.GroupAge(4_711, -1)));
   }
 
   private static ShareMember shareMember() {
@@ -165,6 +166,7 @@ final class GroupRecordSamples {
         new GroupRecord.StreamsTopologyStored("g", null),
         new GroupRecord.StreamsMemberStored("g", "m", null),
         new GroupRecord.ShareGroupStored("g", null),
-        new GroupRecord.ShareMemberStored("g", "m", null));
+        new GroupRecord.ShareMemberStored("g", "m", null),
+        new GroupRecord.GroupAgeStored("g", null));
   }
 }

@@ -89,7 +89,8 @@ class ClusterMetersTest {
                     false,
                     2,
                     false,
-                    Optional.empty())),
+                    Optional.empty(),
+                    0)),
         true);
 
     // then

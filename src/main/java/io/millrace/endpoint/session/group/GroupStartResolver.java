@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
 /**
  * The lookup of the positions at which a member starts to read its partitions: the group's
  * committed offset; without one, the start of the subscription; in partitions that were created
- * after the subscription or after the group's first commit in their topic, their beginning, so that
- * no record is missed.
+ * after the subscription, the group, or the group's first commit in their topic, their beginning,
+ * so that no record is missed.
  *
  * <p>Threading: its session's.
  */
@@ -42,18 +42,20 @@ final class GroupStartResolver {
   private final GroupAccess groups;
   private final String group;
   private final StartSpec start;
+  private final boolean isReconnected;
   private final Map<TopicId, Integer> knownPartitions = new HashMap<>();
 
   GroupStartResolver(
       RecordStream stream,
       GroupAccess groups,
-      String group,
+      GroupOptions options,
       StartSpec start,
       List<TopicImage> topics) {
     this.stream = stream;
     this.loop = stream.session().loop();
     this.groups = groups;
-    this.group = group;
+    this.group = options.group();
+    this.isReconnected = options.memberEpoch() > MemberRequests.JOINING_EPOCH;
     this.start = start;
     topics.forEach(topic -> knownPartitions.put(topic.id(), topic.partitions().size()));
   }
@@ -112,13 +114,17 @@ final class GroupStartResolver {
             });
   }
 
-  /** False if the subscription starts at the first record, or at an offset of its own choice. */
+  /**
+   * False if the subscription starts at the first record, or at an offset of its own choice. The
+   * offsets of a member that reconnects may be those of a deleted topic with the same name.
+   */
   private boolean maySkipRecords(TopicPartition partition) {
     return start instanceof StartSpec.Offsets named
-        ? !named
-            .byTopic()
-            .getOrDefault(partition.topic().value(), Map.of())
-            .containsKey(partition.partition())
+        ? isReconnected
+            || !named
+                .byTopic()
+                .getOrDefault(partition.topic().value(), Map.of())
+                .containsKey(partition.partition())
         : !(start instanceof StartSpec.Earliest || start instanceof StartSpec.Resume);
   }
 

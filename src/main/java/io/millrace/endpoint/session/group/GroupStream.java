@@ -82,8 +82,7 @@ public final class GroupStream implements StreamMember {
         new GroupAssignment(
             loop,
             access,
-            new GroupStartResolver(
-                stream, requests.groups(), options.group(), start, topics.topics()),
+            new GroupStartResolver(stream, requests.groups(), options, start, topics.topics()),
             this);
     this.acknowledgements = new MemberPositions(options.commitsByItself());
     this.committer =

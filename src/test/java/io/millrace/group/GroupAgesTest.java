@@ -1,0 +1,164 @@
+package io.millrace.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.group.GroupReply;
+import io.millrace.model.group.GroupRequest;
+import io.millrace.model.group.GroupRequest.ConsumerHeartbeat;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class GroupAgesTest {
+  private static final TopicName OLD = CoordinatorDriver.TOPIC;
+  private static final TopicName LATER = new TopicName("later");
+  private static final long DAY_MS = 24 * 60 * 60 * 1_000L;
+
+  private final CoordinatorDriver driver = new CoordinatorDriver();
+  private TopicImage model;
+
+  @BeforeEach
+  void upgrade() {
+    driver.changeImage(driver.image().withMetadataVersion(Feature.NEW_TOPICS.version()));
+    model = driver.image().topic(OLD).orElseThrow();
+  }
+
+  private void create(TopicName name) {
+    ClusterImage image = driver.image();
+    long version = image.version() + 1;
+    driver.changeImage(
+        image.withTopic(
+            new TopicImage(
+                new TopicId(9, version),
+                name,
+                model.partitions(),
+                model.settings(),
+                false,
+                1,
+                false,
+                Optional.empty(),
+                version)));
+  }
+
+  private void visit(String groupId) {
+    GroupRequest.Member member = new GroupRequest.Member("one", Optional.empty());
+    GroupRequest.ClientOrigin origin = new GroupRequest.ClientOrigin("client", "/host");
+    List<String> topics = List.of(OLD.value());
+    driver
+        .ask(
+            new ConsumerHeartbeat(
+                groupId, member, origin, 0, null, 1_000, topics, null, null, List.of()))
+        .error()
+        .requireNone();
+    driver.ask(
+        new ConsumerHeartbeat(groupId, member, origin, -1, null, -1, null, null, null, null));
+  }
+
+  private GroupReply.AddedPartitions ask(String groupId, TopicName topic) {
+    return driver.ask(
+        new GroupRequest.FindAddedPartitions(groupId, List.of(new TopicPartition(topic, 0))));
+  }
+
+  private boolean isNew(String groupId, TopicName topic) {
+    return !ask(groupId, topic).partitions().isEmpty();
+  }
+
+  @Test
+  void shouldCallOnlyTheTopicsNewThatAreCreatedAfterAGroup() {
+    // given
+    visit("joined");
+    driver.commit("committed", 0, 1);
+
+    // when
+    create(LATER);
+    List.of("joined", "committed", "young").forEach(this::visit);
+    driver.commit("committed", 0, 2);
+    driver.reload();
+
+    // then
+    assertThat(List.of("joined", "committed")).allMatch(group -> isNew(group, LATER));
+    assertThat(List.of("young", "unknown")).noneMatch(group -> isNew(group, LATER));
+    assertThat(isNew("joined", OLD)).isFalse();
+  }
+
+  @Test
+  void shouldOutlastTheOnlyTopicOfAGroupForTheRetentionOfOffsets() {
+    // given
+    visit("g");
+    driver.commit("g", 0, 1);
+    driver.deleteTopic(OLD);
+    driver.advance(6 * DAY_MS);
+    driver.reload();
+
+    // when
+    create(OLD);
+
+    // then
+    assertThat(isNew("g", OLD)).isTrue();
+    driver.advance(2 * DAY_MS);
+    assertThat(isNew("g", OLD)).isFalse();
+    assertThat(driver.keyCount()).isZero();
+  }
+
+  @Test
+  void shouldBeginAsANewGroupAfterItsDeletionOrExpiry() {
+    // given
+    List.of("expired", "deleted").forEach(this::visit);
+    driver.commit("expired", 0, 1);
+    driver.advance(2 * DAY_MS);
+    create(LATER);
+
+    // when
+    GroupReply.Done deletion = driver.ask(new GroupRequest.DeleteGroup("deleted"));
+
+    // then
+    assertThat(deletion.error().code()).isEqualTo(ErrorCode.NONE);
+    assertThat(isNew("deleted", LATER)).isFalse();
+    assertThat(isNew("expired", LATER)).isTrue();
+    driver.advance(6 * DAY_MS);
+    assertThat(isNew("expired", LATER)).isFalse();
+  }
+
+  @Test
+  void shouldNotReplayATopicWhoseOffsetsAreDeleted() {
+    // given
+    visit("g");
+    driver.deleteTopic(OLD);
+    create(OLD);
+    driver.commit("g", 0, 1);
+    create(LATER);
+
+    // when
+    driver.ask(new GroupRequest.DeleteOffsets("g", List.of(new TopicPartition(OLD, 0))));
+
+    // then
+    assertThat(isNew("g", OLD)).isFalse();
+    assertThat(isNew("g", LATER)).isTrue();
+  }
+
+  @Test
+  void shouldNotGuessTheAgeOfATopicThatItDoesNotKnowYet() {
+    assertThat(ask("g", LATER).error().code()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  }
+
+  @Test
+  void shouldStoreNoAgeThatOlderNodesCannotRead() {
+    // given
+    driver.changeImage(driver.image().withMetadataVersion(Feature.NEW_TOPICS.version() - 1));
+    visit("g");
+
+    // when
+    driver.advance(DAY_MS);
+
+    // then
+    assertThat(driver.keyCount()).isZero();
+  }
+}
