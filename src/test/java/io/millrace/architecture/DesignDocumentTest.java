@@ -109,9 +109,12 @@ class DesignDocumentTest {
       strings = {
         "DESIGN.md",
         "CONTRIBUTING.md",
+        "docs/development/checks.md",
         "docs/development/design-notes.md",
         "docs/development/fault-tests.md",
         "docs/development/raft-library.md",
+        "docs/development/recipes.md",
+        "docs/development/rules.md",
         "docs/development/testing.md"
       })
   void shouldNameOnlyClassesThatExist(String page) throws IOException {

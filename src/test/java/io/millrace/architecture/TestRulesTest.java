@@ -14,31 +14,33 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** Holds the tests to their own rules, and shows that these fail when they are broken. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TestRulesTest {
 
-  private static final Path SKIPPED_TESTS = Path.of("CONTRIBUTING.md");
+  private static final Path SKIPPED_TESTS = Path.of("docs/development/rules.md");
   private static final Pattern ENTRY =
       Pattern.compile(
           "^\\| `(?<test>[A-Za-z0-9_.]+)` \\| (?<reason>.{20,}) \\|$", Pattern.MULTILINE);
 
-  private static final JavaClasses TESTS = ImportedClasses.tests();
-  private static final JavaClasses VIOLATIONS = ImportedClasses.testViolations();
+  private final JavaClasses tests = ImportedClasses.tests();
+  private final JavaClasses violations = ImportedClasses.testViolations();
 
   @Test
   void shouldHoldTheTestsToTheirRules() {
-    assertThat(TESTS).isNotEmpty();
-    rules().values().forEach(rule -> rule.check(TESTS));
+    assertThat(tests).isNotEmpty();
+    rules().values().forEach(rule -> rule.check(tests));
   }
 
   @Test
   void shouldRefuseTestsThatBreakTheirRules() {
-    assertThat(VIOLATIONS).isNotEmpty();
+    assertThat(violations).isNotEmpty();
     rules()
         .forEach(
             (reason, rule) ->
-                assertThatThrownBy(() -> rule.check(VIOLATIONS))
+                assertThatThrownBy(() -> rule.check(violations))
                     .as(reason)
                     .isInstanceOf(AssertionError.class)
                     .hasMessageContaining(reason));
@@ -54,14 +56,14 @@ class TestRulesTest {
     }
 
     // when // then
-    assertThat(TestRules.skippedIn(TESTS))
+    assertThat(TestRules.skippedIn(tests))
         .as("tests that do not always run must be in %s, and only these", SKIPPED_TESTS)
         .isEqualTo(listed);
   }
 
   @Test
   void shouldFindEveryWayToSkipATest() {
-    assertThat(TestRules.skippedIn(VIOLATIONS))
+    assertThat(TestRules.skippedIn(violations))
         .containsExactly(
             "WrongNames.shouldAssume",
             "WrongNames.shouldBeConditional",
