@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** An address without a consumer is dead, and one with two loses every other message. */
 class AddressesTest {
-  private static final JavaClasses MAIN = ImportedClasses.main();
+  private final JavaClasses main = ImportedClasses.main();
 
   static Stream<String> families() {
     return Arrays.stream(Addresses.class.getDeclaredMethods())
@@ -31,7 +31,7 @@ class AddressesTest {
   void shouldHaveOneKindOfConsumer(String family) {
     // when
     List<String> consumers =
-        MAIN.stream()
+        main.stream()
             .filter(type -> calls(type, Addresses.class, family))
             .filter(type -> calls(type, TypedBus.class, "consume"))
             .map(JavaClass::getSimpleName)

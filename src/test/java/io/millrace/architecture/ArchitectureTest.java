@@ -12,19 +12,19 @@ import org.junit.jupiter.api.Test;
 /** Holds the main classes to the package table and the rules of style. */
 class ArchitectureTest {
 
-  private static final JavaClasses MAIN = ImportedClasses.main();
+  private final JavaClasses main = ImportedClasses.main();
 
   private final PackageRules packages = new PackageRules(PackagePlan.ROOT);
   private final CodeRules code = new CodeRules(PackagePlan.ROOT);
 
   @Test
   void shouldHaveClassesToLookAt() {
-    assertThat(MAIN).isNotEmpty();
+    assertThat(main).isNotEmpty();
   }
 
   @Test
   void shouldFollowThePackageTable() {
-    packages.followThePackageTable().check(MAIN);
+    packages.followThePackageTable().check(main);
   }
 
   @Test
@@ -60,57 +60,57 @@ class ArchitectureTest {
 
   @Test
   void shouldHaveNoPackageCycles() {
-    packages.haveNoCycles().check(MAIN);
+    packages.haveNoCycles().check(main);
   }
 
   @Test
   void shouldKeepHandlersOutOfTheLoops() {
-    packages.keepHandlersOutOfTheLoops().check(MAIN);
+    packages.keepHandlersOutOfTheLoops().check(main);
   }
 
   @Test
   void shouldHaveTellingNames() {
-    code.haveTellingNames().check(MAIN);
+    code.haveTellingNames().check(main);
   }
 
   @Test
   void shouldBeFinalUnlessExtended() {
-    code.areFinalUnlessExtended().check(MAIN);
+    code.areFinalUnlessExtended().check(main);
   }
 
   @Test
   void shouldNotSleepOrPrintStackTraces() {
-    code.avoidWhatIsUsedNowhere().check(MAIN);
+    code.avoidWhatIsUsedNowhere().check(main);
   }
 
   @Test
   void shouldShareThePoolOfBuffersWithVertx() {
-    noClasses().should().accessField(PooledByteBufAllocator.class, "DEFAULT").check(MAIN);
+    noClasses().should().accessField(PooledByteBufAllocator.class, "DEFAULT").check(main);
   }
 
   @Test
   void shouldReadTheWallClockInOnePlace() {
-    code.readTheWallClockInOnePlace().check(MAIN);
+    code.readTheWallClockInOnePlace().check(main);
   }
 
   @Test
   void shouldLeaveTheConsoleToTheCommands() {
-    code.leaveTheConsoleToTheCommands().check(MAIN);
+    code.leaveTheConsoleToTheCommands().check(main);
   }
 
   @Test
   void shouldRemoveFilesOnlyWhereListed() {
-    code.removeFilesOnlyWhereListed().check(MAIN);
+    code.removeFilesOnlyWhereListed().check(main);
   }
 
   @Test
   void shouldLeaveThreadsToThoseWhoWire() {
-    code.leaveThreadsToThoseWhoWire().check(MAIN);
+    code.leaveThreadsToThoseWhoWire().check(main);
   }
 
   @Test
   void shouldReachResourcesThroughAccessControl() {
-    code.reachResourcesThroughAccessControl().check(MAIN);
+    code.reachResourcesThroughAccessControl().check(main);
   }
 
   /** Each of these is looked at on a real disk, and all that call them on a simulated one. */

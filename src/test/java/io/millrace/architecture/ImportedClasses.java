@@ -4,21 +4,25 @@ import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.lang.ref.SoftReference;
 import java.util.List;
 
 /** The compiled classes that the rules are held against. */
 final class ImportedClasses {
 
+  /** Shared by the tests of a JVM. The reference is soft, because later tests need the heap. */
+  private static SoftReference<JavaClasses> main = new SoftReference<>(null);
+
   private ImportedClasses() {}
 
-  /** Read once for all tests of a JVM, when the first one asks. */
-  private static final class Main {
-    static final JavaClasses CLASSES = main(PackagePlan.ROOT);
-  }
-
   /** Everything compiled from the main sources, generated classes included. */
-  static JavaClasses main() {
-    return Main.CLASSES;
+  static synchronized JavaClasses main() {
+    JavaClasses classes = main.get();
+    if (classes == null) {
+      classes = main(PackagePlan.ROOT);
+      main = new SoftReference<>(classes);
+    }
+    return classes;
   }
 
   /** What is compiled from the main sources of a package and those below it. */
