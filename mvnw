@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs the Maven that .mvn/wrapper/maven-wrapper.properties names. The first call downloads it, and needs only a JDK.
 # If the download fails, an installed Maven runs instead.
-# Environment: JAVA_HOME, MAVEN_USER_HOME (~/.m2), MVNW_REPOURL (a mirror of Maven Central), HTTPS_PROXY.
+# Environment: JAVA_HOME, MAVEN_ARGS, MAVEN_USER_HOME (~/.m2), MVNW_REPOURL (a mirror of Maven Central), HTTPS_PROXY.
 set -eu
 wrapper=$(dirname "$0")/.mvn/wrapper
 property() { sed -n "s/^$1=//p" "$wrapper/maven-wrapper.properties"; }
@@ -17,6 +17,10 @@ maven=${MAVEN_USER_HOME:-$HOME/.m2}/wrapper/dists/maven-$(printf %.12s "$sum")
       ;;
   esac
   echo "mvnw: using $installed instead" >&2
-  exec "$installed" "$@"
+  # Maven 3.8 does not read MAVEN_ARGS itself.
+  arguments=${MAVEN_ARGS:-}
+  unset MAVEN_ARGS
+  # shellcheck disable=SC2086  # A list of words.
+  exec "$installed" $arguments "$@"
 }
 exec sh "$maven/bin/mvn" "$@"

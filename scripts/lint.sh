@@ -16,7 +16,7 @@ readonly TOOLS=target/lint
 
 # new_files: every file of the project that is not on the list. Not by git, so that it works in a copy without history.
 new_files() {
-  find . \( -name .git -o -name node_modules -o -path ./target -o -path ./docs/examples/chat/dist -o -path ./millrace-data -o -path ./.cifuzz-corpus \) -prune -o -type f -print |
+  find . \( -name .git -o -name node_modules -o -path ./target -o -path ./docs/examples/chat/dist -o -path './millrace-*' -o -path ./.cifuzz-corpus \) -prune -o -type f -print |
     cut -c3- | grep -vxFf "$OLDER" | sort
 }
 

@@ -6,7 +6,9 @@
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 
-readonly DATA=millrace-data TOPIC=quickstart LOG=target/quickstart.log
+readonly DATA=millrace-data TOPIC=quickstart
+# The broker's log, and its own copy of the jar. They are outside target/, where a build may replace or delete them.
+readonly LOG=millrace-quickstart/broker.log JAR=millrace-quickstart/millrace.jar
 
 # shellcheck source=scripts/lib/prerequisites.sh
 source scripts/lib/prerequisites.sh
@@ -64,8 +66,10 @@ read_addresses() {
 
 start_broker() {
   local deadline=$((SECONDS + 60)) broker
+  mkdir -p "${LOG%/*}"
+  cp "${MILLRACE_JAR:-target/millrace.jar}" "$JAR"
   : >"$LOG"
-  nohup scripts/millrace serve --data "$DATA" --set "tcp.port=$(port_or_any 7070)" --set "http.port=$(port_or_any 8080)" \
+  MILLRACE_JAR=$PWD/$JAR nohup scripts/millrace serve --data "$DATA" --set "tcp.port=$(port_or_any 7070)" --set "http.port=$(port_or_any 8080)" \
     --set "kafka.port=$(port_or_any 9092)" >"$LOG" 2>&1 </dev/null &
   broker=$!
   until read_addresses; do

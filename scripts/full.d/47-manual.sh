@@ -21,7 +21,7 @@ work=$(mktemp -d)
 clone=$work/millrace
 trap '"$clone/scripts/quickstart.sh" --stop >/dev/null; rm -rf "$work"' EXIT
 mkdir -p "$clone/target"
-tar -cf - --exclude=./target --exclude=./.git --exclude=./millrace-data --exclude=node_modules . | tar -xf - -C "$clone"
+tar -cf - --exclude=./target --exclude=./.git --exclude='./millrace-*' --exclude=node_modules . | tar -xf - -C "$clone"
 cp target/millrace.jar "$clone/target"
 javac -J-XX:TieredStopAtLevel=1 -nowarn -proc:none -cp target/millrace.jar -d "$work/classes" \
   scripts/full.d/programs/manual/FollowPage.java src/test/java/io/millrace/testing/BrowserPage.java
@@ -36,8 +36,8 @@ result=0
 for page in "$@"; do
   began=$SECONDS
   home=$(mktemp -d "$work/home.XXXXXX")
-  # The README names check.sh, which is what runs this script.
-  if java -XX:TieredStopAtLevel=1 -cp "$work/classes:$root/target/millrace.jar" FollowPage "$page" "$home" "scripts/check\.sh.*|${SKIP:-}"; then
+  # The README names the tests, which the check that runs this script has run.
+  if java -XX:TieredStopAtLevel=1 -cp "$work/classes:$root/target/millrace.jar" FollowPage "$page" "$home" "\./mvnw test.*|${SKIP:-}"; then
     echo "ok      $page, in $((SECONDS - began)) s"
   else
     find "$home" -maxdepth 2 -name '*.log' -exec tail -n 20 {} +

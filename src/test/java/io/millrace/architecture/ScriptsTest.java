@@ -25,6 +25,16 @@ class ScriptsTest {
     }
   }
 
+  @Test
+  void shouldRunTheReadmesTestCommandInBothChecks() throws IOException {
+    assertThat(Path.of("README.md")).content().containsPattern("\n\\./mvnw test +#");
+    for (String script : List.of(".ci/run", "scripts/check.sh")) {
+      assertThat(Path.of(script))
+          .content()
+          .endsWith("begin_check \"$@\"\nstart_tests ./mvnw test\ncheck_the_rest\n");
+    }
+  }
+
   /** Scripts that neither the README, the manual nor a package names are internals. */
   @Test
   void shouldKeepEveryDocumentedScriptOfAReleaseAtItsPath() throws IOException {

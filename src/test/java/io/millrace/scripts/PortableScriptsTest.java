@@ -46,6 +46,7 @@ class PortableScriptsTest {
         "scripts/hunt.sh",
         "scripts/image.sh",
         "scripts/lib/changes.sh",
+        "scripts/lib/check.sh",
         "scripts/lib/count-tests.sh",
         "scripts/lib/maven.sh",
         "scripts/lib/nodes.sh",
