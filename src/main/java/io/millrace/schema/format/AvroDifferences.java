@@ -7,7 +7,6 @@ import java.util.Deque;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -33,7 +32,7 @@ final class AvroDifferences {
   private final Deque<Pair> unfinished = new ArrayDeque<>();
 
   /** The readers of each record; a record's own hash code walks all types that it leads to. */
-  private final Map<Schema, Set<Schema>> compared = new IdentityHashMap<>();
+  private final IdentityHashMap<Schema, Set<Schema>> compared = new IdentityHashMap<>();
 
   private final Set<LogicalChange> changes = EnumSet.noneOf(LogicalChange.class);
   private final List<String> warnings = new ArrayList<>();
