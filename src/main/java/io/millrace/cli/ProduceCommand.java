@@ -141,6 +141,7 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
   private final SendResults results = new SendResults();
   private @Nullable RegistrySchemas schemas;
   private boolean needsEncodedKeys;
+  private boolean usesLatestSchema;
   private long sent;
 
   /** The last record of a conditional write, whose offset the next condition needs. */
@@ -165,7 +166,8 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
       TopicDetails details = TopicNames.find(session.admin(), topic);
       if (encodes || schemaId > 0) {
         schemas = client.schemas(registry, settings, session.admin());
-        schemaId = schemaId > 0 ? schemaId : schemas.latestId(topic);
+        usesLatestSchema = schemaId <= 0;
+        schemaId = usesLatestSchema ? schemas.latestId(topic) : schemaId;
         needsEncodedKeys = !plainKeys && EncodedKeys.areStored(details, schemas, settings);
       }
     }
@@ -330,7 +332,9 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
       return record.withValue(
           format.form() == InputType.CSV
               ? schemas.encodedRow(topic, schemaId, value)
-              : schemas.encoded(topic, schemaId, value));
+              : usesLatestSchema
+                  ? schemas.encodedAsLatest(topic, schemaId, value)
+                  : schemas.encoded(topic, schemaId, value));
     } catch (StreamException e) {
       // What was sent before is under way and to be counted first.
       results.failed(cursor.place(line == 0 ? records.line() : line), e);

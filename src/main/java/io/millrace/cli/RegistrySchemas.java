@@ -9,6 +9,7 @@ import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.RegisteredSchemas;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
+import io.millrace.schema.format.UrlAlphabetException;
 import io.millrace.schema.format.VisibleFields;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -36,6 +37,9 @@ final class RegistrySchemas {
 
   /** The schema that values are shown as; null to show each as it was written. */
   private @Nullable ParsedSchema reader;
+
+  /** The numbers of the versions of the topic that is written; null until they are needed. */
+  private @Nullable JsonArray versions;
 
   RegistrySchemas(RegistryOptions registry) {
     this.registry = registry;
@@ -146,6 +150,30 @@ final class RegistrySchemas {
   /** A value with its schema before it, made of JSON. */
   ByteBuffer encoded(String topic, int schemaId, ByteBuffer json) throws InterruptedException {
     return encode(topic, schemaId, schema -> schema.fromJson(new JsonValue(json), MAX_BYTES));
+  }
+
+  /**
+   * The same with the latest schema, which the user has not named. A text of an earlier version
+   * must not be taken for bytes in the URL alphabet of base64.
+   */
+  ByteBuffer encodedAsLatest(String topic, int latestId, ByteBuffer json)
+      throws InterruptedException {
+    JsonValue standard = new JsonValue(json).inStandardBase64();
+    try {
+      return encode(topic, latestId, schema -> schema.fromJson(standard, MAX_BYTES));
+    } catch (UrlAlphabetException doubt) {
+      String path = "/subjects/" + RegistryOptions.segment(topic + "-value") + "/versions";
+      if (versions == null) {
+        versions = new JsonArray(registry.send("GET", path, null));
+      }
+      for (Object version : versions) {
+        if (schema(path + "/" + version).takesAsText(standard, MAX_BYTES)) {
+          throw new StreamException(
+              ErrorCode.INVALID_RECORD, String.valueOf(doubt.getMessage()), doubt);
+        }
+      }
+      return encoded(topic, latestId, json);
+    }
   }
 
   /** The same of a row of CSV, whose cells are read by the schema. */

@@ -62,19 +62,10 @@ final class SchemaSerde<T> implements Serde<T> {
     } catch (UrlAlphabetException doubt) {
       if (allVersions.get(topic, () -> subjects.versions(topic)).stream()
           .skip(1)
-          .anyMatch(one -> takesAsText(one, form))) {
+          .anyMatch(one -> one.schema().takesAsText(form, Subjects.MAX_VALUE_BYTES))) {
         throw new IOException(doubt.getMessage(), doubt);
       }
       return encodeWithFallback(topic, known, form);
-    }
-  }
-
-  private static boolean takesAsText(Version version, JsonValue form) {
-    try {
-      byte[] unused = Subjects.encode(version.id(), version.schema(), form.inStandardBase64());
-      return version.schema().format() != SchemaFormat.JSON;
-    } catch (IOException | UrlAlphabetException e) {
-      return false;
     }
   }
 

@@ -86,6 +86,22 @@ class SchemaCommandIT {
         .contains(warning);
   }
 
+  private void refusesATextThatHasBecomeBytes(List<String> admin, List<String> tcp)
+      throws Exception {
+    // given
+    run(tcp, "topic", "create", "refs");
+    run(admin, "schema", "register", "refs-value", file("text.avsc", "\"string\""));
+    run(admin, "schema", "register", "refs-value", file("bytes.avsc", "\"bytes\""));
+    String[] produce = {
+      "produce", "refs", "--encode", "--registry", admin.get(1), file("refs", "\"order-17\"")
+    };
+
+    // then
+    assertThat(run(tcp, produce)).startsWith("1").contains("may be a text");
+    run(admin, "schema", "delete", "refs-value", "--version", "1");
+    assertThat(run(tcp, produce)).startsWith("0");
+  }
+
   private String file(String name, String content) throws IOException {
     return Files.writeString(folder.resolve(name), content).toString();
   }
@@ -140,6 +156,7 @@ class SchemaCommandIT {
       assertThat(run(tcp, "topic", "create", "orders")).startsWith("0");
       saysWhoWouldBreak(admin, tcp.get(1), adminLogin);
       warnsOfAChangedUnit(admin);
+      refusesATextThatHasBecomeBytes(admin, tcp);
       String rows = file("rows", "{\"id\":\"1\"}\n\n{\"id\":2}\n\n{\"id\":true}\n\n");
       assertThat(run(tcp, "produce", "orders", "--schema-id=1", "--registry", registry, rows))
           .startsWith("1 ")

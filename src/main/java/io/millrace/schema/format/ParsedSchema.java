@@ -157,7 +157,22 @@ public interface ParsedSchema {
    */
   byte[] fromJson(JsonValue value, int maxBytes) throws IOException;
 
-  /** The same with times truncated to the schema's precision, as Avro's Java library does. */
+  /**
+   * Whether a value that has caused an {@link UrlAlphabetException} fits this schema without one.
+   */
+  default boolean takesAsText(JsonValue value, int maxBytes) {
+    try {
+      byte[] unused = fromJsonTruncatingTimes(value.inStandardBase64(), maxBytes);
+      return format() != SchemaFormat.JSON;
+    } catch (IOException | UrlAlphabetException e) {
+      return false;
+    }
+  }
+
+  /**
+   * As {@link #fromJson}, with times truncated to the schema's precision, as Avro's Java library
+   * does.
+   */
   default byte[] fromJsonTruncatingTimes(JsonValue value, int maxBytes) throws IOException {
     return fromJson(value, maxBytes);
   }
