@@ -100,7 +100,7 @@
 # Maximum number of counters, gauges and timers, excluding consumer lag. [int, 1000 to 10000000]
 #metrics.max.meters: 50000
 
-# Maximum number of consumer lag series (one per group and topic) on a node; the oldest lags are kept. 0 to disable. [int, 0 to 100000]
+# Maximum number of consumer lag series (one per group and topic) on a node; groups with members come first. 0 to disable. [int, 0 to 100000]
 #metrics.max.group.lags: 2000
 
 # Interval between updates of the consumer lag metrics. [int, ms, 100 to 300000]

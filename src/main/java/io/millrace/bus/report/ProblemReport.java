@@ -10,17 +10,59 @@ import io.millrace.model.TopicPartition;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * The problems that a node has found.
  *
- * @param truncated whether it has found more
+ * @param truncated whether it has found more, besides those that are counted
+ * @param omitted the number of further problems of the {@link #COUNTED_KINDS}
  */
-public record ProblemReport(List<Entry> problems, boolean truncated) {
+public record ProblemReport(List<Entry> problems, boolean truncated, Map<Kind, Integer> omitted) {
   public static final String NAME = "problems";
+
+  /** The notes of which each abandoned group has one. */
+  public static final List<Kind> COUNTED_KINDS =
+      List.of(Kind.GROUP_MISSED_RECORDS, Kind.NO_MEMBERS, Kind.NO_WORKERS);
+
+  public ProblemReport(List<Entry> problems, boolean truncated) {
+    this(problems, truncated, Map.of());
+  }
+
+  /** The same with one more problem. */
+  public ProblemReport with(Problem problem) {
+    List<Entry> all = new ArrayList<>(problems);
+    all.add(Entry.of(problem));
+    return new ProblemReport(all, truncated, omitted);
+  }
+
+  /**
+   * The report of so many problems. Each counted kind has as many of its newest besides, so that it
+   * displaces no other.
+   *
+   * @param sorted by kind, and then the oldest first
+   */
+  public static ProblemReport limited(List<Problem> sorted, int limit) {
+    List<Problem> others =
+        sorted.stream().filter(each -> !COUNTED_KINDS.contains(each.kind())).toList();
+    List<Entry> kept = new ArrayList<>();
+    others.stream().limit(limit).forEach(each -> kept.add(Entry.of(each)));
+    Map<Kind, Integer> omitted = new EnumMap<>(Kind.class);
+    for (Kind kind : COUNTED_KINDS) {
+      List<Problem> notes = sorted.stream().filter(each -> each.kind() == kind).toList();
+      int surplus = Math.max(0, notes.size() - limit);
+      notes.stream().skip(surplus).forEach(each -> kept.add(Entry.of(each)));
+      if (surplus > 0) {
+        omitted.put(kind, surplus);
+      }
+    }
+    return new ProblemReport(kept, others.size() > limit, omitted);
+  }
 
   /** A {@link Problem} with its own subject only. */
   public record Entry(
@@ -55,15 +97,25 @@ public record ProblemReport(List<Entry> problems, boolean truncated) {
   }
 
   public JsonObject toJson() {
-    return new JsonObject()
-        .put("problems", ReportJson.array(problems, ProblemReport::json))
-        .put("truncated", truncated);
+    JsonObject json =
+        new JsonObject()
+            .put("problems", ReportJson.array(problems, ProblemReport::json))
+            .put("truncated", truncated);
+    JsonObject counts = new JsonObject();
+    omitted.forEach((kind, count) -> counts.put(kind.name(), count));
+    return omitted.isEmpty() ? json : json.put("omitted", counts);
   }
 
   static ProblemReport of(JsonObject json) {
+    JsonObject counts = json.getJsonObject("omitted", new JsonObject());
+    Map<Kind, Integer> omitted = new EnumMap<>(Kind.class);
+    COUNTED_KINDS.stream()
+        .filter(kind -> counts.containsKey(kind.name()))
+        .forEach(kind -> omitted.put(kind, counts.getInteger(kind.name())));
     return new ProblemReport(
         ReportJson.list(json.getJsonArray("problems"), ProblemReport::entry),
-        json.getBoolean("truncated", false));
+        json.getBoolean("truncated", false),
+        omitted);
   }
 
   private static JsonObject json(Entry problem) {

@@ -266,21 +266,36 @@ public final class ProblemAdmin {
       problems.addAll(notes);
     }
     problems.sort(Comparator.comparing(Entry::kind).thenComparing(Entry::sinceMs));
+    Map<Kind, Integer> omitted = new TreeMap<>();
+    reports
+        .byNode()
+        .values()
+        .forEach(
+            report ->
+                report
+                    .omitted()
+                    .forEach((kind, count) -> omitted.merge(kind, count, Integer::sum)));
+    // The nodes count all groups, also those that the client may not describe.
+    boolean isUncounted =
+        !omitted.isEmpty() && !NamedResources.areVisible(List.of(Resource.CLUSTER), access);
+    Map<Kind, Integer> counted = isUncounted ? Map.of() : omitted;
+    List<Entry> summed = GroupNotes.summed(problems, counted);
     boolean isCut =
-        problems.size() > MAX_PROBLEMS
+        summed.size() > MAX_PROBLEMS
+            || isUncounted
             || reports.byNode().values().stream().anyMatch(ProblemReport::truncated);
     Optional<String> stale =
         lapse.map(found -> found.text() + " Other information may be stale or missing.");
     String more = isCut ? " There are more problems than are shown." : "";
     return new Diagnosis(
-        stale.orElseGet(() -> sentence(problems, kind -> false) + more),
-        stale.orElseGet(() -> sentence(problems, REJECTING::contains) + more),
+        stale.orElseGet(() -> sentence(problems, counted, kind -> false) + more),
+        stale.orElseGet(() -> sentence(problems, counted, REJECTING::contains) + more),
         problems.stream()
             .filter(each -> REJECTING.contains(each.kind()))
             .map(Entry::id)
             .collect(Collectors.toSet()),
         about.isEmpty()
-            ? listed(problems).map(each -> Finding.of(each, each.evidence())).toList()
+            ? listed(summed).map(each -> Finding.of(each, each.evidence())).toList()
             : List.of(answer(about, problems)),
         reports.missing());
   }
@@ -380,9 +395,9 @@ public final class ProblemAdmin {
    * @param leads chooses the kinds that come before the state of the partitions, unless one is
    *     offline
    */
-  private String sentence(List<Entry> problems, Predicate<Kind> leads) {
+  private String sentence(List<Entry> problems, Map<Kind, Integer> omitted, Predicate<Kind> leads) {
     Collection<TopicImage> topics = access.with(TO_COUNT, "DescribeProblems").topics(DESCRIBE);
-    Map<Kind, Integer> counts = new TreeMap<>();
+    Map<Kind, Integer> counts = new TreeMap<>(omitted);
     problems.forEach(problem -> counts.merge(problem.kind(), 1, Integer::sum));
     int leaderless = 0;
     for (TopicImage topic : topics) {

@@ -134,8 +134,8 @@ public final class ServerSettings {
   public static final Setting<Integer> METRICS_MAX_GROUP_LAGS =
       Setting.integer("metrics.max.group.lags", 2_000, 0, 100_000)
           .doc(
-              "Maximum number of consumer lag series (one per group and topic) on a node; the"
-                  + " oldest lags are kept. 0 to disable.");
+              "Maximum number of consumer lag series (one per group and topic) on a node;"
+                  + " groups with members come first. 0 to disable.");
   public static final Setting<Integer> METRICS_GROUP_INTERVAL_MS =
       Setting.integer("metrics.group.interval.ms", 15_000, 100, 300_000)
           .doc("Interval between updates of the consumer lag metrics.");

@@ -132,15 +132,20 @@ final class GroupExaminer {
    *
    * @param unknownGroups the number of groups that were not reached in time, or have a partition
    *     that did not answer
+   * @param emptyGroups the groups of the known lags that have no members
    */
-  record Lags(List<GroupLag> known, int unknownGroups) {}
+  record Lags(List<GroupLag> known, int unknownGroups, Set<String> emptyGroups) {
+    Lags(List<GroupLag> known, int unknownGroups) {
+      this(known, unknownGroups, Set.of());
+    }
+  }
 
   /**
    * Finds the lags of as many groups as the time allows. A partition that does not answer uses up
    * only a part of it. Fails if the groups cannot be listed.
    */
   Future<Lags> findLags(long deadlineNanos) {
-    List<List<GroupLag>> done = new ArrayList<>();
+    List<LagsOfGroup> done = new ArrayList<>();
     return groupIds(deadlineNanos)
         .compose(
             all ->
@@ -148,27 +153,41 @@ final class GroupExaminer {
                     .map(
                         omission ->
                             new Lags(
-                                done.stream().flatMap(List::stream).toList(),
-                                all.size() - done.size())));
+                                done.stream().flatMap(group -> group.lags().stream()).toList(),
+                                all.size() - done.size(),
+                                done.stream()
+                                    .filter(LagsOfGroup::isEmpty)
+                                    .map(LagsOfGroup::groupId)
+                                    .collect(Collectors.toSet()))));
   }
 
-  private Future<List<GroupLag>> lags(String groupId) {
+  private record LagsOfGroup(String groupId, boolean isEmpty, List<GroupLag> lags) {}
+
+  private Future<LagsOfGroup> lags(String groupId) {
     return find(
             groupId, TIMED_PARTITIONS_FOR_LAGS, node.time().monotonicNanos() + LAG_TIMEOUT_NANOS)
         .map(
             found ->
-                found.group().type() == GroupType.SHARE
-                    ? GroupLag.ofQueue(groupId, found.queue())
-                    : GroupLag.of(groupId, found.partitions(), node.time().wallClockMs()));
+                new LagsOfGroup(
+                    groupId,
+                    found.group().state() == GroupState.EMPTY,
+                    found.group().type() == GroupType.SHARE
+                        ? GroupLag.ofQueue(groupId, found.queue())
+                        : GroupLag.of(groupId, found.partitions(), node.time().wallClockMs())));
   }
 
+  /** The groups with members come first, so that abandoned ones do not use up their time. */
   private Future<List<String>> groupIds(long deadlineNanos) {
     return node.clients()
         .localGroups()
         .list(Set.of(), Set.of(), deadlineNanos)
         .map(
             listed -> {
-              List<String> all = listed.stream().map(Listed::groupId).toList();
+              List<String> all =
+                  listed.stream()
+                      .sorted(Comparator.comparing(each -> each.state() == GroupState.EMPTY))
+                      .map(Listed::groupId)
+                      .toList();
               times.retainGroups(Set.copyOf(all));
               return all;
             });

@@ -9,9 +9,12 @@ import io.millrace.verticle.diagnosis.GroupExaminer.Lags;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
 /**
  * The metrics of the lags that were found last. A scrape reads only these, so it waits for nobody.
@@ -29,6 +32,11 @@ final class GroupLagMeters {
           .reversed()
           .thenComparing(GroupLag::groupId)
           .thenComparing(GroupLag::topic);
+
+  /** The order of empty groups. The lag of an abandoned one only gets older. */
+  private static final Comparator<GroupLag> LAST_ACTIVE_FIRST =
+      Comparator.comparing((GroupLag lag) -> !lags(lag))
+          .thenComparingLong(lag -> lag.behindMs().orElse(Long.MAX_VALUE));
 
   private final int maxLags;
   private final Predicate<String> isCoordinatedHere;
@@ -73,17 +81,36 @@ final class GroupLagMeters {
   }
 
   void show(Lags found) {
-    List<GroupLag> kept =
-        found.known().stream()
-            .filter(lag -> isLabel(lag.groupId()))
-            .sorted(OLDEST_FIRST)
-            .limit(maxLags)
-            .toList();
+    List<GroupLag> kept = chosen(found);
     shown =
         new Shown(
             kept,
             List.of(Sample.of(found.known().size() - kept.size())),
             List.of(Sample.of(found.unknownGroups())));
+  }
+
+  /**
+   * The lags that get series: first those of groups with members. An application that has failed
+   * leaves an empty group, so up to a tenth goes to empty groups before live ones without a lag.
+   */
+  private List<GroupLag> chosen(Lags found) {
+    Map<Boolean, List<GroupLag>> byEmptiness =
+        found.known().stream()
+            .filter(lag -> isLabel(lag.groupId()))
+            .sorted(OLDEST_FIRST)
+            .collect(Collectors.partitioningBy(lag -> found.emptyGroups().contains(lag.groupId())));
+    List<GroupLag> live = byEmptiness.getOrDefault(false, List.of());
+    List<GroupLag> empty = byEmptiness.getOrDefault(true, List.of());
+    long reserved = Math.min(maxLags / 10, empty.stream().filter(GroupLagMeters::lags).count());
+    long liveCount =
+        Math.max(maxLags - reserved, live.stream().filter(GroupLagMeters::lags).count());
+    return Stream.concat(live.stream().limit(liveCount), empty.stream().sorted(LAST_ACTIVE_FIRST))
+        .limit(maxLags)
+        .toList();
+  }
+
+  private static boolean lags(GroupLag lag) {
+    return lag.records() + lag.behindTransaction() > 0;
   }
 
   /** Not even the groups are known. */

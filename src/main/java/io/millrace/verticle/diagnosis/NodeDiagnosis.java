@@ -199,14 +199,11 @@ public final class NodeDiagnosis {
                   new ReplicationRules(
                           image, node.clients().metadata().unserved(), settings, MAX_PROBLEMS + 1)
                       .examine(about));
-              List<ProblemReport.Entry> problems = new ArrayList<>();
-              List<Problem> lasting = known.lasting(all, about, nowMs);
-              lasting.stream()
-                  .limit(MAX_PROBLEMS)
-                  .forEach(problem -> problems.add(ProblemReport.Entry.of(problem)));
-              omission(found, about)
-                  .ifPresent(left -> problems.add(ProblemReport.Entry.of(left.since(nowMs))));
-              return new ProblemReport(problems, lasting.size() > MAX_PROBLEMS);
+              ProblemReport report =
+                  ProblemReport.limited(known.lasting(all, about, nowMs), MAX_PROBLEMS);
+              return omission(found, about)
+                  .map(left -> report.with(left.since(nowMs)))
+                  .orElse(report);
             });
   }
 

@@ -2,10 +2,16 @@ package io.millrace.endpoint.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bus.report.ProblemReport;
+import io.millrace.diagnosis.Problem;
+import io.millrace.diagnosis.Problem.Kind;
+import io.millrace.diagnosis.Resource;
 import io.millrace.model.NodeId;
 import io.millrace.protocol.stream.WireFormat;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +76,43 @@ class DescribeProblemsTest {
     // then
     assertThat(problems).hasSize(50);
     assertThat(problems.getJsonObject(49).getString("id")).isEqualTo("CLIENT_REFUSED");
+  }
+
+  private static Problem problem(Kind kind, int number) {
+    String group = "g" + number;
+    return new Problem(
+        kind,
+        List.of("group " + group),
+        1 + number,
+        "t",
+        "c",
+        List.of(),
+        "",
+        "",
+        List.of(Resource.group(group)));
+  }
+
+  @Test
+  void shouldSumUpManyGroupsWithoutMembers() {
+    // given
+    List<Problem> found = new ArrayList<>(List.of(problem(Kind.GROUP_BEHIND, 0)));
+    for (int number = 1; number <= 2_100; number++) {
+      found.add(problem(Kind.NO_MEMBERS, number));
+    }
+    found.add(problem(Kind.NO_WORKERS, 0));
+    JsonObject report = ProblemReport.limited(found, 50).toJson();
+
+    // when
+    JsonObject described = ask("", fixture -> fixture.reports.put(new NodeId(1), report));
+
+    // then
+    assertThat(described.getString("sentence"))
+        .endsWith("A group is lagging, 2100 groups have no members, a queue has no workers.");
+    JsonArray problems = described.getJsonArray("problems");
+    assertThat(problems).hasSize(3);
+    assertThat(problems.getJsonObject(1).encode())
+        .contains("2100 groups have no members.", "group g2100", "group g2096")
+        .doesNotContain("group g2095");
   }
 
   @Test

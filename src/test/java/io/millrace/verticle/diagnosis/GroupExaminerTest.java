@@ -53,6 +53,7 @@ class GroupExaminerTest {
   private static final NodeId SELF = new NodeId(1);
   private static final TopicName TOPIC = new TopicName("t");
   private static final int GROUPS = 500;
+  private static final int LIVE_GROUP = 400;
   private static final long NANOS_PER_GROUP = 1_000_000;
   private static final long TIME_FOR_A_FIFTH = GROUPS / 5 * NANOS_PER_GROUP;
 
@@ -94,7 +95,13 @@ class GroupExaminerTest {
     if (method.equals("list")) {
       return Future.succeededFuture(
           IntStream.range(0, GROUPS)
-              .mapToObj(number -> new Listed("g" + number, "", GroupState.EMPTY, GroupType.CLASSIC))
+              .mapToObj(
+                  number ->
+                      new Listed(
+                          "g" + number,
+                          "",
+                          number == LIVE_GROUP ? GroupState.STABLE : GroupState.EMPTY,
+                          GroupType.CLASSIC))
               .toList());
     }
     GroupReply reply =
@@ -232,6 +239,15 @@ class GroupExaminerTest {
     // then
     assertThat(examined.statuses()).isEmpty();
     assertThat(examined.omission().orElseThrow()).contains("LEADER_NOT_AVAILABLE");
+  }
+
+  @Test
+  void shouldReachAGroupWithMembersBehindManyEmptyOnes() {
+    // when
+    Lags some = examinerOn(SELF).findLags(TIME_FOR_A_FIFTH).result();
+
+    // then
+    assertThat(some.known()).extracting(GroupLag::groupId).contains("g" + LIVE_GROUP);
   }
 
   @Test

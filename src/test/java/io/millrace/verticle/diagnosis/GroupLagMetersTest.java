@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.diagnosis.GroupLag;
 import io.millrace.metrics.MicrometerMetrics;
 import io.millrace.verticle.diagnosis.GroupExaminer.Lags;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -55,6 +56,38 @@ class GroupLagMetersTest {
         .containsExactly("{group=\"b\",topic=\"t\"} 9.0", "{group=\"c\",topic=\"t\"} 1.5");
     assertThat(series("omitted")).containsExactly(" 3.0");
     assertThat(series("unknown")).containsExactly(" 4.0");
+  }
+
+  @Test
+  void shouldPreferLiveGroupsAndThenTheLastAbandoned() {
+    // when
+    meters.show(
+        new Lags(
+            List.of(
+                lag("old", 9_000), lag("failed", 2_000), lag("live", 1_000), lag("older", 9_900)),
+            0,
+            Set.of("old", "older", "failed")));
+
+    // then
+    assertThat(series("seconds"))
+        .containsExactlyInAnyOrder(
+            "{group=\"live\",topic=\"t\"} 1.0", "{group=\"failed\",topic=\"t\"} 2.0");
+  }
+
+  @Test
+  void shouldShowAFailedApplicationAmongManyGroupsWithoutLag() {
+    // given
+    List<GroupLag> lags = new ArrayList<>(List.of(lag("failed", 2_000)));
+    for (int i = 0; i < 20; i++) {
+      lags.add(new GroupLag("live" + i, "t", 0, OptionalLong.of(0), 0));
+    }
+    try (MicrometerMetrics own = new MicrometerMetrics(0, 1_000)) {
+      // when
+      new GroupLagMeters(own, 10, group -> true).show(new Lags(lags, 0, Set.of("failed")));
+
+      // then
+      assertThat(own.scrape()).contains("group=\"failed\"", "millrace_group_lag_omitted 11.0");
+    }
   }
 
   @Test
