@@ -11,6 +11,7 @@ import io.millrace.client.ProducerSettings;
 import io.millrace.client.RecordMetadata;
 import io.millrace.client.TopicDetails;
 import io.millrace.model.StreamException;
+import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.record.RecordHeader;
 import io.vertx.core.json.JsonObject;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -139,6 +141,7 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
   private OutputFormat output;
 
   private final SendResults results = new SendResults();
+  private final ExpiryWarning expiry = new ExpiryWarning();
   private @Nullable RegistrySchemas schemas;
   private boolean needsEncodedKeys;
   private boolean usesLatestSchema;
@@ -187,6 +190,11 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
     }
     results.throwFailure();
     summarize(System.nanoTime() - started);
+    Optional<String> warning = expiry.find(topic, settings, TimeSource.SYSTEM.wallClockMs());
+    if (warning.isPresent()) {
+      note(warning.get());
+      err().flush();
+    }
     return ExitCode.OK;
   }
 
@@ -296,6 +304,7 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
   private ProducerRecord toSend(InputRecord record, List<RecordHeader> each) {
     List<RecordHeader> all = new ArrayList<>(each);
     record.headers().forEach(own -> all.add(new RecordHeader(own.name(), own.value())));
+    expiry.onRecord(record.timestampMs());
     bytes += sizeBytes(record.key()) + sizeBytes(record.value());
     return new ProducerRecord(
         topic, partition, record.timestampMs(), record.key(), record.value(), all);

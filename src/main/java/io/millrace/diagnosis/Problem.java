@@ -139,6 +139,7 @@ public record Problem(
     QUEUE_COMPACTED("a queue reads a compacted topic", "queues read compacted topics"),
     QUEUE_BEHIND("a queue is lagging", "queues are lagging"),
     RECORDS_MISSED("a consumer missed records", "consumers missed records"),
+    RECORDS_EXPIRED("a topic got expired records", "topics got expired records"),
     CLIENT_REFUSED("a client is rejected", "clients are rejected"),
     CLIENT_SLOWED("a client is throttled", "clients are throttled"),
     RECORDS_REFUSED("records are rejected", "producers' records are rejected"),

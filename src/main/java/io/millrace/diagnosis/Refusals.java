@@ -61,6 +61,7 @@ public final class Refusals {
   private final UnusedAddresses addresses;
   private final UncheckedIds uncheckedIds;
   private final SplitKeys splitKeys;
+  private final ExpiredWrites expiredWrites;
   private final Map<Refusal, Count> counts = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<Refusal> loggedThisMinute = new HashSet<>();
   private long minute;
@@ -70,6 +71,11 @@ public final class Refusals {
     this.addresses = new UnusedAddresses(time);
     this.uncheckedIds = new UncheckedIds(time);
     this.splitKeys = new SplitKeys(time);
+    this.expiredWrites = new ExpiredWrites(time);
+  }
+
+  public ExpiredWrites expiredWrites() {
+    return expiredWrites;
   }
 
   public SplitKeys splitKeys() {
@@ -216,7 +222,7 @@ public final class Refusals {
   }
 
   /** Without the port, which is another one for each connection. */
-  private static String host(String address) {
+  static String host(String address) {
     return address.matches("[^:]+:\\d+|\\[.*]:\\d+")
         ? address.substring(0, address.lastIndexOf(':'))
         : address;
@@ -248,7 +254,7 @@ public final class Refusals {
     return reason.substring(0, Math.min(MAX_REASON, reason.length()));
   }
 
-  private static String printable(String text) {
+  static String printable(String text) {
     return text.replaceAll("\\p{C}", "?");
   }
 

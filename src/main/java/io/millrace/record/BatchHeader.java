@@ -160,6 +160,11 @@ public final class BatchHeader {
     return buffer.getLong(at + MAX_TIMESTAMP);
   }
 
+  /** The newest timestamp in a client's header. Some clients give only that of the first record. */
+  public static long claimedNewestMs(ByteBuffer buffer, int at) {
+    return Math.max(baseTimestampMs(buffer, at), maxTimestampMs(buffer, at));
+  }
+
   public static long producerId(ByteBuffer buffer, int at) {
     return buffer.getLong(at + PRODUCER_ID);
   }

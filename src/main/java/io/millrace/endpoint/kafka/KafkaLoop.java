@@ -8,6 +8,7 @@ import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.request.FetchRequest;
+import io.millrace.diagnosis.ExpiredWrites;
 import io.millrace.diagnosis.Readers.Reading;
 import io.millrace.endpoint.FrameSocket;
 import io.millrace.endpoint.Listener;
@@ -262,6 +263,18 @@ public final class KafkaLoop {
           .journal()
           .refusals()
           .onRecords(clientId, call.connection().peer(), topic.name().value(), error, reason);
+    }
+  }
+
+  /** Remembers a batch that has expired already, by the timestamp of its newest record. */
+  public void onWrite(KafkaCall call, TopicImage topic, long newestMs) {
+    if (ExpiredWrites.isOld(newestMs, services.listener().time().wallClockMs())) {
+      String clientId = Objects.requireNonNullElse(call.head().clientId(), "");
+      logins()
+          .journal()
+          .refusals()
+          .expiredWrites()
+          .onWrite(clientId, call.connection().peer(), topic, settings().ofTopic(topic), newestMs);
     }
   }
 

@@ -192,6 +192,7 @@ public final class NodeDiagnosis {
               List<Problem> all = new ArrayList<>(found.problems());
               all.addAll(
                   node.refusals().problems(about, name -> image.access().user(name).isPresent()));
+              all.addAll(node.refusals().expiredWrites().problems(image, settings));
               all.addAll(node.rebalances().problems(delayMs));
               long nowMs = node.time().wallClockMs();
               node.pauses().get().forEach(each -> all.add(QuotaRule.slowed(each, nowMs)));

@@ -124,6 +124,12 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
         }
         if (error == Errors.NONE && topic != null && range != null) {
           isResentHere |= couldBeOvertaken(call, topic, data.index(), range);
+          call.connection()
+              .loop()
+              .onWrite(
+                  call,
+                  topic,
+                  BatchHeader.claimedNewestMs(KafkaCall.bytes(call.frame()), range.offset()));
           answer.expect(
               slot,
               topic.partitionId(data.index()),

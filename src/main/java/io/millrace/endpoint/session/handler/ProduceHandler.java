@@ -6,6 +6,7 @@ import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Topics;
+import io.millrace.endpoint.session.OldRecords;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
@@ -61,6 +62,9 @@ final class ProduceHandler implements MessageHandler<Produce> {
     session.routing.onProduce(message.getTopic(), partition);
     long deadline = Request.deadline(loop, message.getTimeoutMs());
     Request request = Request.begin(session, message, frame.readableBytes());
+    if (header.remaining() >= BatchHeader.SIZE_BYTES) {
+      OldRecords.check(session, topic, BatchHeader.claimedNewestMs(header, header.position()));
+    }
     boolean isResentHere = producerId < 0 && loop.partitions().isCrowded(partition);
     new Write(session, message, frame.retain(), partition, acks, deadline, isResentHere, request)
         .send();

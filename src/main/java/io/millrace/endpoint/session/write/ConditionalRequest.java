@@ -9,6 +9,7 @@ import io.millrace.bus.client.LatestRecord;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.KeyPartitions;
 import io.millrace.endpoint.session.KeyedWrites;
+import io.millrace.endpoint.session.OldRecords;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
@@ -93,6 +94,7 @@ public final class ConditionalRequest {
     long costBytes = PlainRequest.costBytes(frame.readableBytes(), message.getRecords().size());
     producers.reserve(costBytes);
     Request request = Request.begin(session, message, frame.readableBytes());
+    OldRecords.check(session, topic, message.getRecords());
     frame.retain();
     Runnable release =
         () -> {

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.write;
 import io.millrace.endpoint.access.Topics;
 import io.millrace.endpoint.session.KeyPartitions;
 import io.millrace.endpoint.session.KeyedWrites;
+import io.millrace.endpoint.session.OldRecords;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
@@ -94,6 +95,7 @@ public final class PlainRequest {
       return;
     }
     request[0] = Request.begin(session, message, size);
+    OldRecords.check(session, topic, message.getRecords());
     frame.retain();
     if (isCrowded || (acks == Acks.NONE && hasBacklog())) {
       session.pauseUntil(settled.future());

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.write;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.KeyPartitions;
 import io.millrace.endpoint.session.KeyedWrites;
+import io.millrace.endpoint.session.OldRecords;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
@@ -65,6 +66,7 @@ public final class PlainTransaction {
     this.deadlineNanos = Request.deadline(loop, 0);
     for (TopicRecords one : all) {
       TopicImage topic = WrittenKeys.admit(access, one.getTopic(), one.getRecords());
+      OldRecords.check(session, topic, one.getRecords());
       keys.add(new KeyPartitions(loop, topic, one.getRecords(), false));
       if (topics.put(one.getTopic(), split(topic, one.getRecords())) != null) {
         throw new StreamException(

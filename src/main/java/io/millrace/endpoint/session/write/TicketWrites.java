@@ -5,6 +5,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ProducerTokens;
 import io.millrace.endpoint.access.Topics;
 import io.millrace.endpoint.session.KeyPartitions;
+import io.millrace.endpoint.session.OldRecords;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
@@ -126,6 +127,7 @@ public final class TicketWrites {
     List<PlainRecord> records = message.getRecords();
     TopicImage topic = WrittenKeys.admit(access, message.getTopic(), records);
     requireValid(session, records);
+    OldRecords.check(session, topic, records);
     long producerId = access.producers(topic).verify(message.getProducer());
     PlainBatch batch = toBatch(loop, topic, message.getPartition(), records);
     batch.stamp(producerId, message.getSequence());
@@ -152,6 +154,7 @@ public final class TicketWrites {
     message.getBatches().forEach(batch -> records.addAll(batch.getRecords()));
     TopicImage topic = WrittenKeys.admit(access, message.getTopic(), records);
     requireValid(session, records);
+    OldRecords.check(session, topic, records);
     ProducerTokens tokens = access.producers(topic);
     long deadlineNanos = loop.requestDeadline();
     Runnable release = reserve(frame, records);
