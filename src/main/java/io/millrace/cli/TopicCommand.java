@@ -42,6 +42,10 @@ import picocli.CommandLine.Parameters;
       ConsumeCommand.class
     })
 final class TopicCommand extends CommandGroup {
+  private static final String COUNTS_OFFSETS =
+      "RECORDS is an upper bound: it includes transaction markers, and aborted, compacted and"
+          + " erased records.";
+
   TopicCommand() {
     super("create, list, describe, alter, accept-loss, restore, delete-records or delete");
   }
@@ -113,7 +117,11 @@ final class TopicCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "list", aliases = "ls", description = "List all topics.", sortOptions = false)
+  @Command(
+      name = "list",
+      aliases = "ls",
+      description = {"List all topics.", COUNTS_OFFSETS},
+      sortOptions = false)
   void list(
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
@@ -141,12 +149,13 @@ final class TopicCommand extends CommandGroup {
                   topic.load().sizeBytes(),
                   topic.load().recordsInPerSecond()));
       table.lines().forEach(this::print);
+      explainCount(topics);
     }
   }
 
   @Command(
       name = "describe",
-      description = "Describe a topic and its partitions.",
+      description = {"Describe a topic and its partitions.", COUNTS_OFFSETS},
       sortOptions = false)
   void describe(
       @Mixin ClientOptions client,
@@ -204,6 +213,17 @@ final class TopicCommand extends CommandGroup {
         print("under-replicated: " + counted((int) lacking));
       }
       printPartitions(report);
+      explainCount(List.of(report));
+    }
+  }
+
+  /** Adds a note for people. Programs parse the table, so a pipe gets none. */
+  private void explainCount(List<TopicReport> topics) {
+    if (topics.stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .anyMatch(each -> each.records() > 0)
+        && Terminal.showsOutput()) {
+      err().println(COUNTS_OFFSETS);
     }
   }
 

@@ -10,8 +10,10 @@ export const useTopics = ({search = '', sort = 'name', limit = 100, internal = f
 /** How long the records of a topic are kept, in words. */
 export const kept = (t) => t.compact ? 'latest of each key' : duration(t.retentionMs);
 
-/** The number of a topic's records. Compaction and erasure leave fewer than its offsets, and some users cannot see those settings. */
-export const recordCount = (t) => `${(t.compact !== false || t.erasable) && t.recordCount > 0 ? '≤ ' : ''}${count(t.recordCount)}`;
+/** The number of a topic's offsets. Any topic can have transaction markers, so it is only an upper bound of its records. */
+export const recordCount = (t) => t.recordCount > 0
+  ? html`<span title="Includes transaction markers, and aborted, compacted and erased records">${`≤ ${count(t.recordCount)}`}</span>`
+  : count(t.recordCount);
 
 let mayDescribeCluster = false;
 

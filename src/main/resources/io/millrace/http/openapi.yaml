@@ -2677,7 +2677,7 @@ components:
         sizeBytes: {$ref: '#/components/schemas/Long', description: The total size of all replicas.}
         recordsInPerSecond: {type: number, description: Averaged over the last few seconds.}
         bytesInPerSecond: {type: number}
-        recordCount: {$ref: '#/components/schemas/Long', description: 'The offsets in all partitions, including compacted records and markers.'}
+        recordCount: {$ref: '#/components/schemas/Long', description: 'The offsets in all partitions, including transaction markers, erasure markers, and aborted, compacted and erased records.'}
         underReplicated: {type: integer}
         retentionMs: {$ref: '#/components/schemas/Long'}
         compact: {type: boolean}

@@ -380,6 +380,9 @@ class ConsoleIT {
     var unused = page.await("document.querySelectorAll('.records tbody tr').length === 6");
 
     // then
+    unused = page.await("document.querySelector('.facts dd span')?.textContent === '\\u2264 6'");
+    assertThat((String) page.eval("document.querySelector('.facts dd span').title"))
+        .contains("transaction markers");
     assertThat((String) page.eval("document.querySelector('.records tbody').innerText"))
         .contains("<img src=x onerror=alert(1)>", "<b>k</b>", "left [202e]tfel")
         .contains("12345678901234567890", "bytes ff 00 01", "deleted", "1.00 MB");
