@@ -46,9 +46,28 @@ export class Broker {
   /** @type {(topic: string) => Promise<string>} The order of a small topic's numbers. */
   stored = async (topic) => order((await this.require(`/v1/topics/${topic}/records?max=1000`)).records.map(valueOf));
 
-  /** @type {(topic: string, producerByteRate?: number) => Promise<string>} */
-  ticket = async (topic, producerByteRate) =>
-    (await this.require('/v1/tickets', { topics: [topic], operations: ['read', 'write'], subject: topic, producerByteRate })).ticket;
+  /** @type {(topic: string, producerByteRate?: number, operations?: string[]) => Promise<string>} */
+  ticket = async (topic, producerByteRate, operations = ['read', 'write']) =>
+    (await this.require('/v1/tickets', { topics: [topic], operations, subject: topic, producerByteRate })).ticket;
+
+  /** @type {(ticket: string) => Promise<string>} The diagnostics that a page gets over its socket. */
+  problems = (ticket) => new Promise((resolve, reject) => {
+    const socket = new WebSocket(`${this.url.replace('http', 'ws')}/v1/stream`, 'millrace.json.v1');
+    const send = (/** @type {object} */ message) => socket.send(JSON.stringify(message));
+    socket.onerror = () => reject(new Error('the socket has failed'));
+    socket.onopen = () => {
+      send({ type: 'hello', minVersion: 1, maxVersion: 1, clientId: 'page', features: ['auth'] });
+      send({ type: 'authenticate', mechanism: 'OAUTHBEARER', data: `n,,\x01auth=Bearer ${ticket}\x01\x01` });
+    };
+    socket.onmessage = ({ data }) => {
+      const { type, requestId } = JSON.parse(data);
+      if (type === 'welcome') send({ type: 'describeProblems', requestId: '1', about: '' });
+      if (type === 'error') reject(new Error(data));
+      if (requestId !== '1') return;
+      resolve(data);
+      socket.close();
+    };
+  });
 
   /** @type {(main: string, ...words: string[]) => Promise<string[]>} The output of a class that runs with the release's jar. */
   java = async (main, ...words) => {
