@@ -6,9 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
-import org.apache.avro.ParseContext;
 import org.apache.avro.Schema;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The Avro schemas of messages between nodes. The build generates them from {@code
@@ -32,7 +30,7 @@ final class BusSchemas {
   static synchronized Schema named(String name) {
     Schema schema = PARSED.get(name);
     if (schema == null) {
-      schema = new Schema.Parser(new OtherFiles()).parse(read(name));
+      schema = new Schema.Parser().parse(read(name));
       PARSED.put(name, schema);
     }
     return schema;
@@ -47,17 +45,6 @@ final class BusSchemas {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  /** The context of one file, which finds the records that it does not define in other files. */
-  private static final class OtherFiles extends ParseContext {
-    @Override
-    public Schema find(String name, @Nullable String namespace) {
-      boolean isDefined = contains(name) || contains(namespace + "." + name);
-      return isDefined
-          ? super.find(name, namespace)
-          : named(name.substring(name.lastIndexOf('.') + 1));
     }
   }
 }
