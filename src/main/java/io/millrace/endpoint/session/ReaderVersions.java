@@ -60,11 +60,15 @@ public final class ReaderVersions {
   }
 
   /**
-   * A version of any format, once this node knows it.
+   * The schema id of a version of any format, for a writer that has named it.
    *
    * @return fails with NOT_FOUND, or with a retriable error
    */
-  public static Future<SchemaVersion> find(SessionLoop loop, TopicName topic, int asked) {
+  public static Future<Integer> schemaId(SessionLoop loop, TopicName topic, int asked) {
+    return find(loop, topic, asked).map(SchemaVersion::id);
+  }
+
+  private static Future<SchemaVersion> find(SessionLoop loop, TopicName topic, int asked) {
     RecordSchemas schemas = loop.schemas();
     boolean isKnown = asked != LATEST && schemas.valueVersion(topic, asked).isPresent();
     return (isKnown ? Future.<Void>succeededFuture() : loop.readSchemas())

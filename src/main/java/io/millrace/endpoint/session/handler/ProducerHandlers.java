@@ -34,7 +34,6 @@ import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProducerInitialized;
 import io.millrace.protocol.stream.message.RecordsEncoded;
 import io.millrace.protocol.stream.message.TransactionProduced;
-import io.millrace.schema.SchemaVersion;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import java.util.List;
@@ -83,7 +82,7 @@ final class ProducerHandlers {
     Future<Integer> schemaId =
         version == ContentDecoder.AS_WRITTEN
             ? Future.succeededFuture(message.getSchemaId())
-            : ReaderVersions.find(session.loop(), topic.name(), version).map(SchemaVersion::id);
+            : ReaderVersions.schemaId(session.loop(), topic.name(), version);
     Request request = Request.begin(session, message, frame.readableBytes());
     frame.retain();
     request.answer(
