@@ -17,6 +17,7 @@ const MAX_DELAY_MS = 3_650 * 86_400_000;
  * @property {(message: object) => void} open sends the subscription, or ends the stream if the server cannot take it
  * @property {(message: object) => void} send drops the message if there is no connection
  * @property {(message: object, traits: import('./requests.js').Traits) => Promise<any>} request waits for a connection
+ * @property {number} timeoutMs of requests
  * @property {() => void} resume sends the requests that have waited for the stream
  * @property {() => void} forget
  * @property {() => string} clusterId of the server that is connected

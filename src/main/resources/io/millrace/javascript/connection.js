@@ -1,0 +1,429 @@
+/** The connection of a client, which is made again whenever it ends. It carries the client's requests and streams, under its ticket. */
+import { Addresses } from './addresses.js';
+import { MillraceError, unsupported } from './errors.js';
+import { sendTicket } from './login.js';
+import { Moves } from './moves.js';
+import { Requests, backoffDelayMs, sizeOf, tooLarge, useSchemaVersion } from './requests.js';
+import { NodeSearch } from './search.js';
+import { EXPIRED, FINAL_CODES, LEAVING, NODE_FULL, NodeSocket } from './socket.js';
+import { Tickets, describeTicket, personOf } from './tickets.js';
+
+const RETRY_MS = 100;
+const RETRY_MAX_MS = 10_000;
+
+/** The clients of a lost node come as a crowd, whose handshakes are slow. So a reconnect waits up to this long before it starts a second one. */
+const CROWD_STAGGER_MS = 6_000;
+
+/**
+ * @typedef {Record<string, any>} Message
+ * @typedef {Message & import('./requests.js').Welcome} Welcome
+ * @typedef {import('./millrace.js').ConnectionState} ConnectionState
+ *
+ * @typedef {object} StreamOwner a Reader or a QueueStream
+ * @property {() => void} open
+ * @property {(message: Message) => void} receive
+ * @property {() => void} disconnected
+ * @property {() => void} leave
+ * @property {(error: Error | null) => void} end
+ * @property {() => void} [goingAway]
+ * @property {() => void} [permissionsChanged]
+ * @property {() => void} [commitBeforeMove]
+ * @property {boolean} [isMovable]
+ * @property {boolean} [isCommitting]
+ * @property {boolean} [isOutsideGroups]
+ * @property {number | null} [schemaVersion]
+ *
+ * @typedef {object} ConnectionOwner the client
+ * @property {() => void} onUse called before each request
+ * @property {(type: string) => void} dispatch tells the application of an event
+ * @property {() => boolean} hasPresence
+ * @property {(message: Message) => void} onPresenceLost
+ * @property {() => void} onWelcome
+ * @property {(reason: MillraceError) => void} onOtherPerson called when a new ticket names somebody else
+ * @property {(reason: Error) => void} onEnd
+ */
+
+export class Connection {
+  /** @type {ConnectionState} */
+  state = 'connecting';
+
+  /** @type {Error | null} The reason why it has ended permanently. */
+  closed = null;
+  features = ['moves', 'nodeStatus'];
+  requests;
+
+  #urls;
+  #options;
+  #owner;
+  #addresses;
+  #moves;
+  #isStarted = false;
+  #wasConnected = false;
+  #failures = 0;
+
+  /** The connections in a row that a full node has ended after its welcome. */
+  #dismissals = 0;
+
+  /** @type {NodeSocket | null} */
+  #socket = null;
+  /** @type {Welcome | null} */
+  #welcomed = null;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #retry;
+
+  #lastStreamId = 0;
+  /** @type {Map<number, StreamOwner>} */
+  #streams = new Map();
+
+  /** @type {((reason: string, ownCode?: number) => void) | null} Ends the connection, or the attempt to make one. */
+  #drop = null;
+
+  /** @type {NodeSearch | null} The search for a node while there is no socket. */
+  #search = null;
+
+  /** @type {Tickets | null} The source of tickets, if it is a function. */
+  #tickets = null;
+
+  /** @type {string | null} The latest ticket or token. */
+  #ticket = null;
+
+  /** @type {{welcome?: Welcome} | null} A renewal that is under way. If it changes the permissions, it keeps the welcome, so that nothing is sent meanwhile. */
+  #renewal = null;
+
+  /** True from a ticket with other permissions until the broker has accepted it. */
+  #hasNewPermissions = false;
+
+  /** @type {[string, () => void][]} */
+  #pageEvents = [['pagehide', () => this.#leave()], ['offline', () => this.#onOffline()], ['online', () => this.#onOnline()]];
+
+  /** @type {import('./search.js').Dialer} */
+  #dialer = {
+    open: (url) => {
+      this.#addresses.putLast(url);
+      return new NodeSocket(this.#WebSocket, url);
+    },
+    identity: () => ({ ...this.#options, ticket: this.#ticket, features: this.features }),
+  };
+
+  /**
+   * @param {URL[] | null} urls null where a server renders a page, whose relative address has no meaning there
+   * @param {Record<string, any> & ConstructorParameters<typeof Requests>[0]} options
+   * @param {ConnectionOwner} owner
+   */
+  constructor(urls, options, owner) {
+    this.#urls = urls;
+    this.#options = options;
+    this.#owner = owner;
+    this.#addresses = new Addresses(urls ?? []);
+    this.#moves = new Moves(this.#addresses, this.#dialer, {
+      prepare: () => this.#streams.forEach((stream) => stream.commitBeforeMove?.()),
+      isIdle: () => !this.#renewal && this.requests.isIdle && this.#areAll((stream) => stream.isMovable && !stream.isCommitting),
+      canRepeat: () => this.requests.canRepeat,
+      adopt: (socket, loss) => this.#moveTo(socket, loss),
+    });
+    this.requests = new Requests(options, (text) => this.#socket?.write(text), owner.onUse);
+    const ticket = options.ticket ?? options.token;
+    if (typeof ticket === 'function') this.#tickets = new Tickets(ticket, () => this.#renew());
+    else this.#ticket = ticket || null;
+  }
+
+  start() {
+    if (this.#isStarted || this.closed) return;
+    this.#isStarted = true;
+    if (!this.#urls) return void this.end(new TypeError('a relative address works only in a page; on a server, give the client an absolute one'));
+    if (!this.#urls.length) return void this.end(new TypeError('the list of addresses is empty'));
+    for (const [type, listener] of this.#pageEvents) globalThis.addEventListener?.(type, listener);
+    this.#connect();
+  }
+
+  /**
+   * Adds a stream, which is opened on this connection and on each later one.
+   * @template {StreamOwner} Owner
+   * @param {new (options: Message, stream: import('./queue.js').Stream) => Owner} Kind
+   * @param {Message} subscription
+   */
+  addStream(Kind, { decode, schemaVersion, ...options }) {
+    if (this.closed) throw this.closed;
+    const streamId = ++this.#lastStreamId;
+    const isDecoded = decode === 'schema';
+    /** @param {object} message */
+    const send = (message) => this.#send({ ...message, streamId });
+    /** @param {string} feature */
+    const has = (feature) => this.#welcomed?.features.includes(feature) ?? false;
+    /** @type {Owner} */
+    const owner = new Kind(options, {
+      isDecoded: isDecoded || decode === 'json',
+      send,
+      has,
+      open: (message) => {
+        if (schemaVersion && !has('schemaVersions')) return void owner.end(unsupported('schemaVersions'));
+        const error = isDecoded && !has('recordSchemas') ? unsupported('recordSchemas') : this.#welcomed && tooLarge(sizeOf({ ...message, streamId }), this.#welcomed);
+        if (error) return void owner.end(error);
+        if (schemaVersion) send(useSchemaVersion(owner.schemaVersion ?? schemaVersion));
+        if (isDecoded) send({ type: 'decodeStream' });
+        send(message);
+      },
+      request: (message, traits) => this.requests.add({ ...message, streamId }, performance.now(), traits),
+      timeoutMs: this.#options.timeoutMs,
+      clusterId: () => this.#welcomed?.clusterId,
+      resume: () => this.requests.resume(),
+      forget: () => this.#streams.delete(streamId),
+    });
+    this.#streams.set(streamId, owner);
+    if (this.#welcomed) owner.open();
+    return owner;
+  }
+
+  /** Resolves when the broker has accepted a ticket that was fetched after this call. */
+  renewTicket() {
+    if (this.closed) throw this.closed;
+    if (!this.#tickets) throw new TypeError('renewTicket needs a function as the option ticket or token');
+    return this.#tickets.request();
+  }
+
+  /** @param {Error} reason */
+  end(reason) {
+    if (this.closed) return;
+    this.closed = reason;
+    this.#search?.cancel();
+    this.#moves.cancel();
+    clearTimeout(this.#retry);
+    for (const [type, listener] of this.#pageEvents) globalThis.removeEventListener?.(type, listener);
+    for (const stream of this.#streams.values()) stream.end(reason.name === 'CLOSED' ? null : reason);
+    this.#owner.onEnd(reason);
+    this.requests.close(reason);
+    this.#tickets?.close(reason);
+    this.#socket?.close(LEAVING);
+    this.#setState('closed');
+  }
+
+  /** @param {(stream: StreamOwner) => boolean | undefined} holds */
+  #areAll(holds) {
+    return [...this.#streams.values()].every(holds);
+  }
+
+  /** @param {ConnectionState} state */
+  #setState(state) {
+    if (state === this.state || this.state === 'closed') return;
+    this.state = state;
+    this.#owner.dispatch('connectionstatechange');
+  }
+
+  #leave() {
+    this.#streams.forEach((stream) => stream.leave());
+    this.#moves.cancel();
+    this.#socket?.leave();
+  }
+
+  /** Attempts continue while the browser is offline, since it can be wrong about that. */
+  #onOffline() {
+    const isLocal = this.#addresses.all.every(({ hostname }) => /^(localhost|127\.[\d.]+|\[::1])$/.test(hostname));
+    if (this.#drop && !isLocal) this.#drop('the browser is offline');
+    else if (this.state !== 'connected') this.#setState('offline');
+  }
+
+  #onOnline() {
+    if (this.state === 'connected') return;
+    this.#drop?.('the network has changed');
+    if (this.closed) return;
+    this.#tickets?.onDisconnected();
+    clearTimeout(this.#retry);
+    this.#failures = 0;
+    this.#retry = setTimeout(() => this.#connect(), 0);
+    this.#setState('reconnecting');
+  }
+
+  get #WebSocket() {
+    const { WebSocket = globalThis.WebSocket } = this.#options;
+    return WebSocket;
+  }
+
+  async #connect() {
+    if (!this.#WebSocket) {
+      return void this.end(new MillraceError('NO_WEBSOCKET', 'there is no WebSocket here: use Node 22, or start Node 20 with --experimental-websocket'));
+    }
+    try {
+      if (this.#tickets) this.#useTicket(await this.#tickets.fetch());
+    } catch (error) {
+      return void this.#disconnected(/** @type {Error} */ (error)); // whoever gives tickets may be back later
+    }
+    if (this.closed) return;
+    this.#drop = (reason) => this.#disconnected(new MillraceError('CONNECTION_LOST', `${this.#urls?.join(', ')}: ${reason}`, true));
+    this.#search = new NodeSearch(this.#dialer, {
+      urls: this.#addresses.all,
+      staggerMs: this.#wasConnected ? backoffDelayMs(CROWD_STAGGER_MS, CROWD_STAGGER_MS, 1) : undefined,
+      takesIsolated: true,
+      isSparing: this.#failures > 1,
+      endsAtRefusal: !this.#wasConnected,
+      onFound: (socket) => this.#use(socket),
+      onFailed: (error, code) => this.#disconnected(error, code),
+    });
+    this.#search.advance();
+  }
+
+  /**
+   * Replaces the socket. Unless the last one is lost, the application sees no disconnection.
+   * @param {NodeSocket} socket
+   * @param {string} [loss]
+   */
+  #moveTo(socket, loss) {
+    if (socket.ticket && socket.ticket !== this.#ticket) return void socket.close(); // It was renewed meanwhile.
+    if (loss) {
+      this.#drop?.(loss);
+      clearTimeout(this.#retry);
+    } else {
+      this.#socket?.close();
+      this.#suspend('the client is moving to another node');
+    }
+    if (this.closed) socket.close();
+    else this.#use(socket);
+  }
+
+  /**
+   * Makes requests and streams wait for the next welcome.
+   * @param {string} cause
+   */
+  #suspend(cause) {
+    this.#welcomed = null;
+    this.requests.onGoingAway(cause);
+    for (const stream of this.#streams.values()) stream.disconnected();
+  }
+
+  /** @param {NodeSocket} socket */
+  #use(socket) {
+    this.#socket = socket;
+    this.#search = null;
+    this.#wasConnected = true;
+    this.#drop = (reason, ownCode) => socket.end(reason, { ownCode });
+    socket.owner = {
+      onMessage: (message) => this.#receive(socket, message),
+      onEnd: (error, code) => this.#disconnected(error, code),
+      onBeat: () => this.#moves.check(socket),
+      isOnlyReading: () => !this.#owner.hasPresence() && this.#areAll((stream) => stream.isOutsideGroups),
+    };
+    this.#moves.onConnected();
+    this.#onWelcome(socket, /** @type {Welcome} */ (socket.welcome));
+  }
+
+  /**
+   * Makes a ticket the present one, and returns how it differs from the last.
+   * @param {string} ticket
+   */
+  #useTicket(ticket) {
+    const [last, next] = [this.#ticket ?? ticket, ticket].map(describeTicket);
+    const lastPerson = personOf(this.#ticket ?? ticket);
+    this.#ticket = ticket;
+    const isOtherPerson = last.issuer !== next.issuer || last.subject !== next.subject;
+    const isChanged = isOtherPerson || last.permissions !== next.permissions;
+    if (lastPerson && lastPerson !== personOf(ticket)) {
+      this.#owner.onOtherPerson(new MillraceError('AUTHENTICATION_FAILED', 'the new ticket is for another subject, or from another issuer'));
+    }
+    if (isChanged) for (const stream of this.#streams.values()) stream.permissionsChanged?.();
+    this.#hasNewPermissions ||= isChanged;
+    return { isOtherPerson, isChanged };
+  }
+
+  async #renew() {
+    const [tickets, socket, welcome] = [this.#tickets, this.#socket, this.#welcomed];
+    if (!tickets || !socket || !welcome || this.#renewal) return;
+    const renewal = (this.#renewal = {});
+    let ticket;
+    try {
+      ticket = await tickets.fetch();
+    } catch {
+      // The present ticket is still valid. If the failure outlasts it, onDisconnected is told.
+      this.#renewal = null;
+      return void (this.closed || tickets.schedule());
+    }
+    if (this.closed || this.#renewal !== renewal) return;
+    const { isOtherPerson, isChanged } = this.#useTicket(ticket);
+    if (isChanged) {
+      const canChange = !isOtherPerson && welcome.features.includes('ticketChanges') && this.#areAll((stream) => stream.isOutsideGroups);
+      if (!canChange) return void this.#drop?.('the new ticket needs a new connection', isOtherPerson ? LEAVING : undefined);
+      for (const streamId of this.#streams.keys()) this.#send({ type: 'unsubscribe', streamId });
+      this.#suspend('the ticket is being replaced');
+      this.#renewal = { welcome };
+    }
+    sendTicket(socket, ticket);
+  }
+
+  /** @param {NodeSocket} socket */
+  #onAuthenticated(socket) {
+    const renewal = this.#renewal;
+    this.#renewal = null;
+    if (renewal?.welcome) this.#onWelcome(socket, renewal.welcome);
+    else if (renewal) this.#tickets?.onAccepted(socket.expiresInMs);
+  }
+
+  /**
+   * @param {NodeSocket} socket
+   * @param {Welcome} welcome
+   */
+  #onWelcome(socket, welcome) {
+    this.#welcomed = welcome;
+    this.#failures = 0;
+    for (const stream of this.#streams.values()) stream.open();
+    this.requests.onWelcome(welcome);
+    this.#owner.onWelcome();
+    this.#tickets?.onAccepted(socket.expiresInMs);
+    this.#setState('connected');
+    if (this.#hasNewPermissions) this.#owner.dispatch('permissionschange');
+    this.#hasNewPermissions = false;
+  }
+
+  /**
+   * @param {Error} error
+   * @param {number} code the close code, if there is one
+   */
+  #disconnected(error, code = 0) {
+    // A token that cannot replace the last one may still open a connection of its own.
+    const isFinal = (FINAL_CODES.includes(code) && !this.#renewal) || (code === EXPIRED && !this.#tickets);
+    if (this.#socket) {
+      this.#addresses.putLast(this.#socket.url);
+      this.#dismissals = code === NODE_FULL || error.name === 'THROTTLED' ? this.#dismissals + 1 : 0;
+    }
+    this.#search?.cancel();
+    this.#moves.cancel();
+    this.#socket = this.#search = this.#drop = this.#welcomed = this.#renewal = null;
+    if (this.closed) return;
+    if (isFinal) return void this.end(error);
+    this.#tickets?.onDisconnected();
+    for (const stream of this.#streams.values()) stream.disconnected();
+    this.requests.onDisconnected(error);
+    this.#retry = setTimeout(() => this.#connect(), backoffDelayMs(RETRY_MS, RETRY_MAX_MS, ++this.#failures + this.#dismissals));
+    this.#setState(globalThis.navigator?.onLine === false ? 'offline' : 'reconnecting');
+    this.#options.onDisconnected?.(error);
+  }
+
+  /** @param {object} message */
+  #send(message) {
+    if (this.#welcomed) this.#socket?.send(message);
+  }
+
+  /**
+   * @param {NodeSocket} socket
+   * @param {Message} message
+   */
+  #receive(socket, message) {
+    const { type, requestId, streamId } = message;
+    if (this.closed || this.requests.onReply(message)) return;
+    if (type === 'authentication') {
+      if (message.done) this.#onAuthenticated(socket);
+    } else if (type === 'nodeStatus') {
+      this.#moves.check(socket);
+    } else if (type === 'moveHint') {
+      if (this.#welcomed && this.#areAll((stream) => stream.isMovable)) this.#moves.onHint(message.nodeIds, socket);
+    } else if (type === 'placementChanged') {
+      this.requests.topicsVersion++;
+    } else if (type === 'presenceLost') {
+      this.#owner.onPresenceLost(message);
+    } else if (type === 'goaway') {
+      this.requests.onGoingAway();
+      for (const stream of this.#streams.values()) stream.goingAway?.();
+    } else if (streamId != null) {
+      if (this.#renewal?.welcome) return; // It was sent under the last ticket.
+      // An error with a requestId is that of a commit, which the next one makes up for.
+      if (requestId == null || type === 'committed') this.#streams.get(streamId)?.receive(message);
+    }
+  }
+}

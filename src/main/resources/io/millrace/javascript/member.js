@@ -1,0 +1,196 @@
+/** The part of a reader that is a member of a group: its partitions, their commits, and its return after a lost connection. */
+import { ManualCommits } from './commits.js';
+import { keyOf } from './positions.js';
+import { randomId } from './writes.js';
+
+const COMMIT_MS = 5_000;
+
+/**
+ * @typedef {import('./millrace.js').Position} Position
+ * @typedef {Record<string, any>} Message
+ */
+
+export class GroupMember {
+  #options;
+  #positions;
+  #send;
+
+  /** Null for a static member. */
+  #memberId;
+  #memberEpoch = 0;
+
+  /** @type {Message[]} The partitions that it has to give back. */
+  #releasing = [];
+  #committedMs = performance.now();
+
+  /** @type {Map<string, Position>} Its positions when its connection ended. */
+  #kept = new Map();
+
+  /** @type {Map<string, bigint>} The offsets that it knows the group to have. */
+  #committed = new Map();
+
+  /** @type {Map<string, number>} The newest timestamp among the records that the loop has got. */
+  #newestMs = new Map();
+
+  /** @type {ManualCommits | null} Null unless only the application commits. */
+  manual = null;
+
+  /** @type {Position | null} The position of the record that the loop has now. */
+  inHand = null;
+
+  /** True while the commit before a move is unconfirmed. */
+  isCommitting = false;
+
+  /**
+   * @param {Message} options of the subscription
+   * @param {boolean} autoCommit
+   * @param {import('./positions.js').Positions} positions
+   * @param {import('./queue.js').Stream} stream
+   */
+  constructor(options, autoCommit, positions, { send, request, timeoutMs }) {
+    this.#options = options;
+    this.#positions = positions;
+    this.#send = send;
+    this.#memberId = options.instanceId ? null : randomId();
+    if (autoCommit) return;
+    this.manual = new ManualCommits({ request, timeoutMs, mayCommit: (position) => this.#mayCommit(position), onCommitted: (reply) => this.onCommitted(reply) });
+  }
+
+  /** The positions at which its last connection ended, in the partitions that it has not got back. */
+  get kept() {
+    return [...this.#kept.values()];
+  }
+
+  /** The fields of the subscription with which it joins, or joins again. */
+  get joining() {
+    // The start applies where the group has no offset yet, and the end of the log has moved on.
+    const isMoving = this.#kept.size > 0 && ['latest', 'last'].includes(this.#options.start ?? 'latest');
+    return {
+      ...(isMoving && { start: 'offsets', offsets: this.kept, lastRecords: null }),
+      ...(this.#memberId && { memberId: this.#memberId, memberEpoch: this.#memberEpoch }),
+    };
+  }
+
+  get isReleasing() {
+    return this.#releasing.length > 0;
+  }
+
+  /**
+   * Those of the positions that are in partitions which it has, and keeps.
+   * @param {Message[]} positions
+   */
+  own(positions) {
+    const releasing = this.#releasing.map(keyOf);
+    return positions.filter((each) => this.#positions.byKey.has(keyOf(each)) && !releasing.includes(keyOf(each)));
+  }
+
+  /**
+   * A position from an earlier assignment must undo neither the commit of another member nor a reset of the group.
+   * @param {Position} position
+   */
+  #mayCommit(position) {
+    const key = keyOf(position);
+    if (position.offset === this.#positions.byKey.get(key)?.offset) return true;
+    return this.#positions.isBehind(key, position.offset) && position.offset >= (this.#committed.get(key) ?? Infinity);
+  }
+
+  onDisconnected() {
+    this.manual?.onDisconnected();
+    this.#releasing = [];
+    this.#kept = new Map([...this.#kept, ...this.#positions.byKey]);
+    this.#positions.byKey.clear();
+  }
+
+  /** @param {Message} reply */
+  onCommitted({ offsets }) {
+    this.isCommitting = false;
+    for (const each of offsets) if (!each.errorCode) this.#committed.set(keyOf(each), BigInt(each.offset));
+  }
+
+  /**
+   * After a lost connection the group begins at its last commit. Records that the loop got behind that are skipped, unless the group was reset.
+   * @param {Message} message
+   */
+  onAssigned({ memberEpoch, positions }) {
+    this.#memberEpoch = memberEpoch;
+    for (const position of positions) {
+      const key = keyOf(position);
+      const start = BigInt(position.nextOffset);
+      const isSameLog = this.#positions.topicIdOf(key) === position.topicId;
+      const kept = isSameLog ? this.#kept.get(key)?.offset ?? start : start;
+      this.#positions.move(position, kept > start && start >= (this.#committed.get(key) ?? Infinity) ? kept : start);
+      this.#committed.set(key, start);
+      this.#kept.delete(key);
+    }
+    if (!this.manual || !positions.length) return;
+    this.manual.onAssigned();
+    // The group may have no offset yet, and its next member would then begin at a later end. This commit passes no record.
+    const offsets = positions.map((/** @type {Message} */ { topic, partition, nextOffset }) => ({ topic, partition, offset: nextOffset }));
+    if (this.#options.start !== 'earliest') this.#send({ type: 'commit', requestId: 0, offsets });
+  }
+
+  /** @param {Message} message */
+  onRevoked({ partitions, lost }) {
+    if (lost) {
+      const keys = partitions.map(keyOf);
+      if (this.inHand && keys.includes(keyOf(this.inHand))) this.inHand = null;
+      for (const key of keys) this.#positions.byKey.delete(key);
+    } else {
+      this.#releasing.push(...partitions);
+      this.release();
+    }
+  }
+
+  /** Gives partitions back, but not before the record in hand is processed, so that the next member begins behind it. */
+  release() {
+    const keys = this.#releasing.map(keyOf);
+    if (!keys.length || (this.inHand && keys.includes(keyOf(this.inHand)))) return;
+    this.#commit(keys.map((key) => this.#positions.byKey.get(key)));
+    this.#send({ type: 'released', partitions: this.#releasing.map(({ topic, partition }) => ({ topic, partition })) });
+    for (const key of keys) this.#positions.byKey.delete(key);
+    this.#releasing = [];
+  }
+
+  /**
+   * The gap that takes it back if a record before its position is newer than all that it has got, since the offset was then used again.
+   * @param {Position} position of the record
+   * @param {number} timestampMs
+   */
+  gapBefore(position, timestampMs) {
+    const key = keyOf(position);
+    if (timestampMs <= (this.#newestMs.get(key) ?? -Infinity)) return null;
+    this.#newestMs.set(key, timestampMs);
+    return this.#positions.truncationTo(position, position.offset);
+  }
+
+  /**
+   * Credit commits whole messages, so this commits at times for a loop that takes long for one. It also tells the group that the member is alive.
+   * @param {string} key the partition of the record
+   */
+  onProcessed(key) {
+    this.inHand = null;
+    if (performance.now() - this.#committedMs < COMMIT_MS) return;
+    this.#committedMs = performance.now();
+    if (this.manual) this.#send({ type: 'credit', records: '0', bytes: '0' });
+    else this.#commit([this.#positions.byKey.get(key)]);
+  }
+
+  commitBeforeMove() {
+    if (this.manual) return;
+    this.isCommitting = this.#positions.byKey.size > 0;
+    this.#commit(Array.from(this.#positions.byKey, ([key, position]) => (this.inHand && keyOf(this.inHand) === key ? this.inHand : position)));
+  }
+
+  end() {
+    this.manual?.end();
+    // The record in hand may not be processed: the group continues with it.
+    if (this.inHand) this.#commit([this.inHand]);
+  }
+
+  /** @param {(Position | undefined)[]} positions */
+  #commit(positions) {
+    if (this.manual) return;
+    const offsets = positions.filter((position) => position);
+    if (offsets.length) this.#send({ type: 'commit', requestId: 0, offsets }); // without any it would commit all that was sent
+  }
+}

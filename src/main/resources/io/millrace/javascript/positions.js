@@ -1,0 +1,74 @@
+/** The positions of a reader in its partitions. Each is behind the records that the loop has got. */
+import { toCursor } from './history.js';
+
+/**
+ * @typedef {import('./millrace.js').Position} Position
+ * @typedef {Record<string, any>} OfPartition anything with a topic and a partition
+ */
+
+/** @type {(of: OfPartition) => string} */
+export const keyOf = ({ topic, partition }) => `${topic}/${partition}`;
+
+/**
+ * A copy of a position that JSON.stringify accepts. The offset becomes a string, which subscribe takes too.
+ * @type {(position: Position) => Position}
+ */
+export const savable = (position) => Object.defineProperty({ ...position }, 'toJSON', { value() { return { ...this, offset: String(this.offset) }; } });
+
+export class Positions {
+  /** @type {Map<string, Position>} */
+  byKey = new Map();
+
+  /**
+   * The logs that the positions are in. With these the server detects a truncation.
+   * @type {Map<string, {topicId?: string, leaderEpoch: number}>}
+   */
+  #logs = new Map();
+
+  get all() {
+    return [...this.byKey.values()];
+  }
+
+  /** @param {string} key */
+  topicIdOf(key) {
+    return this.#logs.get(key)?.topicId;
+  }
+
+  /**
+   * Tells whether the loop has got past this offset already, before a connection was lost.
+   * @param {string} key
+   * @param {bigint} offset
+   */
+  isBehind(key, offset) {
+    return offset < (this.byKey.get(key)?.offset ?? -Infinity);
+  }
+
+  /**
+   * @param {OfPartition} of it may name its log, by topicId and leaderEpoch
+   * @param {bigint | string} offset
+   */
+  move({ topic, partition, topicId, leaderEpoch }, offset, key = keyOf({ topic, partition })) {
+    this.byKey.set(key, { topic, partition, offset: BigInt(offset) });
+    if (leaderEpoch !== undefined) this.#logs.set(key, { topicId: topicId ?? this.topicIdOf(key), leaderEpoch });
+  }
+
+  /**
+   * The gap that takes the reader back to this offset; null if it is not past it.
+   * @param {OfPartition} of
+   * @param {bigint} toOffset
+   */
+  truncationTo({ topic, partition }, toOffset) {
+    const key = keyOf({ topic, partition });
+    return this.isBehind(key, toOffset) ? { type: 'gap', topic, partition, fromOffset: this.byKey.get(key)?.offset, toOffset, cause: 'truncation' } : null;
+  }
+
+  /**
+   * The resume token; null unless all logs are known.
+   * @param {string} clusterId
+   */
+  toToken(clusterId) {
+    /** @type {any[]} */
+    const positions = Array.from(this.byKey, ([key, { partition, offset }]) => ({ ...this.#logs.get(key), partition, nextOffset: offset }));
+    return positions.every(({ topicId }) => topicId) ? toCursor(clusterId, positions) : null;
+  }
+}

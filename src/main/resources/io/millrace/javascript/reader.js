@@ -1,0 +1,360 @@
+/** The stream of a subscription: its records, its credit, and its continuation on the next connection. */
+import { committedPositions } from './arguments.js';
+import { toErasure } from './erasure.js';
+import { MillraceError, unsupported } from './errors.js';
+import { gapLogger } from './gaps.js';
+import { toCursor } from './history.js';
+import { GroupMember } from './member.js';
+import { Positions, keyOf, savable } from './positions.js';
+import { toRecord } from './records.js';
+import { Table } from './table.js';
+
+/** The part of a stream's credit that is collected before it is returned. */
+const CREDIT_STEP = 1 / 16;
+const RESUBSCRIBE_MS = 1_000;
+
+/**
+ * @typedef {import('./millrace.js').Gap} Gap
+ * @typedef {Record<string, any>} Message
+ */
+
+/**
+ * The records of one stream. Received ones wait in a queue, and their credit goes back to the server when the loop has processed them. Those that
+ * still wait when the connection ends are dropped, and come again.
+ */
+export class Reader {
+  /** @type {Message} */
+  #options;
+  #send;
+  #stream;
+  #positions = new Positions();
+
+  /** Null outside groups. */
+  #member;
+
+  /** Null unless the start is table. */
+  #table;
+
+  #isOpen = false;
+  #wasOpen = false;
+  #isEnded = false;
+
+  /** @type {Message[]} */
+  #queue = [];
+  /** @type {(nothing?: undefined) => void} */
+  #wake = () => {};
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #retry;
+
+  /** @type {string | null} The cluster that the positions are in. */
+  #clusterId = null;
+
+  /** @type {Message | null} The message whose records the loop gets. */
+  #current = null;
+
+  /** The credit of processed records that the open stream has not got back yet. */
+  #owed = { records: 0, bytes: 0 };
+
+  /** @type {Gap[]} The gaps that the loop has to report because the ticket's permissions have changed. They outlast a connection. */
+  #permissionGaps = [];
+
+  /** @type {(gap: Gap) => void} */
+  #onGap;
+
+  /** @type {{clusterId: string, positions: any[]} | null} The cluster and the positions at which the first stream began. */
+  #start = null;
+
+  /** @type {(error?: Error) => void} */
+  #settleReady = () => {};
+  /** @type {Promise<void>} */
+  ready = new Promise((resolve, reject) => (this.#settleReady = (error) => (error ? reject(error) : resolve())));
+
+  /** @type {number | null} */
+  schemaVersion = null;
+
+  /** Of all streams, and of the open one. */
+  undecodableRecords = 0;
+  #undecodableOfStream = 0;
+
+  /**
+   * @param {Message} subscription
+   * @param {import('./queue.js').Stream} stream
+   */
+  constructor({ autoCommit = true, ...options }, stream) {
+    this.#options = options;
+    this.#stream = stream;
+    this.#send = stream.send;
+    this.ready.catch(() => {}); // The loop throws the same error, so nobody has to await this.
+    this.#onGap = options.onGap?.bind(options) ?? gapLogger();
+    this.#member = options.group ? new GroupMember(options, autoCommit, this.#positions, stream) : null;
+    this.#table = options.start === 'table' ? new Table(options) : null;
+  }
+
+  /** @param {Message[]} positions */
+  async commit(positions = [...(this.#member?.kept ?? []), ...this.#positions.all]) {
+    if (!this.#member?.manual) throw new TypeError('commit needs a subscription with a group and autoCommit: false');
+    return this.#member.manual.commit(committedPositions(positions));
+  }
+
+  get startCursor() {
+    return this.#start && toCursor(this.#start.clusterId, this.#start.positions);
+  }
+
+  get resumeToken() {
+    return this.isOutsideGroups && this.#clusterId ? this.#positions.toToken(this.#clusterId) : null;
+  }
+
+  get positions() {
+    // A batch that is stored during a reconnection needs its positions, too.
+    return (this.#member?.manual && !this.#positions.byKey.size ? this.#member.kept : this.#positions.all).map(savable);
+  }
+
+  get isOutsideGroups() {
+    return !this.#member;
+  }
+
+  /** A static member would leave its group for a while. */
+  get isMovable() {
+    return this.#isOpen && !this.#member?.isReleasing && !this.#options.instanceId;
+  }
+
+  get isCommitting() {
+    return this.#member?.isCommitting ?? false;
+  }
+
+  commitBeforeMove() {
+    this.#member?.commitBeforeMove();
+  }
+
+  open() {
+    clearTimeout(this.#retry);
+    const { where, select, start, ...rest } = this.#options;
+    const isFiltered = where != null || select != null || start === 'table';
+    if (isFiltered && !this.#stream.has('filters')) return void this.end(unsupported('filters'));
+    const message = isFiltered ? { type: 'subscribeFiltered', ...this.#options } : { type: 'subscribe', start, ...rest };
+    this.#undecodableOfStream = 0;
+    this.#owed = { records: 0, bytes: 0 };
+    if (this.#table) this.#table.isRestarting = false;
+    if (this.#member) {
+      Object.assign(message, this.#member.joining);
+    } else if (this.#wasOpen) {
+      // Another cluster, as after a failover, has the same offsets but other epochs.
+      const resumeToken = this.#clusterId === this.#stream.clusterId() ? this.resumeToken : null;
+      const from = resumeToken ? { start: 'resume', offsets: [] } : { start: 'continue', offsets: this.#positions.all };
+      Object.assign(message, from, this.#table && { start }, { timestampMs: null, lastRecords: null, resumeToken });
+    }
+    this.#stream.open(message);
+  }
+
+  disconnected() {
+    clearTimeout(this.#retry);
+    this.#isOpen = false;
+    this.#queue = [];
+    if (this.#current) Object.assign(this.#current, { isDropped: true, isOfLostConnection: true });
+    this.#member?.onDisconnected();
+  }
+
+  /** The records before the positions were chosen under other permissions. The stream is opened again after this. */
+  permissionsChanged() {
+    if (!this.#wasOpen) return;
+    if (this.#table) return void this.#restartTable('permissions');
+    this.#permissionGaps = this.positions.map(({ topic, partition, offset }) => ({ topic, partition, fromOffset: 0n, toOffset: offset, cause: 'permissions' }));
+    this.#wake();
+  }
+
+  /** @param {Message} message */
+  receive(message) {
+    if (this.#table?.isRestarting) return void (message.type === 'unsubscribed' && this.open());
+    const doubt = this.#table?.doubt(message);
+    if (doubt) return void this.#restartTable(doubt);
+    switch (message.type) {
+      case 'subscribed':
+        this.#subscribed(message);
+        break;
+      case 'schemaVersionUsed':
+        this.schemaVersion = message.version;
+        break;
+      case 'assigned':
+        this.#member?.onAssigned(message);
+        this.#settleReady();
+        break;
+      case 'revoked':
+        this.#revoked(message);
+        break;
+      case 'error':
+        this.#failed(message);
+        break;
+      case 'committed':
+        this.#member?.onCommitted(message);
+        break;
+      case 'progress':
+        this.#progress(message);
+        break;
+      case 'caughtUp':
+        // An empty table has no other message that makes the loop call onReset.
+        if (this.#options.onCaughtUp || this.#table?.isReset) this.#enqueue([{ type: 'caughtUp' }], (waiting) => waiting.type === 'caughtUp');
+        break;
+      case 'unsubscribed': // such as by the end of the topic: what came before it is still read
+        this.#stream.forget();
+      // falls through
+      case 'records':
+      case 'gap':
+        this.#queue.push(message);
+        this.#wake();
+    }
+  }
+
+  /** @param {Message} message */
+  #subscribed({ positions }) {
+    this.#clusterId = this.#stream.clusterId();
+    if (!this.#wasOpen && this.isOutsideGroups) this.#start = { clusterId: this.#clusterId, positions };
+    this.#isOpen = this.#wasOpen = true;
+    this.#member?.manual?.onSubscribed();
+    for (const position of positions) {
+      // A topic that was created again is read from its beginning, which the loop reports as a gap.
+      const gap = this.#positions.truncationTo(position, BigInt(position.nextOffset));
+      this.#positions.move(position, position.nextOffset);
+      if (gap) this.receive(gap);
+    }
+    if (this.isOutsideGroups) this.#settleReady();
+  }
+
+  /** @param {string} cause */
+  #restartTable(cause) {
+    const error = this.#table?.restart(cause);
+    if (error) return void this.end(error);
+    this.disconnected();
+    this.#positions.byKey.clear();
+    this.#wasOpen = false;
+    this.#send({ type: 'unsubscribe' });
+  }
+
+  /**
+   * Skipped records wait behind the others as messages without records, so that no position passes a record that is not processed.
+   * @param {Message} message
+   */
+  #progress({ positions, undecodableRecords }) {
+    this.undecodableRecords += Number(undecodableRecords) - this.#undecodableOfStream;
+    this.#undecodableOfStream = Number(undecodableRecords);
+    /** @type {Message[]} */
+    const own = this.#member?.own(positions) ?? positions;
+    const keys = new Set(own.map(keyOf));
+    this.#enqueue(own.map((each) => ({ ...each, type: 'progress', records: [] })), (waiting) => keys.has(keyOf(waiting)));
+  }
+
+  /**
+   * Adds messages that use no credit, in place of those behind the last records that they make needless.
+   * @param {Message[]} messages
+   * @param {(waiting: Message) => boolean} isReplaced
+   */
+  #enqueue(messages, isReplaced) {
+    const free = this.#queue.splice(this.#queue.findLastIndex(({ type }) => type !== 'progress' && type !== 'caughtUp') + 1);
+    this.#queue = this.#queue.concat(free.filter((waiting) => !isReplaced(waiting)), messages);
+    this.#wake();
+  }
+
+  /** @param {Message} message */
+  #revoked(message) {
+    const keys = message.partitions.map(keyOf);
+    for (const each of [this.#current, ...this.#queue]) if (each && keys.includes(keyOf(each))) each.isDropped = true;
+    this.#member?.onRevoked(message);
+  }
+
+  /** @param {Message} error */
+  #failed({ name, message, retriable }) {
+    if (retriable && this.#isOpen) return; // the server goes on trying
+    if (name === 'UNKNOWN_STREAM' && this.#table?.isReset) return; // the server had ended the last stream of a table by itself
+    if (!retriable || name === 'UNKNOWN_TOPIC_OR_PARTITION') this.end(new MillraceError(name, message, retriable));
+    else if (!this.#member) this.#retry = setTimeout(() => this.open(), RESUBSCRIBE_MS); // for a member the server goes on here, too
+  }
+
+  /** Lets other members have the partitions when the page is closed; should the browser show it again, it joins again. */
+  leave() {
+    if (this.#member) this.#send({ type: 'unsubscribe' });
+  }
+
+  close = () => this.end(null);
+
+  /** @param {Error | null} error */
+  end(error) {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    this.#settleReady(error ?? new MillraceError('CLOSED', 'the reader was closed before its subscription began'));
+    clearTimeout(this.#retry);
+    this.#member?.end();
+    this.#send({ type: 'unsubscribe' });
+    this.#stream.forget();
+    if (this.#current) this.#current.isDropped = true;
+    this.#queue = [{ type: 'unsubscribed', error }];
+    this.#wake();
+  }
+
+  async *[Symbol.asyncIterator]() {
+    try {
+      for (;;) {
+        while (!this.#queue.length && !this.#permissionGaps.length) await new Promise((wake) => (this.#wake = wake));
+        for (const gap of this.#permissionGaps.splice(0)) this.#onGap(gap);
+        const message = this.#queue.shift();
+        if (!message) continue;
+        this.#table?.reportReset(); // Not earlier: the loop may still add the record that it has in hand.
+        if (message.type === 'unsubscribed') {
+          if (message.error) throw message.error;
+          if (message.reason) console.warn(`millrace: the broker has ended the subscription to ${this.#options.pattern || this.#options.topics}: ${message.reason}`);
+          return;
+        }
+        if (message.type === 'gap') this.#skip(message);
+        else if (message.type === 'caughtUp') this.#options.onCaughtUp?.();
+        else for (const record of this.#records(message)) yield record;
+      }
+    } finally {
+      this.close();
+    }
+  }
+
+  /** @param {Message} gap */
+  #skip(gap) {
+    if (gap.isDropped) return;
+    if (gap.cause === 'deleted') this.#positions.byKey.delete(keyOf(gap));
+    else this.#positions.move(gap, gap.toOffset);
+    this.#onGap(/** @type {Gap} */ ({ ...gap, fromOffset: BigInt(gap.fromOffset), toOffset: BigInt(gap.toOffset) }));
+  }
+
+  /** @param {Message} message */
+  *#records(message) {
+    this.#current = message;
+    const { topic, partition } = message;
+    const key = keyOf(message);
+    for (const fields of message.records) {
+      if (message.isDropped) break;
+      const position = { topic, partition, offset: BigInt(fields.offset) };
+      const gap = this.#member?.gapBefore(position, Number(fields.timestampMs));
+      if (gap) this.#skip(gap);
+      if (this.#positions.isBehind(key, position.offset)) continue;
+      this.#positions.move(message, position.offset + 1n, key);
+      if (this.#member) this.#member.inHand = position;
+      const record = toRecord(position, fields, this.#stream.isDecoded);
+      if (fields.erased) this.#options.onErased?.(toErasure(position, fields));
+      // A marker with a key is also that key's tombstone.
+      if (!message.isDropped && !(fields.erased && record.key === null)) yield record;
+      this.#member?.onProcessed(key);
+    }
+    if (!message.isDropped && !this.#positions.isBehind(key, BigInt(message.nextOffset))) this.#positions.move(message, message.nextOffset, key);
+    this.#current = null;
+    this.#member?.release();
+    if (message.type === 'records' && !message.isOfLostConnection && !this.#isEnded) this.#returnCredit(message);
+  }
+
+  /**
+   * Returns credit in steps, because a grant costs the server as much as a delivery. Two streams get it back at once: a group's, where credit
+   * commits, and one that skips records when it lacks credit.
+   * @param {Message} message
+   */
+  #returnCredit(message) {
+    const { group, onSlow, creditRecords, creditBytes } = this.#options;
+    const records = (this.#owed.records += Number(message.creditRecords));
+    const bytes = (this.#owed.bytes += Number(message.creditBytes));
+    if (!group && onSlow !== 'skip' && records < Number(creditRecords) * CREDIT_STEP && bytes < Number(creditBytes) * CREDIT_STEP) return;
+    this.#owed = { records: 0, bytes: 0 };
+    this.#send({ type: 'credit', records: String(records), bytes: String(bytes) });
+  }
+}
