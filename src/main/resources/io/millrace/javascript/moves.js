@@ -2,7 +2,7 @@
 import { backoffDelayMs } from './requests.js';
 import { NodeSearch } from './search.js';
 
-const MOVE_PATIENCE_MS = 5_000;
+const MOVE_PATIENCE_MS = 3_000;
 const MOVE_LOOK_MS = 20;
 
 /** After so many hints in vain, or one that led to the same node, the client stays for a while. */
