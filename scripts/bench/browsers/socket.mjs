@@ -4,7 +4,8 @@ import net from 'node:net';
 import tls from 'node:tls';
 
 const [TEXT, CLOSE, PING, PONG] = [1, 8, 9, 10];
-const [CONNECTING, OPEN, CLOSED] = [0, 1, 3];
+const [CONNECTING, OPEN] = [0, 1];
+export const CLOSED = 3;
 const ABNORMAL_CLOSURE = 1006;
 
 const secureContext = tls.createSecureContext({

@@ -2,6 +2,8 @@ package io.millrace.verticle.controller;
 
 import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This node's lease from the controller. It is valid for one session timeout after the node
@@ -11,6 +13,7 @@ import io.millrace.model.TimeSource;
  * <p>Threading: granted on the metadata verticle's context, checked by any thread.
  */
 final class BrokerLease implements Lease {
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerLease.class);
   private static final long NANOS_PER_MS = 1_000_000;
 
   private final TimeSource time;
@@ -19,6 +22,8 @@ final class BrokerLease implements Lease {
 
   /** The end of the last grant whose image the shards have applied. */
   private volatile long heldUntilNanos;
+
+  private volatile boolean wasHeld;
 
   private record Grant(boolean given, long untilNanos, long imageVersion) {}
 
@@ -62,6 +67,12 @@ final class BrokerLease implements Lease {
 
   private void updateHeld() {
     if (isValid()) {
+      long lapsedMs = lapsedMs();
+      // A scrape of the gauge can miss a short lapse.
+      if (wasHeld && lapsedMs > 0) {
+        LOG.info("this node has a lease again: lapsedMs={}", lapsedMs);
+      }
+      wasHeld = true;
       heldUntilNanos = grant.untilNanos();
     }
   }
