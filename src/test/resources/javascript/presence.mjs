@@ -279,9 +279,9 @@ const CASES = {
     for (const [method, path] of [['GET', 'connections'], ['DELETE', 'connections?subject=zoe']]) {
       await assert.rejects(call(method, path, undefined, { ticket: tickets[0] }), { name: 'CLUSTER_AUTHORIZATION_FAILED' });
     }
-    assert.deepEqual(await call('DELETE', 'connections?subject=zoe', undefined, 'shop'), { disconnected: 1, missing: [], issuer: 'shop' });
+    assert.deepEqual(await call('DELETE', 'connections?subject=zoe', undefined, 'shop'), { disconnected: 1, stored: true, missing: [], issuer: 'shop' });
     assert.deepEqual(await states(), ['closed', 'connected']);
-    assert.deepEqual(await call('DELETE', 'connections?subject=zoe'), { disconnected: 2, missing: [] });
+    assert.deepEqual(await call('DELETE', 'connections?subject=zoe'), { disconnected: 2, stored: true, missing: [] });
     assert.deepEqual(await states(), ['closed', 'closed']);
   },
 

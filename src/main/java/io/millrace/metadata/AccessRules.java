@@ -15,6 +15,7 @@ import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ClusterKey;
+import io.millrace.model.access.Disconnects.Disconnect;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.access.User;
@@ -73,6 +74,14 @@ final class AccessRules {
             && now.keys(KeyPurpose.TICKETS).stream()
                 .anyMatch(key -> key.previousUntilMs() == previousUntilMs);
     return granted(isDone ? 0 : 1, newKey(KeyPurpose.TICKETS, previousUntilMs));
+  }
+
+  RuleResult<Integer> storeDisconnect(ClusterImage cluster, Disconnect disconnect) {
+    StreamException failure =
+        cluster.refusal(Feature.STORED_DISCONNECTS, "store a disconnect").orElse(null);
+    return failure != null
+        ? new Deny<>(failure.code(), String.valueOf(failure.getMessage()))
+        : granted(1, new MetadataRecord.SubjectsDisconnected(List.of(disconnect)));
   }
 
   RuleResult<Integer> change(ClusterImage cluster, AccessChange change) {

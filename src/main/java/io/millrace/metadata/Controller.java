@@ -7,6 +7,7 @@ import io.millrace.model.StateMemory;
 import io.millrace.model.StateMemory.Kind;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
+import io.millrace.model.access.Disconnects.Disconnect;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
@@ -256,6 +257,16 @@ public final class Controller {
    */
   public Decision<Integer> changeAccess(AccessChange change) {
     return decide(withinBudget(access.change(latest.cluster(), change)));
+  }
+
+  /**
+   * Stores a disconnect. A full state budget must not prevent a ban, so they have a limit of their
+   * own.
+   *
+   * @return 1; refused with UNSUPPORTED_VERSION while some broker does not know them
+   */
+  public Decision<Integer> storeDisconnect(Disconnect disconnect) {
+    return decide(access.storeDisconnect(latest.cluster(), disconnect));
   }
 
   /**

@@ -6,6 +6,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ClusterKey;
+import io.millrace.model.access.Disconnects.Disconnect;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.User;
 import io.millrace.model.image.BrokerImage;
@@ -74,6 +75,8 @@ public sealed interface MetadataRecord {
     R on(AclsDeleted record);
 
     R on(KeyStored record);
+
+    R on(SubjectsDisconnected record);
 
     R on(QuotasChanged record);
 
@@ -335,6 +338,18 @@ public sealed interface MetadataRecord {
 
   /** The cluster got a random key, which replaces the last one of its purpose. */
   record KeyStored(KeyPurpose purpose, ClusterKey key) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** Subjects were disconnected, which ends their earlier tickets. */
+  record SubjectsDisconnected(List<Disconnect> disconnects) implements MetadataRecord {
+    public SubjectsDisconnected {
+      disconnects = List.copyOf(disconnects);
+    }
+
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.on(this);

@@ -324,6 +324,12 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   }
 
   @Override
+  public Boolean on(MetadataRecord.SubjectsDisconnected record) {
+    cluster = cluster.withDisconnects(cluster.disconnects().with(record.disconnects()));
+    return true;
+  }
+
+  @Override
   public Boolean on(QuotasChanged record) {
     cluster = cluster.withQuotas(cluster.quotas().with(record.quotas()));
     return true;

@@ -23,6 +23,7 @@ import io.millrace.metadata.MetadataRecord.UserStored;
 import io.millrace.metadata.MetadataRecord.VotersChanged;
 import io.millrace.model.Feature;
 import io.millrace.model.access.ClusterKey;
+import io.millrace.model.access.Disconnects.Disconnect;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
@@ -137,6 +138,10 @@ public record MetadataState(
       for (int i = newestFirst.size() - 1; i >= 0; i--) {
         records.add(new KeyStored(purpose, newestFirst.get(i)));
       }
+    }
+    List<Disconnect> disconnects = cluster.disconnects().all();
+    if (!disconnects.isEmpty()) {
+      records.add(new MetadataRecord.SubjectsDisconnected(disconnects));
     }
     if (!cluster.quotas().isEmpty()) {
       records.add(new QuotasChanged(cluster.quotas().quotas()));

@@ -126,7 +126,9 @@ public enum Feature {
   STORED_LOCKS(12),
 
   /** Topics and groups store when they began, so a group reads newer topics from their start. */
-  NEW_TOPICS(13);
+  NEW_TOPICS(13),
+  /** The metadata log has the disconnected subjects, so a restarted node refuses their tickets. */
+  STORED_DISCONNECTS(13);
 
   private final int version;
 

@@ -104,6 +104,7 @@ final class AccessStep implements StartStep {
         new ClientLogins(
             loops.vertx(),
             this::users,
+            () -> metadata.latest().get().disconnects(),
             settings,
             issuers,
             TimeSource.SYSTEM,

@@ -8,11 +8,11 @@ import {UNKNOWN, ago, count, plural} from './format.js';
 /** @param {{subject: string, close: () => void}} props */
 function Disconnect({subject, close}) {
   const {submit, error} = useSubmit(async () => {
-    const {disconnected, missing, issuer} = await request('DELETE', `v1/connections?subject=${encodeURIComponent(subject)}`);
+    const {disconnected, stored, missing, issuer} = await request('DELETE', `v1/connections?subject=${encodeURIComponent(subject)}`);
     const done = `${plural(disconnected, 'connection')} closed.`;
     if (missing.length > 0) throw new Error(`${done} Node ${missing.join(', ')} did not respond.`);
     if (issuer) throw new Error(`${done} Without ALTER on the cluster, only the tickets that ${issuer} has issued are affected.`);
-    say(done);
+    say(stored ? done : `${done} The cluster has not stored this, so a node accepts the earlier tickets after its restart.`);
     close();
   });
   return html`<${Dialog} title="Disconnect the subject" close=${close}><form class="stack" onSubmit=${submit}>

@@ -1254,6 +1254,7 @@ paths:
                 required: [disconnected, missing]
                 properties:
                   disconnected: {type: integer}
+                  stored: {type: boolean, description: 'Whether the cluster has stored the disconnect. If not, a node accepts the earlier tickets after its restart.'}
                   issuer: {type: string, description: 'The user, if it lacks the permission on the cluster. Only the tickets that it has issued are covered then.'}
                   missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
         default: {$ref: '#/components/responses/Failure'}

@@ -30,6 +30,7 @@ import io.millrace.endpoint.session.write.NodeProducers;
 import io.millrace.model.Lease;
 import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
+import io.millrace.model.access.Disconnects;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
@@ -88,6 +89,7 @@ public abstract class EndpointFixture implements AutoCloseable {
         new ClientLogins(
             vertx,
             users,
+            () -> Disconnects.NONE,
             settings,
             TestIssuer.issuers(settings, TimeSource.SYSTEM),
             TimeSource.SYSTEM,

@@ -10,6 +10,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.Acl;
+import io.millrace.model.access.Disconnects.Disconnect;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.User;
 import io.millrace.model.config.BrokerSettings;
@@ -79,7 +80,7 @@ class MetadataPropertyTest {
         case 8 -> take(controller.createPartitions(name(), random.nextInt(14)));
         case 9 -> take(controller.allocateProducerIds(new NodeId(random.nextInt(4))));
         case 10 -> elect();
-        case 11 -> take(chance() ? controller.makeKeys() : controller.changeAccess(accessChange()));
+        case 11 -> take(chance() ? controller.changeAccess(accessChange()) : keysOrDisconnect());
         case 12, 13, 14 -> take(controller.commitTier(tierCommits()));
         case 15 -> take(controller.alterTopic(name(), tierSettings()));
         case 16 -> take(controller.changeTier(tierChange()));
@@ -140,6 +141,13 @@ class MetadataPropertyTest {
         commits.add(new TierCommit(id, partition.leaderEpoch(), next));
       }
       return commits;
+    }
+
+    Decision<Integer> keysOrDisconnect() {
+      return chance()
+          ? controller.makeKeys()
+          : controller.storeDisconnect(
+              new Disconnect("", "s" + random.nextInt(3), random.nextInt(10_000_000)));
     }
 
     AccessChange accessChange() {

@@ -52,6 +52,7 @@ class RowsTest {
               TopicSettings.ERASURE_HIDE_KEYLESS_MARKERS,
               Feature.TICKET_CONDITIONS,
               Feature.PERSONAL_TICKETS,
+              Feature.STORED_DISCONNECTS,
               Feature.TICKET_WRITES_AND_FIELDS,
               Feature.GROUP_PRINCIPALS),
           "it acts only when a node fails, which the simulations test",

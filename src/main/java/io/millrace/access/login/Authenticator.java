@@ -2,6 +2,7 @@ package io.millrace.access.login;
 
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessImage;
+import io.millrace.model.access.Disconnects;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.User;
@@ -36,13 +37,18 @@ public final class Authenticator {
 
   /**
    * @param access the newest image
+   * @param disconnects those of that image
    */
-  public Authenticator(Supplier<AccessImage> access, TokenIssuers tokens, TimeSource time) {
+  public Authenticator(
+      Supplier<AccessImage> access,
+      Supplier<Disconnects> disconnects,
+      TokenIssuers tokens,
+      TimeSource time) {
     this.access = access;
     this.verifiers = new Verifiers(access);
     this.passwords = new PasswordCheck(verifiers);
     this.tokens = tokens;
-    this.tickets = new Tickets(access, tokens.names().hasGroups(), time);
+    this.tickets = new Tickets(access, disconnects, tokens.names().hasGroups(), time);
   }
 
   /**

@@ -4,6 +4,8 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.ClusterKey;
+import io.millrace.model.access.Disconnects;
+import io.millrace.model.access.Disconnects.Disconnect;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.Operation;
@@ -15,11 +17,7 @@ import io.millrace.model.group.OpaqueBytes;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -63,7 +61,6 @@ public final class Tickets {
   private static final String STORED = "stored";
   private static final String PASSWORD = "password";
   private static final String ISSUED = "issuedMs";
-  private static final int MAX_EXPIRED_SUBJECTS = 10_000;
   private static final String LABEL = "label";
   private static final String GROUPS = "groups";
 
@@ -74,17 +71,24 @@ public final class Tickets {
   private static final String AUDIENCE = "v8";
 
   private final Supplier<AccessImage> access;
+  private final Supplier<Disconnects> storedDisconnects;
   private final boolean readsGroups;
   private final TimeSource time;
 
-  /** The times of disconnects, by issuer and subject. Those of administrators have no issuer. */
-  private final Map<Optional<String>, Map<String, Long>> expiredMs = new LinkedHashMap<>();
+  /** The disconnects that this node was told of. The cluster stores them later, or cannot. */
+  private volatile Disconnects ownDisconnects = Disconnects.NONE;
 
   /**
    * @param access the newest image
+   * @param storedDisconnects those of the newest image
    * @param readsGroups whether this node reads groups from tokens
    */
-  public Tickets(Supplier<AccessImage> access, boolean readsGroups, TimeSource time) {
+  public Tickets(
+      Supplier<AccessImage> access,
+      Supplier<Disconnects> storedDisconnects,
+      boolean readsGroups,
+      TimeSource time) {
+    this.storedDisconnects = storedDisconnects;
     this.readsGroups = readsGroups;
     this.access = access;
     this.time = time;
@@ -191,32 +195,19 @@ public final class Tickets {
    * @param issuer null for those of every issuer
    */
   public synchronized void expire(@Nullable String issuer, String subject) {
-    Map<String, Long> own =
-        expiredMs.computeIfAbsent(Optional.ofNullable(issuer), first -> new LinkedHashMap<>());
-    own.remove(subject);
-    own.put(subject, time.wallClockMs());
-    if (expiredMs.values().stream().mapToInt(Map::size).sum() > MAX_EXPIRED_SUBJECTS) {
-      // The longest list gives way, so that no issuer can push out the entries of the others.
-      Map<String, Long> longest =
-          Collections.max(expiredMs.values(), Comparator.comparingInt(Map::size));
-      longest.remove(longest.keySet().iterator().next());
-      expiredMs.values().removeIf(Map::isEmpty);
-    }
+    String whose = Objects.requireNonNullElse(issuer, Disconnects.ANY_ISSUER);
+    ownDisconnects =
+        ownDisconnects.with(List.of(new Disconnect(whose, subject, time.wallClockMs())));
   }
 
-  private synchronized boolean isExpiredEarly(JwtClaims claims) throws MalformedClaimException {
+  private boolean isExpiredEarly(JwtClaims claims) throws MalformedClaimException {
     if (!(claims.getClaimValue(ISSUED) instanceof Number issuedMs)) {
       return false;
     }
+    String issuer = claims.getSubject();
     String subject = PersonalClaims.holder(claims).subject();
-    return issuedMs.longValue()
-        <= Math.max(expiredMs(null, subject), expiredMs(claims.getSubject(), subject));
-  }
-
-  private long expiredMs(@Nullable String issuer, String subject) {
-    return expiredMs
-        .getOrDefault(Optional.ofNullable(issuer), Map.of())
-        .getOrDefault(subject, Long.MIN_VALUE);
+    return ownDisconnects.ends(issuer, subject, issuedMs.longValue())
+        || storedDisconnects.get().ends(issuer, subject, issuedMs.longValue());
   }
 
   /** Who the ticket is from, and what it allows. */

@@ -14,6 +14,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessImage;
+import io.millrace.model.access.Disconnects;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.Scope;
@@ -60,7 +61,7 @@ public final class ClientLogins {
           + " the same permissions, or reconnect";
 
   /** The longest that a ticket can be valid. */
-  public static final int TICKET_MAX_SECONDS = 3_600;
+  public static final int TICKET_MAX_SECONDS = Disconnects.TICKET_MAX_SECONDS;
 
   /** Room for the rest of the message that carries a ticket. */
   private static final int AUTHENTICATE_BYTES = 256;
@@ -82,18 +83,20 @@ public final class ClientLogins {
 
   /**
    * @param users the newest image
+   * @param disconnects those of that image
    * @throws io.millrace.model.StreamException INVALID_CONFIG if the settings for certificates
    *     cannot be read
    */
   public ClientLogins(
       Vertx vertx,
       Supplier<AccessImage> users,
+      Supplier<Disconnects> disconnects,
       SettingValues settings,
       TokenIssuers issuers,
       TimeSource time,
       AccessJournal journal) {
     this.vertx = vertx;
-    this.authenticator = new Authenticator(users, issuers, time);
+    this.authenticator = new Authenticator(users, disconnects, issuers, time);
     this.issuers = issuers;
     this.tokenKeys =
         issuers.all().stream()

@@ -19,6 +19,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
+import io.millrace.model.access.Disconnects;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.config.LiveSettings;
 import io.millrace.model.control.ControllerCommand;
@@ -88,6 +89,24 @@ public final class ControllerAccess implements CommandClient {
                 ? new ControllerCommand.ForgetBroker(node)
                 : new ControllerCommand.DrainBroker(node, true))
         .map(report);
+  }
+
+  /**
+   * Stores that a subject was disconnected now.
+   *
+   * @param isOwn true for only the tickets that the client has issued, which needs no permission
+   */
+  public Future<Void> storeDisconnect(String subject, boolean isOwn) {
+    if (!isOwn) {
+      access.require(ALTER);
+    }
+    control.image().require(Feature.STORED_DISCONNECTS, "store a disconnect");
+    String issuer = isOwn ? access.identity().principal().name() : Disconnects.ANY_ISSUER;
+    return control
+        .metadata()
+        .execute(
+            new ControllerCommand.StoreDisconnect(issuer, subject, control.time().wallClockMs()))
+        .mapEmpty();
   }
 
   /** Asks for the effect of moves on disks, which changes nothing. */

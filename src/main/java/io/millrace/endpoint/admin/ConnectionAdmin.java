@@ -4,6 +4,7 @@ import io.millrace.bus.report.ConnectionReport;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Identity;
@@ -12,8 +13,11 @@ import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.TicketHolder;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The listing of the connections of all nodes, and the disconnecting of a ticket's subject. A user
@@ -25,6 +29,9 @@ public final class ConnectionAdmin {
           .and(Operation.DESCRIBE, ResourceType.TOPIC);
   public static final Needs TO_DISCONNECT = Needs.to(Operation.ALTER, ResourceType.CLUSTER);
 
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionAdmin.class);
+  private static final long STORE_WAIT_MS = 3_000;
+
   private final AdminServices services;
   private final ClientAccess access;
 
@@ -34,6 +41,13 @@ public final class ConnectionAdmin {
    * @param issuer the user to whose tickets the request was limited; null for none
    */
   public record Result(ConnectionReport report, List<NodeId> missing, @Nullable String issuer) {}
+
+  /**
+   * The outcome of a disconnect.
+   *
+   * @param isStored whether the cluster has stored it, so that it outlasts restarts
+   */
+  public record Disconnected(Result closed, boolean isStored) {}
 
   /** The order as the audit log shows it. */
   private record Disconnect(String subject) {}
@@ -51,17 +65,40 @@ public final class ConnectionAdmin {
     return ask(issuer == null ? ConnectionReport.NAME : ConnectionReport.OF_ISSUER, issuer, search);
   }
 
-  /** Closes a subject's connections on each node that is not reported as missing. */
-  public Future<Result> disconnect(String subject) {
+  /**
+   * Closes a subject's connections on each node that is not reported as missing, and ends its
+   * tickets. Only storing that needs a controller.
+   */
+  public Future<Disconnected> disconnect(String subject) {
     String issuer = onlyIssuer(Operation.ALTER);
     if (subject.isEmpty() || subject.length() > TicketHolder.MAX_SUBJECT_LENGTH) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "expected the subject of a ticket");
     }
     access.auditChange(issuer == null ? new Disconnect(subject) : new DisconnectOwn(subject), true);
+    Future<Boolean> stored = store(subject, issuer != null);
     return ask(
-        issuer == null ? ConnectionReport.DISCONNECTED : ConnectionReport.DISCONNECTED_BY_ISSUER,
-        issuer,
-        subject);
+            issuer == null
+                ? ConnectionReport.DISCONNECTED
+                : ConnectionReport.DISCONNECTED_BY_ISSUER,
+            issuer,
+            subject)
+        .compose(closed -> stored.map(isStored -> new Disconnected(closed, isStored)));
+  }
+
+  /** Completes with false if the disconnect is not known to be stored in time. */
+  private Future<Boolean> store(String subject, boolean isOwn) {
+    if (!services.image().supports(Feature.STORED_DISCONNECTS)) {
+      return Future.succeededFuture(false);
+    }
+    Promise<Boolean> isStored = Promise.promise();
+    services.after(STORE_WAIT_MS, () -> isStored.tryComplete(false));
+    access
+        .controller()
+        .storeDisconnect(subject, isOwn)
+        .onFailure(
+            cause -> LOG.warn("cannot store the disconnect of a subject: {}", cause.getMessage()))
+        .onComplete(done -> isStored.tryComplete(done.succeeded()));
+    return isStored.future();
   }
 
   /** The client's name if it may do this only as an issuer; null if it may with the cluster. */

@@ -41,7 +41,15 @@ final class ConnectionRoutes implements HttpRoutes {
         context,
         new ConnectionAdmin(admin, access)
             .disconnect(context.request().getParam("subject", ""))
-            .map(done -> withReach(JsonObject.of("disconnected", done.report().count()), done)));
+            .map(
+                done ->
+                    withReach(
+                        JsonObject.of(
+                            "disconnected",
+                            done.closed().report().count(),
+                            "stored",
+                            done.isStored()),
+                        done.closed())));
   }
 
   private static JsonObject withReach(JsonObject json, ConnectionAdmin.Result result) {

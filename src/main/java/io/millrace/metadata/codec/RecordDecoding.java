@@ -29,6 +29,7 @@ import io.millrace.metadata.record.ProducerIdsAllocated;
 import io.millrace.metadata.record.QuotasChanged;
 import io.millrace.metadata.record.RetentionDeclared;
 import io.millrace.metadata.record.SnapshotBegun;
+import io.millrace.metadata.record.SubjectsDisconnected;
 import io.millrace.metadata.record.TierCommitted;
 import io.millrace.metadata.record.TierFoldersChanged;
 import io.millrace.metadata.record.TierOwnerChanged;
@@ -45,6 +46,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ClusterKey;
+import io.millrace.model.access.Disconnects.Disconnect;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.PatternType;
@@ -108,6 +110,7 @@ final class RecordDecoding {
               new Kind<>(AclsAdded::new, RecordDecoding::aclsAdded),
               new Kind<>(AclsDeleted::new, RecordDecoding::aclsDeleted),
               new Kind<>(KeyStored::new, RecordDecoding::keyStored),
+              new Kind<>(SubjectsDisconnected::new, RecordDecoding::subjectsDisconnected),
               new Kind<>(QuotasChanged::new, RecordDecoding::quotasChanged),
               new Kind<>(LinkChanged::new, LinkRecords::linkChanged),
               new Kind<>(
@@ -303,6 +306,13 @@ final class RecordDecoding {
                     Operation.valueOf(state.getOperation()),
                     Permission.valueOf(state.getPermission())))
         .toList();
+  }
+
+  private static MetadataRecord subjectsDisconnected(SubjectsDisconnected record) {
+    return new MetadataRecord.SubjectsDisconnected(
+        record.getDisconnects().stream()
+            .map(each -> new Disconnect(each.getIssuer(), each.getSubject(), each.getTimeMs()))
+            .toList());
   }
 
   private static MetadataRecord keyStored(KeyStored record) {

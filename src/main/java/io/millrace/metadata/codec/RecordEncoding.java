@@ -14,6 +14,7 @@ import io.millrace.metadata.record.ClusterFounded;
 import io.millrace.metadata.record.ControllerElected;
 import io.millrace.metadata.record.DeletedEpochsNoted;
 import io.millrace.metadata.record.DeletedTopicsListed;
+import io.millrace.metadata.record.DisconnectState;
 import io.millrace.metadata.record.EndpointState;
 import io.millrace.metadata.record.EpochsSkipped;
 import io.millrace.metadata.record.GroupSettingsChanged;
@@ -30,6 +31,7 @@ import io.millrace.metadata.record.QuotaState;
 import io.millrace.metadata.record.QuotasChanged;
 import io.millrace.metadata.record.RetentionDeclared;
 import io.millrace.metadata.record.SnapshotBegun;
+import io.millrace.metadata.record.SubjectsDisconnected;
 import io.millrace.metadata.record.TierFoldersChanged;
 import io.millrace.metadata.record.TierRemoved;
 import io.millrace.metadata.record.TopicCreated;
@@ -216,6 +218,14 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
                     acl.operation().name(),
                     acl.permission().name()))
         .toList();
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.SubjectsDisconnected record) {
+    return new SubjectsDisconnected(
+        record.disconnects().stream()
+            .map(each -> new DisconnectState(each.issuer(), each.subject(), each.timeMs()))
+            .toList());
   }
 
   @Override

@@ -153,6 +153,10 @@ public sealed interface ControllerCommand<R extends ControllerResult> {
   /** Changes users, ACLs or quotas. */
   record ChangeAccess(AccessChange change) implements ControllerCommand<Done> {}
 
+  /** Stores a {@link io.millrace.model.access.Disconnects.Disconnect}. */
+  record StoreDisconnect(String issuer, String subject, long timeMs)
+      implements ControllerCommand<Done> {}
+
   /** Changes a link to another cluster. */
   record ChangeLink(String name, LinkChange change) implements ControllerCommand<Done> {}
 

@@ -9,6 +9,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessImage;
+import io.millrace.model.access.Disconnects;
 import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.link.LinkImage;
@@ -47,6 +48,7 @@ public final class ClusterImage {
   private final Map<String, GroupImage> groups;
   private final AccessImage access;
   private final QuotaImage quotas;
+  private final Disconnects disconnects;
   private final StoredSettings storedSettings;
   private final Map<String, LinkImage> links;
   private final Map<String, List<String>> linkFiles;
@@ -66,6 +68,7 @@ public final class ClusterImage {
     Map<String, GroupImage> groups = Map.of();
     AccessImage access = AccessImage.EMPTY;
     QuotaImage quotas = QuotaImage.EMPTY;
+    Disconnects disconnects = Disconnects.NONE;
     StoredSettings storedSettings = StoredSettings.NONE;
     Map<String, LinkImage> links = Map.of();
     Map<String, List<String>> linkFiles = Map.of();
@@ -85,6 +88,7 @@ public final class ClusterImage {
     groups = parts.groups;
     access = parts.access;
     quotas = parts.quotas;
+    disconnects = parts.disconnects;
     storedSettings = parts.storedSettings;
     links = parts.links;
     linkFiles = parts.linkFiles;
@@ -105,6 +109,7 @@ public final class ClusterImage {
     parts.groups = groups;
     parts.access = access;
     parts.quotas = quotas;
+    parts.disconnects = disconnects;
     parts.storedSettings = storedSettings;
     parts.links = links;
     parts.linkFiles = linkFiles;
@@ -279,6 +284,11 @@ public final class ClusterImage {
   /** The users and ACLs. */
   public AccessImage access() {
     return access;
+  }
+
+  /** The disconnects. They are apart from {@link #access}, whose changes every client checks. */
+  public Disconnects disconnects() {
+    return disconnects;
   }
 
   /** The quotas of clients. */
@@ -501,6 +511,10 @@ public final class ClusterImage {
 
   public ClusterImage withAccess(AccessImage newAccess) {
     return with(parts -> parts.access = newAccess);
+  }
+
+  public ClusterImage withDisconnects(Disconnects newDisconnects) {
+    return with(parts -> parts.disconnects = newDisconnects);
   }
 
   public ClusterImage withQuotas(QuotaImage newQuotas) {

@@ -141,6 +141,9 @@ public final class Features {
    */
   public static final String TICKET_CHANGES = "ticketChanges";
 
+  /** The cluster stores the disconnects of subjects, so a client may reconnect with its ticket. */
+  public static final String STORED_DISCONNECTS = "storedDisconnects";
+
   /** All nodes know placeRecords and produceOnce. */
   public static final String PRODUCE_ONCE = "produceOnce";
 

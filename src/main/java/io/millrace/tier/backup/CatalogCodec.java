@@ -105,12 +105,16 @@ final class CatalogCodec {
     }
   }
 
-  /** Keys sign log-ins, so whoever reads the bucket must not get them. */
+  /**
+   * Keys sign log-ins, so whoever reads the bucket must not get them. Without them no ticket
+   * survives a restore, so disconnects are left out too.
+   */
   private static byte[] bytesOf(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>(new MetadataState(image, 0, 0, 0).toRecords());
     records.removeIf(
         record ->
             record instanceof MetadataRecord.KeyStored
+                || record instanceof MetadataRecord.SubjectsDisconnected
                 || record instanceof MetadataRecord.LinkChanged
                 || record instanceof MetadataRecord.MirrorChanged);
     return RECORDS.encode(records, image.metadataVersion());

@@ -8,6 +8,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
+import io.millrace.model.access.Disconnects.Disconnect;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerCommand.AcceptLoss;
 import io.millrace.model.control.ControllerCommand.AdoptTopic;
@@ -154,6 +155,11 @@ final class ControllerService {
     on(
         ChangeAccess.class,
         ask -> decide(c -> c.changeAccess(ask.change())).compose(this::onceApplied));
+    on(
+        ControllerCommand.StoreDisconnect.class,
+        ask ->
+            counted(
+                c -> c.storeDisconnect(new Disconnect(ask.issuer(), ask.subject(), ask.timeMs()))));
     on(CommitTier.class, ask -> partitions(c -> c.commitTier(ask.commits())));
     on(ChangeTier.class, ask -> counted(c -> c.changeTier(ask.change())));
     on(AwaitStore.class, ask -> counted(Controller::awaitStore));

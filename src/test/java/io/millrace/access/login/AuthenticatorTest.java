@@ -7,6 +7,7 @@ import io.millrace.access.login.LoginReply.LoggedIn;
 import io.millrace.access.login.LoginReply.Refused;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessImage;
+import io.millrace.model.access.Disconnects;
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.access.User;
 import io.millrace.model.config.BrokerSettings;
@@ -39,6 +40,7 @@ class AuthenticatorTest {
   static Authenticator authenticator(TestUsers users) {
     return new Authenticator(
         users,
+        () -> Disconnects.NONE,
         TestIssuer.issuers(BrokerSettings.of(Map.of()), TimeSource.SYSTEM),
         TimeSource.SYSTEM);
   }
@@ -259,6 +261,7 @@ class AuthenticatorTest {
     Authenticator ofBob =
         new Authenticator(
             () -> image,
+            () -> Disconnects.NONE,
             TestIssuer.issuers(BrokerSettings.of(Map.of()), TimeSource.SYSTEM),
             TimeSource.SYSTEM);
 

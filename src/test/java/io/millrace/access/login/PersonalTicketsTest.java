@@ -3,6 +3,7 @@ package io.millrace.access.login;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.TimeSource;
+import io.millrace.model.access.Disconnects;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
@@ -21,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 class PersonalTicketsTest {
   private static final TicketHolder ANN = new TicketHolder("ann", 1_000, 0);
-  private final Tickets tickets = new Tickets(new TestUsers(), false, TimeSource.SYSTEM);
+  private final Tickets tickets =
+      new Tickets(new TestUsers(), () -> Disconnects.NONE, false, TimeSource.SYSTEM);
 
   private static Scope scope(Operation operation, Set<String> rooms) {
     return new Scope(Set.of("t"), Set.of(operation), rooms, "", "", rooms);

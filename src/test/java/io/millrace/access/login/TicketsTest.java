@@ -9,6 +9,7 @@ import io.millrace.log.ManualTime;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.ClusterKey;
+import io.millrace.model.access.Disconnects;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.Operation;
@@ -37,7 +38,7 @@ class TicketsTest {
   private final ManualTime time = new ManualTime();
   private AccessImage image =
       withKey(AccessImage.EMPTY.withUser(new User("ann", false, List.of())), 1, 0);
-  private final Tickets tickets = new Tickets(() -> image, false, time);
+  private final Tickets tickets = new Tickets(() -> image, () -> Disconnects.NONE, false, time);
 
   private static AccessImage withKey(AccessImage before, int content, long previousUntilMs) {
     byte[] key = new byte[32];
@@ -72,7 +73,7 @@ class TicketsTest {
   @Test
   void shouldCarryTheGroupsOfItsIssuerOrEndWhereTheyCount() {
     // given
-    Tickets withGroups = new Tickets(() -> image, true, time);
+    Tickets withGroups = new Tickets(() -> image, () -> Disconnects.NONE, true, time);
     Set<Principal> groups = Set.of(Principal.group("ops"));
     Identity member = new Identity(ANN.principal(), Identity.NEVER, null, null, null, groups);
     Identity byPassword =

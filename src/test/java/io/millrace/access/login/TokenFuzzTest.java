@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
+import io.millrace.model.access.Disconnects;
 import io.millrace.model.access.Principal;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
@@ -28,7 +29,7 @@ final class TokenFuzzTest {
           .with(Map.of("sasl.oauthbearer.groups.claim.names", "groups,a.b.c"));
   private final TokenIssuers issuers = TestIssuer.issuers(settings, TimeSource.SYSTEM);
   private final Authenticator authenticator =
-      new Authenticator(new TestUsers(), issuers, TimeSource.SYSTEM);
+      new Authenticator(new TestUsers(), () -> Disconnects.NONE, issuers, TimeSource.SYSTEM);
 
   TokenFuzzTest() {
     issuers.all().forEach(issuer -> issuer.setKeys(ISSUER.jwks()));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.TimeSource;
+import io.millrace.model.access.Disconnects;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.testing.SettingPairs;
@@ -174,7 +175,10 @@ class TokenIssuersTest {
     // given
     Authenticator logins =
         new Authenticator(
-            new TestUsers(), issuers(settings("user.prefix=sso:")), TimeSource.SYSTEM);
+            new TestUsers(),
+            () -> Disconnects.NONE,
+            issuers(settings("user.prefix=sso:")),
+            TimeSource.SYSTEM);
     String message = "n,a=%s,\u0001auth=Bearer " + staff.token("ann", HOUR_MS) + "\u0001\u0001";
 
     // when // then

@@ -129,6 +129,7 @@ class ControllerWireTest {
         new ControllerCommand.ReportDisk(
             new DiskReport(
                 NODE, 5, "sda", 100, 60, Map.of(PARTITION, new DiskReport.Replica(9, true)), 8, 7)),
+        new ControllerCommand.StoreDisconnect("shop", "ann", 5),
         new ControllerCommand.PlanMoves(MovePlan.Action.DRAIN, Optional.of(NODE)),
         new ControllerCommand.AllocateProducerIds(NODE));
   }

@@ -10,6 +10,7 @@ import io.millrace.access.login.TestUsers;
 import io.millrace.access.login.TokenValidator;
 import io.millrace.endpoint.EndpointFixture;
 import io.millrace.log.ManualTime;
+import io.millrace.model.access.Disconnects;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.testing.SettingPairs;
@@ -118,6 +119,7 @@ class TokenKeysTest {
     return new ClientLogins(
         vertx,
         new TestUsers(),
+        () -> Disconnects.NONE,
         settings,
         TestIssuer.issuers(settings, time),
         time,

@@ -6,6 +6,7 @@ import io.millrace.access.login.Tickets;
 import io.millrace.diagnosis.Problem;
 import io.millrace.endpoint.ConnectionLimits;
 import io.millrace.model.TimeSource;
+import io.millrace.model.access.Disconnects;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
@@ -105,7 +106,7 @@ class ReverseProxyIT {
     // given
     Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of(), "");
     String ticket =
-        new Tickets(server.users, false, TimeSource.SYSTEM)
+        new Tickets(server.users, () -> Disconnects.NONE, false, TimeSource.SYSTEM)
             .issue(Identity.of(new Principal("ann")), scope, -5_000, "")
             .orElseThrow();
 

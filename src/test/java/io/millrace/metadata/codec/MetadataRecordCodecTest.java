@@ -13,6 +13,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.ClusterKey;
+import io.millrace.model.access.Disconnects.Disconnect;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.User;
@@ -143,6 +144,7 @@ class MetadataRecordCodecTest {
         new MetadataRecord.UserDeleted("ann"),
         new MetadataRecord.AclsAdded(List.of(TestAccess.mayRead("ann", "orders"))),
         new MetadataRecord.AclsDeleted(List.of(TestAccess.mayRead("*", "*"))),
+        new MetadataRecord.SubjectsDisconnected(List.of(new Disconnect("shop", "ann", 5))),
         new MetadataRecord.KeyStored(
             KeyPurpose.TICKETS, new ClusterKey(OpaqueBytes.of(new byte[] {1, 2}), 7)),
         new MetadataRecord.QuotasChanged(

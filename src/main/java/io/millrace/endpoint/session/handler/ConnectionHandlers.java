@@ -149,6 +149,9 @@ final class ConnectionHandlers {
     if (loop.image().supports(Feature.QUEUE_ATTEMPTS)) {
       features.add(Features.QUEUE_ATTEMPTS);
     }
+    if (loop.image().supports(Feature.STORED_DISCONNECTS)) {
+      features.add(Features.STORED_DISCONNECTS);
+    }
     return features;
   }
 }
