@@ -7,11 +7,13 @@ import { toCursor } from './history.js';
 import { GroupMember } from './member.js';
 import { Positions, keyOf, savable } from './positions.js';
 import { toRecord } from './records.js';
+import { backoffDelayMs } from './requests.js';
 import { Table } from './table.js';
 
 /** The part of a stream's credit that is collected before it is returned. */
 const CREDIT_STEP = 1 / 16;
 const RESUBSCRIBE_MS = 1_000;
+const RESUBSCRIBE_MAX_MS = 10_000;
 
 /**
  * @typedef {import('./millrace.js').Gap} Gap
@@ -38,6 +40,9 @@ export class Reader {
   #isOpen = false;
   #wasOpen = false;
   #isEnded = false;
+
+  /** The subscriptions in a row that a full node has refused. */
+  #refusals = 0;
 
   /** @type {Message[]} */
   #queue = [];
@@ -209,6 +214,7 @@ export class Reader {
     this.#clusterId = this.#stream.clusterId();
     if (!this.#wasOpen && this.isOutsideGroups) this.#start = { clusterId: this.#clusterId, positions };
     this.#isOpen = this.#wasOpen = true;
+    this.#refusals = 0;
     this.#member?.manual?.onSubscribed();
     for (const position of positions) {
       // A topic that was created again is read from its beginning, which the loop reports as a gap.
@@ -264,8 +270,10 @@ export class Reader {
   #failed({ name, message, retriable }) {
     if (retriable && this.#isOpen) return; // the server goes on trying
     if (name === 'UNKNOWN_STREAM' && this.#table?.isReset) return; // the server had ended the last stream of a table by itself
-    if (!retriable || name === 'UNKNOWN_TOPIC_OR_PARTITION') this.end(new MillraceError(name, message, retriable));
-    else if (!this.#member) this.#retry = setTimeout(() => this.open(), RESUBSCRIBE_MS); // for a member the server goes on here, too
+    if (!retriable || name === 'UNKNOWN_TOPIC_OR_PARTITION') return void this.end(new MillraceError(name, message, retriable));
+    if (this.#member) return; // for a member the server goes on here, too
+    const delayMs = name === 'THROTTLED' ? backoffDelayMs(RESUBSCRIBE_MS, RESUBSCRIBE_MAX_MS, ++this.#refusals) : RESUBSCRIBE_MS;
+    this.#retry = setTimeout(() => this.open(), delayMs);
   }
 
   /** Lets other members have the partitions when the page is closed; should the browser show it again, it joins again. */
