@@ -21,6 +21,7 @@ async function askShop(path) {
 const customer = await askShop('/name');
 const millrace = new Millrace('http://127.0.0.1:8080', {
   ticket: () => askShop('/ticket'),
+  reuseTicket: true,
   onDisconnected: (error) => {
     if (error.name !== 'CREDENTIAL_EXPIRED') say(`Reconnecting: ${error.message}`);
   },

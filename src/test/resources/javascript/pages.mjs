@@ -53,7 +53,7 @@ class Broker {
   }
 
   hello = () => ({ type: 'authentication', mechanisms: ['OAUTHBEARER'] });
-  authenticate = () => [{ type: 'authentication', done: true, expiresInMs: '600000' }, { type: 'welcome', clusterId: 'c', features: this.features }].slice(0, this.socket.logins++ ? 1 : 2);
+  authenticate = ({ data }) => this.refused && data.includes(this.refused.ticket) ? void this.socket.onclose(this.refused) : [{ type: 'authentication', done: true, expiresInMs: '600000' }, { type: 'welcome', clusterId: 'c', features: this.features }].slice(0, this.socket.logins++ ? 1 : 2);
   subscribe = () => [{ type: 'subscribed', positions: [{ topic: 't', topicId: 'AAAA', partition: 0, nextOffset: '7' }] }, { type: 'caughtUp' }];
   subscribeFiltered = this.subscribe;
   unsubscribe = () => ({ type: 'unsubscribed' });
@@ -93,11 +93,11 @@ class Broker {
 }
 
 /** Runs a case against a broker of 0.6.0, and against one that takes all batches in one request. */
-async function should(name, body) {
-  for (const features of [[], ['produceBatches']]) await runWith(features, `${name} ${features}`, body);
+async function should(name, body, options = {}) {
+  for (const features of [[], ['produceBatches']]) await runWith(features, `${name} ${features}`, body, options);
 }
 
-async function runWith(features, name, body) {
+async function runWith(features, name, body, options) {
   const broker = new Broker();
   broker.features.push(...features);
   class WebSocket {
@@ -111,7 +111,7 @@ async function runWith(features, name, body) {
     close() {}
   }
   const errors = [];
-  const client = new Millrace('https://node.test', { WebSocket, ticket: () => broker.ticket(), onDisconnected: (error) => errors.push(error) });
+  const client = new Millrace('https://node.test', { WebSocket, ticket: () => broker.ticket(), onDisconnected: (error) => errors.push(error), ...options });
   console.log(`should ${name}`);
   await turn();
   await body({ client, broker, errors, send: (value) => client.send('t', [{ value, partition: 0 }]) });
@@ -174,6 +174,73 @@ for (const broken of [() => new Promise(() => {}), () => '<html>', () => undefin
     assert.equal(client.connectionState, 'connected');
   });
 }
+
+/** Runs a case with reuseTicket. Each call of the ticket function gives another ticket, and is counted in backend.calls. */
+function shouldReusing(name, body, { features = ['storedDisconnects'], reuseTicket = true } = {}) {
+  const backend = { calls: 0, ticket: (number) => `${ticketOf('ann')}${number}` };
+  return runWith(features, name, (parts) => body({ ...parts, backend }), { reuseTicket, ticket: () => backend.ticket(++backend.calls) });
+}
+
+for (const [name, options, calls] of [['with reuseTicket', {}, 1], ['without it', { reuseTicket: false }, 3], ['on an older cluster', { features: [] }, 3]]) {
+  await shouldReusing(`call the ticket function ${calls} times for three connections ${name}`, async ({ client, broker, backend }) => {
+    for (let i = 0; i < 2; i++) {
+      broker.cut();
+      await pass(100);
+    }
+    assert.deepEqual([client.connectionState, broker.count('hello'), backend.calls], ['connected', 3, calls]);
+  }, options);
+}
+
+await shouldReusing('reuse a ticket while its renewal hangs, but not after its expiry', async ({ client, broker, backend }) => {
+  backend.ticket = () => new Promise(() => {});
+  await pass(420_000);
+  broker.cut();
+  await pass(100);
+  assert.deepEqual([client.connectionState, backend.calls], ['connected', 2]);
+  broker.cut();
+  await pass(600_000);
+  assert.deepEqual([client.connectionState, broker.count('hello'), backend.calls], ['reconnecting', 2, 3]);
+});
+
+for (const code of [4013, 4014]) {
+  await shouldReusing(`replace a reused ticket that is refused with ${code}`, async ({ client, broker, backend, errors }) => {
+    broker.refused = { code, ticket: backend.ticket(1) };
+    broker.cut();
+    await pass(100);
+    assert.deepEqual([client.connectionState, backend.calls, errors.length], ['connected', 2, 1]);
+  });
+}
+
+await shouldReusing('end if the new ticket is refused too', async ({ client, broker, backend }) => {
+  broker.refused = { code: 4013, ticket: ticketOf('ann') };
+  broker.cut();
+  await pass(100);
+  assert.deepEqual([client.connectionState, backend.calls], ['closed', 2]);
+});
+
+await shouldReusing('not reuse a ticket after a disconnect of its subject', async ({ client, broker, backend }) => {
+  backend.ticket = () => assert.fail('logged out');
+  broker.socket.onclose({ code: 4014 });
+  for (let i = 0; i < 3; i++) await pass(10_000);
+  assert.deepEqual([client.connectionState, broker.count('hello')], ['reconnecting', 1]);
+});
+
+await shouldReusing('not reuse a ticket after renewTicket', async ({ client, broker, backend }) => {
+  broker.cut();
+  await Promise.all([client.renewTicket(), pass(100)]);
+  assert.deepEqual([broker.count('authenticate'), backend.calls], [2, 2]);
+});
+
+await should('back off while a full node refuses a subscription', async ({ client, broker }) => {
+  const { subscribe } = broker;
+  broker.subscribe = () => ({ ...refusal('THROTTLED'), retriable: true });
+  const reader = client.subscribe({ topics: ['t'] });
+  for (let i = 0; i < 60; i++) await pass(1_000);
+  assert.ok(broker.count('subscribe') <= 15, `${broker.count('subscribe')} attempts`);
+  broker.subscribe = subscribe;
+  await pass(10_000);
+  assert.ok(reader.startCursor);
+});
 
 await should('store each record once and in order while connections fail', async ({ client, broker }) => {
   let seed = 1;

@@ -134,7 +134,7 @@ const joined = (paths) => (Array.isArray(paths) ? paths.join(',') : paths);
  */
 const decodingOf = ({ decode, schemaVersion }) => decode ?? (schemaVersion == null ? undefined : 'schema');
 
-const OF_CLIENTS = 'lazyConnect ticket token user password clientId onDisconnected maxBlockMs timeoutMs bufferBytes WebSocket'.split(' ');
+const OF_CLIENTS = 'lazyConnect ticket reuseTicket token user password clientId onDisconnected maxBlockMs timeoutMs bufferBytes WebSocket'.split(' ');
 const MAX_WARNINGS = 100;
 
 /** @type {Set<string>} */
@@ -160,8 +160,8 @@ export function warnIgnored(call, options, known) {
  * @type {(options: Members) => Members}
  */
 export function clientOptions(options) {
-  const { clientId, bufferBytes, maxBlockMs, timeoutMs } = options;
-  check({ clientId, bufferBytes, maxBlockMs, timeoutMs }, { clientId: TEXT, ...allOf(AMOUNT, 'bufferBytes maxBlockMs timeoutMs') });
+  const { clientId, reuseTicket, bufferBytes, maxBlockMs, timeoutMs } = options;
+  check({ clientId, reuseTicket, bufferBytes, maxBlockMs, timeoutMs }, { clientId: TEXT, reuseTicket: ofType('boolean'), ...allOf(AMOUNT, 'bufferBytes maxBlockMs timeoutMs') });
   const ofCalls = ['encode', 'decode', 'where', 'select', 'offsets'].find((name) => options[name] != null);
   if (ofCalls) throw new TypeError(`${ofCalls} has no effect on a client; give it to each call`);
   warnIgnored('new Millrace', options, OF_CLIENTS);

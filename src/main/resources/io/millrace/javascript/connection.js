@@ -5,7 +5,7 @@ import { sendTicket } from './login.js';
 import { Moves } from './moves.js';
 import { Requests, backoffDelayMs, sizeOf, tooLarge, useSchemaVersion } from './requests.js';
 import { NodeSearch } from './search.js';
-import { EXPIRED, FINAL_CODES, LEAVING, NODE_FULL, NodeSocket } from './socket.js';
+import { EXPIRED, FINAL_CODES, LEAVING, LOGIN_REFUSED, NODE_FULL, NodeSocket } from './socket.js';
 import { Tickets, describeTicket, personOf } from './tickets.js';
 
 const RETRY_MS = 100;
@@ -86,6 +86,9 @@ export class Connection {
 
   /** @type {string | null} The latest ticket or token. */
   #ticket = null;
+
+  /** True if a reconnect may use that ticket. The cluster must store its disconnects, or a restarted node would let a banned user in. */
+  #reusesTicket = false;
 
   /** @type {{welcome?: Welcome} | null} A renewal that is under way. If it changes the permissions, it keeps the welcome, so that nothing is sent meanwhile. */
   #renewal = null;
@@ -242,8 +245,9 @@ export class Connection {
     if (!this.#WebSocket) {
       return void this.end(new MillraceError('NO_WEBSOCKET', 'there is no WebSocket here: use Node 22, or start Node 20 with --experimental-websocket'));
     }
+    const isReused = this.#reusesTicket && this.#tickets?.isValid;
     try {
-      if (this.#tickets) this.#useTicket(await this.#tickets.fetch());
+      if (this.#tickets && !isReused) this.#useTicket(await this.#tickets.fetch());
     } catch (error) {
       return void this.#disconnected(/** @type {Error} */ (error)); // whoever gives tickets may be back later
     }
@@ -256,9 +260,16 @@ export class Connection {
       isSparing: this.#failures > 1,
       endsAtRefusal: !this.#wasConnected,
       onFound: (socket) => this.#use(socket),
-      onFailed: (error, code) => this.#disconnected(error, code),
+      onFailed: (error, code) => (isReused && (code === EXPIRED || code === LOGIN_REFUSED) ? this.#connectWithNewTicket() : this.#disconnected(error, code)),
     });
     this.#search.advance();
+  }
+
+  /** Continues an attempt whose reused ticket was refused. The application is not told, since its function may give a valid one. */
+  #connectWithNewTicket() {
+    this.#search = this.#drop = null;
+    this.#tickets?.onRefused();
+    this.#connect();
   }
 
   /**
@@ -361,6 +372,7 @@ export class Connection {
    */
   #onWelcome(socket, welcome) {
     this.#welcomed = welcome;
+    this.#reusesTicket = this.#options.reuseTicket && welcome.features.includes('storedDisconnects');
     this.#failures = 0;
     for (const stream of this.#streams.values()) stream.open();
     this.requests.onWelcome(welcome);
@@ -387,6 +399,7 @@ export class Connection {
     this.#socket = this.#search = this.#drop = this.#welcomed = this.#renewal = null;
     if (this.closed) return;
     if (isFinal) return void this.end(error);
+    if (code === EXPIRED) this.#tickets?.onRefused();
     this.#tickets?.onDisconnected();
     for (const stream of this.#streams.values()) stream.disconnected();
     this.requests.onDisconnected(error);

@@ -152,6 +152,11 @@ export interface Options {
   lazyConnect?: boolean;
   /** For pages: a ticket of POST /v1/tickets, or a function that gets a new one within 10 s. It is called for each connection, and before a ticket expires. */
   ticket?: string | (() => string | Promise<string>);
+  /**
+   * Reconnects with the present ticket or token while it is valid, so that a failover needs no call of its function. If the broker refuses it, the
+   * function is called. It has no effect while the cluster has nodes of release 0.8.0 or earlier.
+   */
+  reuseTicket?: boolean;
   /** In place of a ticket: a token of an OAuth server that the broker trusts, or a function that gets one. */
   token?: string | (() => string | Promise<string>);
   /** For programs, over TLS or on the broker's machine. */

@@ -46,6 +46,9 @@ export class Tickets {
   #source;
   #renew;
   #expiresAtMs = Infinity;
+
+  /** True from the broker's acceptance of a ticket until it refuses it, or a newer one is fetched. */
+  #isAccepted = false;
   #cancelFetch = () => {};
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
@@ -62,6 +65,11 @@ export class Tickets {
   constructor(source, renew) {
     this.#source = source;
     this.#renew = renew;
+  }
+
+  /** True if the last ticket is still valid as far as the client knows, and the application has not asked for a new one. */
+  get isValid() {
+    return this.#isAccepted && !this.#waiting.length && performance.now() < this.#expiresAtMs;
   }
 
   /** Resolves when the broker has accepted a ticket that was fetched after this call. */
@@ -99,7 +107,9 @@ export class Tickets {
         (ticket) => {
           if (typeof ticket !== 'string') return fail(`returned ${typeof ticket}, expected a string`);
           if (!/^[\w=-]+(\.[\w=-]*){2,}$/.test(ticket.trim())) return fail('returned a text that is not a ticket or token');
-          if (!isOver) resolve(ticket.trim());
+          if (isOver) return;
+          this.#isAccepted = false;
+          resolve(ticket.trim());
           finish();
         },
         (cause) => fail(`failed: ${cause?.message ?? cause}`, cause),
@@ -109,9 +119,14 @@ export class Tickets {
 
   /** @param {number} expiresInMs 0 for never */
   onAccepted(expiresInMs) {
+    this.#isAccepted = true;
     this.#expiresAtMs = performance.now() + (expiresInMs || Infinity);
     for (const caller of this.#served.splice(0)) caller.resolve();
     this.schedule();
+  }
+
+  onRefused() {
+    this.#isAccepted = false;
   }
 
   /** Sets the next attempt. It leaves time for further ones, and spreads those of pages that connected together. */
