@@ -5,6 +5,7 @@ import io.millrace.endpoint.BindPolicy;
 import io.millrace.endpoint.CertificateReload;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.ListenerVerticle;
+import io.millrace.endpoint.http.HttpEndpoint;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.KafkaListener;
@@ -202,7 +203,10 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
   }
 
   private void deploy(E endpoint) throws Exception {
-    deployments.add(loops.deploy(endpoint, "listening for " + name()));
+    deployments.add(
+        loops.deploy(
+            endpoint instanceof HttpEndpoint ? loops.httpLoops().host(endpoint) : endpoint,
+            "listening for " + name()));
   }
 
   /** The bound port, -1 if the listener is off. */

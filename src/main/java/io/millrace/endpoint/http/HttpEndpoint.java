@@ -30,6 +30,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayList;
@@ -253,6 +254,7 @@ public final class HttpEndpoint extends ListenerVerticle {
                 listener.logins(),
                 settings.get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE));
     router.route().handler(this::markKnown);
+    router.route("/health/*").handler(this::afterClusterLoop);
     router.route().failureHandler(HttpErrors::respond);
     Resources resources = new Resources(router, loop.access(), new IgnoredInputs(bodies));
     routes.forEach(contributed -> contributed.mount(resources));
@@ -260,6 +262,16 @@ public final class HttpEndpoint extends ListenerVerticle {
       router.errorHandler(status, HttpErrors::respond);
     }
     return router;
+  }
+
+  /**
+   * Lets a health check pass one of the loops that run the shards and the bus. This listener has
+   * loops of its own, and would otherwise call a node healthy whose other loops are stuck.
+   */
+  private void afterClusterLoop(RoutingContext check) {
+    ((VertxInternal) vertx)
+        .nettyEventLoopGroup()
+        .execute(() -> context.runOnContext(now -> check.next()));
   }
 
   /** Clients of a WebSocket may log in after the upgrade, for which they have little time. */
