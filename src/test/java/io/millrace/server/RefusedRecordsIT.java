@@ -139,6 +139,11 @@ final class RefusedRecordsIT {
         "{'account':'x$'}",
         "'account' is no decimal number");
     refuseEvent("JSON", JSON_SCHEMA, "{'account':{'$':1}}", "/account/additionalProperties/type");
+    refuseEvent(
+        "AVRO",
+        AVRO.formatted("{'type':'map','values':'boolean'}"),
+        "{'account':{'$':1}}",
+        "'account' must be true or false");
     refuseEvent("JSON", JSON_SCHEMA, "{'$':1}", "/additionalProperties is false");
     refuseEvent("PROTOBUF", PROTOBUF, "{'account':'$'}", "'account' must be true or false");
     refuseEvent("PROTOBUF", PROTOBUF, "{'$':1}", "has a member that is no field of R");

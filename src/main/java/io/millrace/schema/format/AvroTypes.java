@@ -297,7 +297,11 @@ final class AvroTypes {
       for (Map.Entry<String, JsonNode> entry : json.properties()) {
         out.startItem();
         out.writeBytes(JsonValues.utf8(entry.getKey()));
-        writeField(value, entry.getKey(), entry.getValue(), out);
+        try {
+          value.toAvro(entry.getValue(), out);
+        } catch (InvalidValueException e) {
+          throw e.withinUndeclared(entry.getKey());
+        }
       }
       out.writeMapEnd();
     }
