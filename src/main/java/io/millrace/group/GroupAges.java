@@ -4,10 +4,14 @@ import io.millrace.group.GroupRecord.GroupAge;
 import io.millrace.group.GroupRecord.GroupAgeStored;
 import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +36,7 @@ final class GroupAges {
     String groupId = record.groupId();
     GroupAge age = record.value();
     GroupAge before = age == null ? byGroup.remove(groupId) : byGroup.put(groupId, age);
-    sizeBytes += ((age == null ? 0 : 1) - (before == null ? 0 : 1)) * GroupSizes.ofAge(groupId);
+    sizeBytes += GroupSizes.of(groupId, age) - GroupSizes.of(groupId, before);
   }
 
   long sizeBytes() {
@@ -47,26 +51,33 @@ final class GroupAges {
     return byGroup.containsKey(groupId);
   }
 
-  /**
-   * The image version at which a group began; {@link Long#MAX_VALUE} for an unknown one. Without a
-   * stored age, its oldest offset shows that it existed then.
-   */
-  long versionOf(String groupId) {
+  /** The test for the topics that were created after a group began; none for an unknown group. */
+  Predicate<TopicImage> newTopicsOf(String groupId) {
+    GroupAge age = ageOf(groupId, Long.MAX_VALUE);
+    Set<TopicId> dropped = Set.copyOf(age.droppedTopics());
+    return topic -> topic.createdVersion() > age.imageVersion() && !dropped.contains(topic.id());
+  }
+
+  /** Without a stored age, a group's oldest offset shows that it existed then. */
+  private GroupAge ageOf(String groupId, long latestVersion) {
     GroupAge age = byGroup.get(groupId);
-    return age != null
-        ? age.imageVersion()
-        : offsets.of(groupId).values().stream()
+    if (age != null) {
+      return age;
+    }
+    long version =
+        offsets.of(groupId).values().stream()
             .mapToLong(OffsetCommitValue::imageVersion)
-            .min()
-            .orElse(Long.MAX_VALUE);
+            .reduce(latestVersion, Math::min);
+    return new GroupAge(version, IN_USE, List.of());
   }
 
   /** Stores the age of a group that has a member, unless it is stored. */
   void onMember(GroupBatch batch, String groupId) {
-    GroupAge age = byGroup.get(groupId);
-    if ((age == null || age.idleSinceMs() != IN_USE)
+    GroupAge stored = byGroup.get(groupId);
+    if ((stored == null || stored.idleSinceMs() != IN_USE)
         && batch.image().supports(Feature.NEW_TOPICS)) {
-      store(batch, groupId, Math.min(versionOf(groupId), batch.image().version()), IN_USE);
+      GroupAge age = ageOf(groupId, batch.image().version());
+      store(batch, groupId, new GroupAge(age.imageVersion(), IN_USE, age.droppedTopics()));
     }
   }
 
@@ -76,14 +87,25 @@ final class GroupAges {
    */
   void onOffsetsDropped(GroupBatch batch, String groupId, Stream<PartitionId> partitions) {
     GroupAge age = byGroup.get(groupId);
-    long newest =
+    if (age == null) {
+      return;
+    }
+    ClusterImage image = batch.image();
+    List<TopicId> added =
         partitions
-            .flatMap(partition -> batch.image().topic(partition.topicId()).stream())
-            .mapToLong(TopicImage::createdVersion)
-            .max()
-            .orElse(0);
-    if (age != null && newest > age.imageVersion()) {
-      store(batch, groupId, newest, IN_USE);
+            .map(PartitionId::topicId)
+            .distinct()
+            .flatMap(id -> image.topic(id).stream())
+            .filter(newTopicsOf(groupId))
+            .map(TopicImage::id)
+            .toList();
+    if (!added.isEmpty()) {
+      Stream<TopicId> kept =
+          age.droppedTopics().stream().filter(id -> !image.deletedTopics().contains(id));
+      store(
+          batch,
+          groupId,
+          new GroupAge(age.imageVersion(), IN_USE, Stream.concat(kept, added.stream()).toList()));
     }
   }
 
@@ -91,7 +113,7 @@ final class GroupAges {
   void onIdle(GroupBatch batch, String groupId, long retentionMs) {
     GroupAge age = byGroup.get(groupId);
     if (age != null && age.idleSinceMs() == IN_USE) {
-      store(batch, groupId, age.imageVersion(), batch.stampMs());
+      store(batch, groupId, new GroupAge(age.imageVersion(), batch.stampMs(), age.droppedTopics()));
     } else if (age != null && batch.judgeMs() - age.idleSinceMs() >= retentionMs) {
       delete(batch, groupId);
     }
@@ -103,7 +125,7 @@ final class GroupAges {
     }
   }
 
-  private static void store(GroupBatch batch, String groupId, long version, long idleSinceMs) {
-    batch.append(new GroupAgeStored(groupId, new GroupAge(version, idleSinceMs)));
+  private static void store(GroupBatch batch, String groupId, GroupAge age) {
+    batch.append(new GroupAgeStored(groupId, age));
   }
 }

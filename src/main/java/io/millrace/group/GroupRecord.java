@@ -1,6 +1,7 @@
 package io.millrace.group;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
 import io.millrace.model.group.GroupRequest.ClientOrigin;
 import io.millrace.model.group.GroupRequest.Protocol;
 import io.millrace.model.group.OpaqueBytes;
@@ -39,8 +40,13 @@ public sealed interface GroupRecord {
    *
    * @param imageVersion topics that were created in a later image are newer than the group
    * @param idleSinceMs since when it has had neither members nor offsets; -1 while it has some
+   * @param droppedTopics newer topics that count as old, since its offsets in them were dropped
    */
-  record GroupAge(long imageVersion, long idleSinceMs) {}
+  record GroupAge(long imageVersion, long idleSinceMs, List<TopicId> droppedTopics) {
+    public GroupAge {
+      droppedTopics = List.copyOf(droppedTopics);
+    }
+  }
 
   /** The state of a classic group when its last generation became stable or it became empty. */
   record ClassicGroupStored(String groupId, @Nullable ClassicGroupValue value)

@@ -49,9 +49,11 @@ final class GroupSizes {
     return OFFSETS_OF_GROUP_BYTES + bytesOf(groupId);
   }
 
-  /** Of a group's entry in {@link GroupAges}. */
-  static long ofAge(String groupId) {
-    return ENTRY_BYTES + bytesOf(groupId);
+  /** Of a group's entry in {@link GroupAges}; 0 for none. */
+  static long of(String groupId, GroupRecord.@Nullable GroupAge age) {
+    return age == null
+        ? 0
+        : ENTRY_BYTES + bytesOf(groupId) + ENTRY_BYTES / 3 * age.droppedTopics().size();
   }
 
   /** Of a member, whose id is also in records and in the cause of a rebalance. */

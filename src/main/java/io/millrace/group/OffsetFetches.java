@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +57,7 @@ final class OffsetFetches {
               }
             });
     List<TopicPartition> added = new ArrayList<>();
-    long groupVersion = ages.versionOf(request.groupId());
+    Predicate<TopicImage> isNew = ages.newTopicsOf(request.groupId());
     for (TopicPartition asked : request.partitions()) {
       TopicImage topic = image.topic(asked.topic()).orElse(null);
       if (topic == null) {
@@ -64,7 +65,7 @@ final class OffsetFetches {
         return new GroupReply.AddedPartitions(
             GroupError.of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION), List.of());
       }
-      if (topic.createdVersion() > groupVersion
+      if (isNew.test(topic)
           || asked.partition() >= initialCounts.getOrDefault(topic.id(), Integer.MAX_VALUE)) {
         added.add(asked);
       }

@@ -172,7 +172,8 @@ final class OffsetRequests {
         request.groupId(),
         results.stream()
             .filter(result -> !result.error().isError())
-            .map(result -> Objects.requireNonNull(existing(batch.image(), result.partition()))));
+            .map(result -> Objects.requireNonNull(existing(batch.image(), result.partition())))
+            .filter(partition -> offsets.has(request.groupId(), partition)));
     batch.reply(requestId, new GroupReply.OffsetsDeleted(GroupError.NONE, results));
   }
 

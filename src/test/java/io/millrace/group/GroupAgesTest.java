@@ -128,16 +128,19 @@ class GroupAgesTest {
   }
 
   @Test
-  void shouldNotReplayATopicWhoseOffsetsAreDeleted() {
+  void shouldMakeOnlyTheTopicOldWhoseOffsetsAreDeleted() {
     // given
     visit("g");
+    create(LATER);
     driver.deleteTopic(OLD);
     create(OLD);
     driver.commit("g", 0, 1);
-    create(LATER);
 
     // when
-    driver.ask(new GroupRequest.DeleteOffsets("g", List.of(new TopicPartition(OLD, 0))));
+    driver.ask(
+        new GroupRequest.DeleteOffsets(
+            "g", List.of(new TopicPartition(OLD, 0), new TopicPartition(LATER, 0))));
+    driver.reload();
 
     // then
     assertThat(isNew("g", OLD)).isFalse();

@@ -175,8 +175,16 @@ public final class GroupRecordCodec extends AvroRecordCodec<GroupRecord> {
               StoredGroupAge::new,
               record -> new GroupKey(record.groupId()),
               GroupRecord.GroupAgeStored::value,
-              age -> new StoredGroupAge(age.imageVersion(), age.idleSinceMs()),
-              age -> new GroupRecord.GroupAge(age.getImageVersion(), age.getIdleSinceMs()),
+              age ->
+                  new StoredGroupAge(
+                      age.imageVersion(),
+                      age.idleSinceMs(),
+                      age.droppedTopics().stream().map(TopicId::toString).toList()),
+              age ->
+                  new GroupRecord.GroupAge(
+                      age.getImageVersion(),
+                      age.getIdleSinceMs(),
+                      age.getDroppedTopicIds().stream().map(TopicId::parse).toList()),
               (key, value) -> new GroupRecord.GroupAgeStored(key.getGroupId(), value)));
 
   public GroupRecordCodec() {

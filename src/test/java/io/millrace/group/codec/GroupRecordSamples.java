@@ -102,7 +102,8 @@ final class GroupRecordSamples {
         new GroupRecord.StreamsMemberStored("g", "m", streamsMember()),
         new GroupRecord.ShareGroupStored("g", new GroupRecord.ShareGroupValue(4, -7, "why")),
         new GroupRecord.ShareMemberStored("g", "m", shareMember()),
-        new GroupRecord.GroupAgeStored("g", new GroupRecord.GroupAge(4_711, -1)));
+        new GroupRecord.GroupAgeStored(
+            "g", new GroupRecord.GroupAge(4_711, -1, List.of(new TopicId(1, 2)))));
   }
 
   private static ShareMember shareMember() {
