@@ -170,4 +170,5 @@ for (const version of [1, 1, 2]) assert.equal((await nextBid()).schemaId, bidIds
 await assert.rejects(millrace.send('bids', bids, { schemaVersion: 3 }), { name: 'NOT_FOUND', message: /bids-value.*version 3/ });
 await assert.rejects(millrace.send('bids', bids, { schemaVersion: 1, schemaId: bidIds[0] }), TypeError);
 await assert.rejects(millrace.sendTransaction({ bids }, { schemaVersions: { bids: '1' } }), TypeError);
+await assert.rejects(millrace.sendTransaction({ bids }, { schemaVersions: { bid: 1 } }), { name: 'TypeError', message: /names bid,/ });
 millrace.close();

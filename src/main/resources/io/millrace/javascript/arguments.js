@@ -319,7 +319,10 @@ export function transactionEncodings(topics, options) {
   const { encode, schemaVersions } = options ?? {};
   check({ encode, schemaVersions }, { encode: CODING, schemaVersions: OBJECT });
   const versions = new Map(Object.entries(schemaVersions ?? {}));
-  for (const [topic, version] of versions) requireKind(`the schema version of ${topic}`, version, intFrom(1));
+  for (const [topic, version] of versions) {
+    if (!topics.includes(topic)) throw new TypeError(`schemaVersions names ${topic}, which is not a topic of the transaction`);
+    requireKind(`the schema version of ${topic}`, version, intFrom(1));
+  }
   return topics.map((topic) => encodingOf({ encode, schemaVersion: versions.get(topic) }));
 }
 

@@ -45,6 +45,7 @@ class IgnoredParametersIT {
       delimiter = '|',
       value = {
         "POST | topics/t/records | if-key-offset | {'key':'seat','value':'bob'}",
+        "POST | topics/t/records | schemaVersion | {'value':'bob'}",
         "POST | topics/t/records | key | {'value':'bob'}",
         "POST | transactions | ifKeyOffset | {'topics':[{'topic':'t','records':[{'value':'bob'}]}]}",
         "GET | topics/t/records | filter |",

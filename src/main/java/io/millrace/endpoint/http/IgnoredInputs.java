@@ -43,6 +43,7 @@ final class IgnoredInputs implements RouteInputs.Check {
           "headers",
           "encode",
           "schemaid",
+          "schemaversion",
           "where",
           "filter",
           "condition",

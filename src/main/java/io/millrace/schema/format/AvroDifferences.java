@@ -151,7 +151,7 @@ final class AvroDifferences {
           case NONE, ANNOTATED -> effectOfSameBytes(change, older, newer);
           case NARROWED -> isReaderNewer ? "older values may have too many digits" : "";
           case RESCALED ->
-              "Millrace's readers convert a value if that is exact and otherwise report an error, but other Avro readers get wrong values";
+              "Millrace's readers convert a value if that is exact and otherwise report an error, but other Avro readers get wrong values; let producers name their version, or their numbers get the new meaning";
           case UNRELATED ->
               "Millrace's readers report an error, but other Avro readers get wrong values";
         };
