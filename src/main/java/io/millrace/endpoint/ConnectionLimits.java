@@ -256,6 +256,7 @@ public final class ConnectionLimits {
     private boolean isExempt;
     private boolean closed;
     private boolean known;
+    private long identityBytes;
 
     private Slot(String peer, boolean isKafka) {
       this.peer = peer;
@@ -312,6 +313,18 @@ public final class ConnectionLimits {
       serve(NO_CLIENT);
     }
 
+    /**
+     * Counts the heap of the client's identity until the connection closes, instead of the last.
+     */
+    public void countIdentity(long sizeBytes) {
+      synchronized (ConnectionLimits.this) {
+        if (!closed) {
+          memory.add(sizeBytes - identityBytes);
+          identityBytes = sizeBytes;
+        }
+      }
+    }
+
     /** The client has logged in, or need not. */
     public void setKnown() {
       synchronized (ConnectionLimits.this) {
@@ -328,6 +341,7 @@ public final class ConnectionLimits {
     public void close() {
       synchronized (ConnectionLimits.this) {
         if (!closed) {
+          countIdentity(0);
           closed = true;
           ConnectionLimits.this.close(peer, known, isExempt);
         }

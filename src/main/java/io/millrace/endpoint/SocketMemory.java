@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The node's budget of heap for connections, their subscriptions and their cursors ({@code
- * socket.memory.bytes}). Their owners count them by estimates. A full node refuses newcomers, and
- * keeps serving the others.
+ * The node's budget of heap for connections, their tickets, subscriptions, filters and cursors
+ * ({@code socket.memory.bytes}). Their owners count them by estimates, which {@code SocketHeapRun}
+ * compares with the real heap. A full node refuses newcomers, and keeps serving the others.
  *
  * <p>Threading: any thread. Loops that ask at the same time can exceed a limit by one subscription
  * each.
@@ -20,11 +20,19 @@ public final class SocketMemory {
   /** The heap of a connection without TLS or a subscription. */
   static final int CONNECTION_BYTES = 4_800;
 
+  /** The time after which a client that was refused over HTTP should come back. */
+  public static final int RETRY_SECONDS = 5;
+
   /** The heap of an idle node of a cluster. */
   private static final long IDLE_BYTES = 32L << 20;
 
   /** The things that a full node refuses, each from a percentage of the budget. */
   public enum Use {
+    /**
+     * A load balancer's check. It fails a little earlier, or it would pass whenever a refused page
+     * has just left.
+     */
+    PROBE(97),
     /** A WebSocket or an event stream. */
     PAGE(100),
     /** A further subscription of a client that is connected. */

@@ -47,6 +47,11 @@ public final class FilterIndex<T> {
       this.terms = terms;
     }
 
+    /** The number of terms under which it is filed. */
+    public int termCount() {
+      return terms.size();
+    }
+
     /** How often its condition was evaluated. */
     public long evaluations() {
       return evaluated;

@@ -26,8 +26,8 @@ final class Projection {
     this.tree = new JsonPaths(paths);
   }
 
-  int size() {
-    return paths.size();
+  int steps() {
+    return paths.stream().mapToInt(List::size).sum();
   }
 
   /**

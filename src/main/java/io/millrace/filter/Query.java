@@ -254,8 +254,9 @@ public final class Query {
     return asked.fields().anyMatch(field::equals);
   }
 
-  int selectedPaths() {
-    return select == null ? 0 : select.size();
+  /** The steps of the paths that it selects, and of those that its ticket shows. */
+  int selectedSteps() {
+    return (chosen == null ? 0 : chosen.steps()) + (shown == null ? 0 : shown.steps());
   }
 
   /** Decodes a match now, so that {@link #appendTo} does not need the decoder. */

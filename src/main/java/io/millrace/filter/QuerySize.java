@@ -1,53 +1,86 @@
 package io.millrace.filter;
 
+import io.millrace.model.keys.KeyRanges;
+import java.util.Collection;
 import java.util.List;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An estimate of the heap that a stream's query takes.
  *
- * @param ownBytes of the parsed query
- * @param indexBytes of its entry in the {@link FilterIndex} of each partition
+ * @param ownBytes of the parsed query, and of its key ranges
+ * @param maxTerms the most terms under which a {@link FilterIndex} can file it
  */
-public record QuerySize(int ownBytes, int indexBytes) {
-  private static final int QUERY_BYTES = 500;
+public record QuerySize(int ownBytes, int maxTerms) {
+  private static final int QUERY_BYTES = 400;
+  private static final int COMPARISON_BYTES = 50;
+  private static final int LITERAL_BYTES = 130;
+  private static final int RANGE_BYTES = 70;
+  private static final int LIKE_BYTES = 450;
+
+  /** A step of a compared or selected path, with the trees that find it. */
+  private static final int STEP_BYTES = 400;
+
   private static final int ENTRY_BYTES = 280;
   private static final int TERM_BYTES = 100;
-  private static final int LITERAL_BYTES = 150;
 
-  /** A comparison or a selected path, with the trees that find its field. */
-  private static final int FIELD_BYTES = 400;
-
-  public static QuerySize of(Query query) {
-    List<Datum> literals = literals(query.where()).toList();
-    long fields = query.where().fields().count() + query.selectedPaths();
-    int textBytes =
-        literals.stream().mapToInt(one -> one instanceof Datum.Text text ? text.length() : 0).sum();
+  /**
+   * @param keys its {@link Query#keyRanges}
+   */
+  public static QuerySize of(Query query, @Nullable KeyRanges keys) {
+    int steps = query.where().fields().mapToInt(field -> field.path().size()).sum();
+    int rangeBytes = keys == null ? 0 : keys.ranges().size() * RANGE_BYTES + keys.sizeBytes();
     return new QuerySize(
-        QUERY_BYTES + (int) fields * FIELD_BYTES + literals.size() * LITERAL_BYTES + textBytes,
-        ENTRY_BYTES + literals.size() * TERM_BYTES);
+        QUERY_BYTES
+            + (steps + query.selectedSteps()) * STEP_BYTES
+            + bytesOf(query.where())
+            + rangeBytes,
+        maxTermsOf(query.where()));
   }
 
-  public long heapBytes(int partitions) {
-    return ownBytes + (long) partitions * indexBytes;
+  /** The heap of an entry with so many terms, in the index of one partition. */
+  public static int entryBytes(int terms) {
+    return ENTRY_BYTES + terms * TERM_BYTES;
   }
 
-  private static Stream<Datum> literals(Condition condition) {
-    if (condition instanceof Condition.In in) {
-      return in.literals().stream();
-    } else if (condition instanceof Condition.StartsWith start) {
-      return Stream.of(start.prefix());
-    } else if (condition instanceof Condition.Below below) {
-      return Stream.of(below.literal());
-    } else if (condition instanceof Condition.HasElement element) {
-      return Stream.of(element.literal());
-    } else if (condition instanceof Condition.Not not) {
-      return literals(not.negated());
-    } else if (condition instanceof Condition.And and) {
-      return and.parts().stream().flatMap(QuerySize::literals);
+  private static int bytesOf(Condition condition) {
+    return COMPARISON_BYTES
+        + (condition instanceof Condition.Like ? LIKE_BYTES : 0)
+        + literalsOf(condition).stream()
+            .mapToInt(one -> LITERAL_BYTES + (one instanceof Datum.Text text ? text.length() : 0))
+            .sum()
+        + partsOf(condition).stream().mapToInt(QuerySize::bytesOf).sum();
+  }
+
+  /** An upper bound for {@link Term#requiredBy}, which takes one part of a conjunction. */
+  private static int maxTermsOf(Condition condition) {
+    if (condition instanceof Condition.And and) {
+      return and.parts().stream().mapToInt(QuerySize::maxTermsOf).max().orElse(0);
     } else if (condition instanceof Condition.Or or) {
-      return or.parts().stream().flatMap(QuerySize::literals);
+      return or.parts().stream().mapToInt(QuerySize::maxTermsOf).sum();
     }
-    return Stream.empty();
+    return literalsOf(condition).size();
+  }
+
+  private static List<Condition> partsOf(Condition condition) {
+    if (condition instanceof Condition.Not not) {
+      return List.of(not.negated());
+    } else if (condition instanceof Condition.And and) {
+      return and.parts();
+    }
+    return condition instanceof Condition.Or or ? or.parts() : List.of();
+  }
+
+  private static Collection<Datum> literalsOf(Condition condition) {
+    if (condition instanceof Condition.In in) {
+      return in.literals();
+    } else if (condition instanceof Condition.StartsWith start) {
+      return List.of(start.prefix());
+    } else if (condition instanceof Condition.Below below) {
+      return List.of(below.literal());
+    }
+    return condition instanceof Condition.HasElement element
+        ? List.of(element.literal())
+        : List.of();
   }
 }

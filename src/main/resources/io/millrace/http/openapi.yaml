@@ -1839,6 +1839,23 @@ paths:
             application/json: {schema: {$ref: '#/components/schemas/Health'}}
         default: {$ref: '#/components/responses/Failure'}
 
+  /health/accepting:
+    get:
+      operationId: accepting
+      tags: [monitoring]
+      summary: Check whether a load balancer should send new streams here
+      security: []
+      responses:
+        '200':
+          description: The node is serving, and has memory for new WebSockets and event streams.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Health'}}
+        '503':
+          description: The node is starting, stopping, isolated or full. A full node sends Retry-After.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Health'}}
+        default: {$ref: '#/components/responses/Failure'}
+
   /health/caught-up:
     get:
       operationId: caughtUp
@@ -2265,7 +2282,7 @@ components:
       type: object
       required: [status]
       properties:
-        status: {type: string, enum: [live, ready, caught-up, catching-up, isolated, starting, stopping]}
+        status: {type: string, enum: [live, ready, caught-up, catching-up, full, isolated, starting, stopping]}
         leaseLapsedMs: {$ref: '#/components/schemas/Long', description: Only on a node without a lease.}
     Link:
       type: object

@@ -315,6 +315,7 @@ class OpenApiIT {
         "live",
         "ready",
         "serving",
+        "accepting",
         "caughtUp",
         "getMetrics",
         "listProblems",

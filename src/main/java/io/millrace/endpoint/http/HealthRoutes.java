@@ -6,6 +6,7 @@ import static io.millrace.model.access.ResourceType.CLUSTER;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.SocketMemory;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.IsolationDetector;
@@ -21,8 +22,8 @@ import java.util.function.Supplier;
 
 /**
  * Routes for monitoring: liveness (the process answers), readiness (recovery has finished and the
- * server is not stopping), serving (it is also in touch with its cluster), having caught up (the
- * next node may be stopped), and metrics.
+ * server is not stopping), serving (it is also in touch with its cluster), accepting (it also has
+ * memory for new streams), having caught up (the next node may be stopped), and metrics.
  */
 final class HealthRoutes implements HttpRoutes {
   private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -54,6 +55,10 @@ final class HealthRoutes implements HttpRoutes {
         .on(HttpMethod.GET, Needs.NOTHING, (context, access) -> serving(context))
         .end();
     resources
+        .at("/health/accepting")
+        .on(HttpMethod.GET, Needs.NOTHING, (context, access) -> accepting(context))
+        .end();
+    resources
         .at("/health/caught-up")
         .on(HttpMethod.GET, Needs.NOTHING, (context, access) -> caughtUp(context))
         .checkingItself(List.of("current")) // Probes may add any query.
@@ -76,10 +81,27 @@ final class HealthRoutes implements HttpRoutes {
   }
 
   private void serving(RoutingContext context) {
-    if (state.isReady() && services.lease().lapsedMs() >= IsolationDetector.TIMEOUT_MS) {
+    if (isIsolated()) {
       JsonReply.send(context, 503, new JsonObject().put("status", "isolated"));
     } else {
       ready(context);
+    }
+  }
+
+  private boolean isIsolated() {
+    return state.isReady() && services.lease().lapsedMs() >= IsolationDetector.TIMEOUT_MS;
+  }
+
+  private void accepting(RoutingContext context) {
+    if (!state.isReady()
+        || isIsolated()
+        || services.socketMemory().hasRoomFor(SocketMemory.Use.PROBE)) {
+      serving(context);
+    } else {
+      context
+          .response()
+          .putHeader(HttpHeaders.RETRY_AFTER, Integer.toString(SocketMemory.RETRY_SECONDS));
+      JsonReply.send(context, 503, new JsonObject().put("status", "full"));
     }
   }
 

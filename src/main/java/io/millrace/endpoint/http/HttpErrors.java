@@ -1,5 +1,6 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.endpoint.SocketMemory;
 import io.millrace.endpoint.StreamOpenings;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -16,6 +17,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -100,7 +102,7 @@ final class HttpErrors {
       code = Beacons.isForEvents(context) ? 503 : code;
     }
     if (TEMPORARY.contains(code) && wantsEvents(context.request())) {
-      retryEvents(context.response(), error);
+      retryEvents(context.response(), error, EVENTS_RETRY_MS);
       return;
     }
     respond(context, code, error);
@@ -111,8 +113,9 @@ final class HttpErrors {
     HttpServerResponse response = request.response();
     response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
     if (wantsEvents(request)) {
-      retryEvents(response, error);
+      retryEvents(response, error, TimeUnit.SECONDS.toMillis(SocketMemory.RETRY_SECONDS));
     } else {
+      response.putHeader(HttpHeaders.RETRY_AFTER, Integer.toString(SocketMemory.RETRY_SECONDS));
       send(response, 503, body(error));
     }
   }
@@ -149,13 +152,14 @@ final class HttpErrors {
    * Answers an EventSource with a stream that ends at once: after an error status it would never
    * reconnect.
    */
-  private static void retryEvents(HttpServerResponse response, StreamException error) {
+  private static void retryEvents(
+      HttpServerResponse response, StreamException error, long delayMs) {
     response
         .putHeader(HttpHeaders.CONTENT_TYPE, StreamOpenings.EVENT_STREAM_UTF_8)
         .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
         .end(
             "retry: "
-                + EVENTS_RETRY_MS
+                + delayMs
                 + "\n: "
                 + error.code()
                 + ": "

@@ -77,6 +77,7 @@ public final class KafkaConnection implements FrameHandler {
   private boolean heard;
   private boolean starting;
   private @Nullable KafkaCall awaited;
+  private ConnectionLimits.@Nullable Slot slot;
 
   /**
    * @param peer the client's address, for logs
@@ -171,7 +172,9 @@ public final class KafkaConnection implements FrameHandler {
 
   @Override
   public ConnectionLimits.Slot register(ConnectionLimits limits, String address) {
-    return limits.openKafka(address, mustLogIn());
+    ConnectionLimits.Slot opened = limits.openKafka(address, mustLogIn());
+    slot = opened;
+    return opened;
   }
 
   @Override
@@ -473,6 +476,9 @@ public final class KafkaConnection implements FrameHandler {
     }
     Object rights = access.version();
     access = access.loggedInAs(identity);
+    if (slot != null) {
+      slot.countIdentity(identity.heapBytes());
+    }
     if (access.version() != rights) {
       loop.fetchSessions().closeOf(this); // They remember what the client was allowed to read.
     }

@@ -28,9 +28,16 @@ public final class KeyHints {
   private final @Nullable KeyRanges keys;
 
   public KeyHints(SessionLoop loop, ClientAccess access, Query query) {
+    this(loop, access, query.keyRanges().orElse(null));
+  }
+
+  /**
+   * @param keys see {@link Query#keyRanges}
+   */
+  public KeyHints(SessionLoop loop, ClientAccess access, @Nullable KeyRanges keys) {
     this.loop = loop;
     this.access = access;
-    this.keys = query.keyRanges().orElse(null);
+    this.keys = keys;
   }
 
   /** Whether the reads of a partition can use an index. */

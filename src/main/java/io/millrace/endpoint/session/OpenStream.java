@@ -25,8 +25,8 @@ public interface OpenStream {
    */
   Future<Void> start(Future<Void> after);
 
-  /** An estimate of the heap that it takes now. */
-  long heapBytes();
+  /** Counts the heap that it shares with other streams, and returns an estimate of its own. */
+  long countHeap();
 
   /** Whether it is a member of a group. */
   boolean isMember();

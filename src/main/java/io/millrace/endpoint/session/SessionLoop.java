@@ -169,6 +169,7 @@ public final class SessionLoop implements AutoCloseable {
     StreamSession session = new StreamSession(this, transport, format, access, peer);
     sessions.add(session);
     sweeps.add(session);
+    session.streams().countIdentity();
     return session;
   }
 

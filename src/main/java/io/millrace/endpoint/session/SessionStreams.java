@@ -42,6 +42,7 @@ public final class SessionStreams {
   private int first;
   private boolean keepsLocks;
   private int starting;
+  private long identityBytes;
   private long countedBytes;
   private @Nullable Future<Map<PartitionId, OffsetResult>> knownEnds;
 
@@ -136,12 +137,39 @@ public final class SessionStreams {
     session.close(CloseCode.LIMIT_EXCEEDED, reason);
   }
 
-  /** Counts the heap of its streams again; returns whether that has grown. */
+  /**
+   * Follows the client's new identity. A crowd's connections can all be admitted before their
+   * tickets arrive, so a full node refuses those too, and renewals that are larger.
+   *
+   * @param isFirst whether the client still waits for its welcome
+   */
+  void onLoggedIn(boolean isFirst) {
+    onImage();
+    long before = identityBytes;
+    boolean isWelcome = session.identity().scope() == null || hasMemory();
+    countIdentity();
+    if (isWelcome || identityBytes <= before) {
+      return;
+    } else if (isFirst) {
+      refuseAsFull();
+    } else {
+      sendElsewhere();
+    }
+  }
+
+  /** Counts the identity of a lasting connection, until it closes. */
+  void countIdentity() {
+    boolean isKept = session.transport().isLasting() && !session.isClosed();
+    identityBytes = isKept ? session.identity().heapBytes() : 0;
+    recount();
+  }
+
+  /** Counts the heap of its identity and its streams again; returns whether that has grown. */
   boolean recount() {
     long before = countedBytes;
-    countedBytes = open.isEmpty() ? 0 : session.transport().heapBytes();
+    countedBytes = identityBytes + (open.isEmpty() ? 0 : session.transport().heapBytes());
     for (OpenStream stream : open.values()) {
-      countedBytes += stream.heapBytes();
+      countedBytes += stream.countHeap();
     }
     if (countedBytes != before) {
       memory().add(countedBytes - before);
@@ -368,6 +396,7 @@ public final class SessionStreams {
   void close() {
     List<OpenStream> closing = List.copyOf(open.values());
     open.clear();
+    identityBytes = 0;
     recount();
     closing.forEach(stream -> stream.close(false));
   }

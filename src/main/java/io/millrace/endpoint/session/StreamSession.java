@@ -231,7 +231,7 @@ public final class StreamSession implements FrameHandler {
     }
     access = access.loggedInAs(identity);
     quotas().identify(clientId);
-    streams.onImage();
+    streams.onLoggedIn(phase == Phase.AUTHENTICATING);
   }
 
   /** Closes the connection: the client has not proved who it is. */

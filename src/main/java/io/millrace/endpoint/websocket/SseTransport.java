@@ -1,6 +1,7 @@
 package io.millrace.endpoint.websocket;
 
 import io.millrace.endpoint.OutboundLimit;
+import io.millrace.endpoint.SocketMemory;
 import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.SessionTransport;
 import io.millrace.endpoint.session.StreamSession;
@@ -11,6 +12,7 @@ import io.netty.util.ByteProcessor;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.buffer.BufferInternal;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -202,6 +204,11 @@ final class SseTransport implements SessionTransport {
   public void close(CloseCode code, String reason) {
     if (closed) {
       return;
+    }
+    if (code == CloseCode.LIMIT_EXCEEDED) {
+      // The last value counts, until the next response sets its own.
+      long delayMs = TimeUnit.SECONDS.toMillis(SocketMemory.RETRY_SECONDS);
+      ByteBufUtil.writeAscii(pass, "retry: " + delayMs + "\n\n");
     }
     flush();
     closed = true;

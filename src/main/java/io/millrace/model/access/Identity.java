@@ -25,6 +25,8 @@ public record Identity(
     TicketHolder holder) {
   public static final long NEVER = Long.MAX_VALUE;
 
+  private static final int GROUP_BYTES = 16;
+
   public Identity(
       Principal principal,
       long expiresAtMs,
@@ -68,6 +70,12 @@ public record Identity(
   /** The limits of the client's ticket for a topic; null without a ticket. */
   public @Nullable Scope scopeFor(String topic) {
     return scope == null ? null : scope.forTopic(topic);
+  }
+
+  /** An estimate of the heap that its ticket and its groups take. */
+  public long heapBytes() {
+    return (scope == null ? 0 : scope.heapBytes() + Scope.heapBytesOf(holder.subject()))
+        + groups.stream().mapToLong(group -> GROUP_BYTES + Scope.heapBytesOf(group.name())).sum();
   }
 
   public boolean isAnonymous() {

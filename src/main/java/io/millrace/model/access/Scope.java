@@ -1,5 +1,6 @@
 package io.millrace.model.access;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +42,9 @@ public record Scope(
 
   /** No older release has issued a ticket whose prefixes have more characters. */
   private static final int OLD_MAX_PREFIX_CHARS = 8_192;
+
+  private static final int SCOPE_BYTES = 150;
+  private static final int TEXT_BYTES = 56;
 
   public Scope {
     permissions = Map.copyOf(permissions);
@@ -114,6 +118,22 @@ public record Scope(
             .map(Map.Entry::getValue)
             .filter(each -> each.includes(Operation.READ))
             .toList();
+  }
+
+  /** An estimate of the heap that it takes. */
+  long heapBytes() {
+    return SCOPE_BYTES
+        + Stream.of(topics, keyPrefixes, writeKeyPrefixes, List.of(where, select))
+            .flatMap(Collection::stream)
+            .mapToLong(Scope::heapBytesOf)
+            .sum()
+        + permissions.values().stream().mapToLong(Scope::heapBytes).sum();
+  }
+
+  /** The heap of a text in a set. The JVM keeps Latin-1 in one byte for each character. */
+  static long heapBytesOf(String text) {
+    int charBytes = text.chars().allMatch(one -> one <= 0xff) ? 1 : 2;
+    return text.isEmpty() ? 0 : TEXT_BYTES + (long) charBytes * text.length();
   }
 
   /** True if nodes below metadata version 9 would not understand it, or refuse its size. */

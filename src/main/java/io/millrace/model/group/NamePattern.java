@@ -12,6 +12,11 @@ import io.millrace.model.StreamException;
  * <p>Threading: immutable.
  */
 public final class NamePattern {
+  private static final int PATTERN_BYTES = 1_500;
+
+  /** The heap of an instruction, with its places in the machine that matches. */
+  private static final int INSTRUCTION_BYTES = 120;
+
   private final Pattern pattern;
 
   private NamePattern(Pattern pattern) {
@@ -54,6 +59,11 @@ public final class NamePattern {
     } catch (PatternSyntaxException e) {
       return refused("the pattern is not a valid RE2 expression: " + e.getMessage());
     }
+  }
+
+  /** An estimate of its heap, once it has matched. */
+  public long heapBytes() {
+    return PATTERN_BYTES + (long) pattern.programSize() * INSTRUCTION_BYTES;
   }
 
   /** The expression. */

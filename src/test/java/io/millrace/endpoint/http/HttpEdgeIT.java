@@ -253,11 +253,11 @@ class HttpEdgeIT {
     HttpFixture.until(() -> server.limits.openNow() == 0);
 
     // then
-    assertThat(refused).startsWith("HTTP/1.1 503 ").contains("LIMIT_EXCEEDED");
+    assertThat(refused).startsWith("HTTP/1.1 503 ").contains("LIMIT_EXCEEDED", "retry-after: 5");
     assertThat(events)
         .as("an EventSource connects again only after a stream of events")
         .startsWith("HTTP/1.1 200 ")
-        .contains("retry: 1000\n: LIMIT_EXCEEDED");
+        .contains("retry: 5000\n: LIMIT_EXCEEDED");
     assertThat(server.get("/v1/topics").statusCode()).isEqualTo(200);
   }
 

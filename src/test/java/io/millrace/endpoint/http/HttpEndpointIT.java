@@ -58,11 +58,12 @@ class HttpEndpointIT {
     int inElection = server.get("/health/serving").statusCode();
     server.leaseLapsedMs = 2_000;
     int isolated = server.get("/health/serving").statusCode();
+    int accepting = server.get("/health/accepting").statusCode();
     int ready = server.get("/health/ready").statusCode();
     server.leaseLapsedMs = 0;
 
     // then
-    assertThat(List.of(inElection, isolated, ready)).containsExactly(200, 503, 200);
+    assertThat(List.of(inElection, isolated, accepting, ready)).containsExactly(200, 503, 503, 200);
   }
 
   @Test

@@ -1,15 +1,24 @@
 package io.millrace.endpoint.session;
 
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.SocketMemory;
+import io.millrace.model.access.Identity;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.Principal;
+import io.millrace.model.access.Scope;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.SubscribeFiltered;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -57,6 +66,112 @@ final class SocketBudgetTest {
         .filteredOn(client -> client.session.isClosed())
         .hasSizeBetween(5, 15)
         .allMatch(client -> client.transport.take().toString().contains("THROTTLED"));
+  }
+
+  private long usedBytes() {
+    return fixture.loop.services().socketMemory().usedBytes();
+  }
+
+  private static SubscribeFiltered.Builder filtered(String topic, String keyPrefix) {
+    String keys =
+        IntStream.range(0, 50).mapToObj(n -> "'" + keyPrefix + n + "'").collect(joining(","));
+    return SubscribeFiltered.newBuilder()
+        .setStreamId(1)
+        .setTopics(List.of(topic))
+        .setStart("latest")
+        .setOffsets(List.of())
+        .setWhere("key IN (" + keys + ")");
+  }
+
+  private long bytesOf(SessionFixture.Client client, SubscribeFiltered.Builder subscribe) {
+    long before = usedBytes();
+    client.send(subscribe.build());
+    return usedBytes() - before;
+  }
+
+  @Test
+  void shouldCountAnEqualFilterOnceUntilItsLastStreamEnds() {
+    // given
+    SessionFixture.Client first = fixture.another();
+    long ofFirst = bytesOf(first, filtered("t", "a"));
+
+    // when
+    long ofSecond = bytesOf(fixture.another(), filtered("t", "a"));
+    first.session.onClosed();
+
+    // then
+    assertThat(ofSecond).isBetween(1L, ofFirst / 5);
+    assertThat(usedBytes()).isEqualTo(ofFirst);
+  }
+
+  @Test
+  void shouldCountAFilterInFullForOtherKeysOrAnotherTopic() {
+    // given
+    fixture.broker.topic("u", 1);
+
+    // when
+    long ofFirst = bytesOf(fixture.another(), filtered("t", "a"));
+
+    // then
+    assertThat(bytesOf(fixture.another(), filtered("t", "b"))).isEqualTo(ofFirst);
+    assertThat(bytesOf(fixture.another(), filtered("u", "a"))).isEqualTo(ofFirst);
+  }
+
+  @Test
+  void shouldKeepNoShareOfAFilterForARefusedSubscription() {
+    // given
+    SessionFixture.Client served = fixture.another();
+    served.send(filtered("t", "a").build());
+
+    // when
+    fixture.send(filtered("t", "a").setMemberId("without-a-group").build());
+    served.session.onClosed();
+
+    // then
+    assertThat(fixture.transport.take().toString()).contains("INVALID");
+    assertThat(usedBytes()).isZero();
+  }
+
+  private static Identity ticket(int rooms) {
+    Set<String> prefixes =
+        IntStream.range(0, rooms).mapToObj("room-%031d/"::formatted).collect(toSet());
+    Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), prefixes, "");
+    return new Identity(new Principal("chat"), Identity.NEVER, scope, null);
+  }
+
+  @Test
+  void shouldRefuseTicketsOnceTheyHaveFilledTheNode() {
+    // given
+    List<SessionFixture.Client> pages = Stream.generate(fixture::another).limit(5).toList();
+    pages.forEach(page -> page.session.toAuthenticating(() -> {}));
+
+    // when
+    pages.forEach(page -> page.session.onLoggedIn(ticket(500)));
+
+    // then
+    assertThat(pages)
+        .map(page -> page.session.isClosed())
+        .containsExactly(false, false, false, true, true);
+    assertThat(pages.get(4).transport.take().toString()).contains("THROTTLED");
+    assertThat(usedBytes()).isBetween(3 * 44_000L, 3 * 50_000L);
+  }
+
+  @Test
+  void shouldRenewATicketAndAdmitAUserOnAFullNode() {
+    // given
+    SessionFixture.Client page = fixture.another();
+    page.session.onLoggedIn(ticket(2_000));
+
+    // when
+    page.session.onLoggedIn(ticket(2_000));
+    Set<Principal> groups = Set.of(new Principal("operators"));
+    fixture.session.onLoggedIn(
+        new Identity(new Principal("ann"), Identity.NEVER, null, null, null, groups));
+
+    // then
+    assertThat(usedBytes()).isGreaterThan(115_000);
+    assertThat(page.session.isClosed()).isFalse();
+    assertThat(fixture.session.isClosed()).isFalse();
   }
 
   @Test

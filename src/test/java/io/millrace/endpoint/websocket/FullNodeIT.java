@@ -9,11 +9,13 @@ import io.millrace.testing.Await;
 import io.millrace.testing.Http;
 import io.millrace.testing.TestNodes;
 import io.vertx.core.json.JsonObject;
+import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,16 +42,29 @@ final class FullNodeIT {
       // then
       assertThat(first.encode()).contains("THROTTLED", "\"retriable\":true", "socket.memory.bytes");
       assertThat(pages.get(pages.size() - 1).closeCode()).isEqualTo(4008);
+      HttpResponse<String> accepting = full.send("GET", "/health/accepting");
+      assertThat(accepting.statusCode()).isEqualTo(503);
+      assertThat(accepting.headers().firstValue("Retry-After")).hasValue("5");
+      assertThat(accepting.body()).contains("full");
+      assertThat(full.send("GET", "/health/serving").statusCode()).isEqualTo(200);
       full.tree("POST", "/v1/topics/t/records", "{'value':'boarding'}");
       assertThat(pages.get(0).next("records").encode()).contains("boarding");
       Await.until(
           "why names the heap", () -> full.why("node 1").encode().contains("raise the heap"));
       requireConsumersServed(nodes);
+      // On a connection of its own, like the refused page, since that counts too.
       HttpResponse<String> events =
-          Http.send(full.request("/v1/topics/t").header("Accept", "text/event-stream"));
+          HttpClient.newBuilder()
+              .version(HttpClient.Version.HTTP_1_1)
+              .build()
+              .sendAsync(
+                  full.request("/v1/topics/t").header("Accept", "text/event-stream").build(),
+                  HttpResponse.BodyHandlers.ofString())
+              .get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
       assertThat(events.statusCode()).isEqualTo(200);
-      assertThat(events.body()).contains("retry: ", "THROTTLED");
+      assertThat(events.body()).containsSubsequence("retry: 1000", "retry: 5000", "THROTTLED");
       pages.forEach(SocketClient::close);
+      Await.until(() -> full.get("/health/accepting"));
     }
   }
 

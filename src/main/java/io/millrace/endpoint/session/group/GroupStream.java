@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its session's.
  */
 public final class GroupStream implements StreamMember {
+  private static final int MEMBER_BYTES = 3_000;
+  private static final int ASSIGNED_BYTES = 300;
+
   private final RecordStream stream;
   private final StreamSession session;
   private final SessionLoop loop;
@@ -345,5 +348,10 @@ public final class GroupStream implements StreamMember {
             .commitAcknowledged(partition -> true)
             .transform(done -> membership.stop(forGood || !kept));
     return finished;
+  }
+
+  /** An estimate of its heap, with so many assigned partitions. */
+  long heapBytes(int partitions) {
+    return MEMBER_BYTES + (long) partitions * ASSIGNED_BYTES + acknowledgements.waitingHeapBytes();
   }
 }

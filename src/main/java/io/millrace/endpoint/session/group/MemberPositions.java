@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class MemberPositions {
   static final int MAX_ENTRIES = 1_024;
 
+  private static final int ENTRY_BYTES = 230;
+
   /**
    * The state of one partition; replaced when the position moves, so that deliveries in progress no
    * longer affect it.
@@ -229,5 +231,10 @@ final class MemberPositions {
       }
     }
     return null;
+  }
+
+  /** An estimate of the heap of the deliveries that are not acknowledged. */
+  int waitingHeapBytes() {
+    return waiting.size() * ENTRY_BYTES;
   }
 }

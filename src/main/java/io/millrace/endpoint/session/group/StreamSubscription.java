@@ -17,6 +17,7 @@ import io.millrace.endpoint.session.read.SubscribedTopics;
 import io.millrace.endpoint.session.read.TableStart;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -40,8 +41,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its session's.
  */
 public final class StreamSubscription implements OpenStream {
-  private static final int MEMBER_BYTES = 3_000;
-
   private final SessionLoop loop;
   private final ClientAccess access;
   private final SubscribedTopics topics;
@@ -96,24 +95,41 @@ public final class StreamSubscription implements OpenStream {
     Runnable filter =
         () -> {
           Query resolved = query.readingAs(schemaVersion);
-          table = isTable ? new TableStart(session, reads, message, topics, resolved) : null;
           if (isTable || !resolved.isEverything()) {
-            stream.filterBy(resolved, access, asked != null || hasVersion);
+            Object source = sourceOf(message, session.isolation());
+            resolved = stream.filterBy(resolved, source, access, asked != null || hasVersion);
           }
+          table = isTable ? new TableStart(session, reads, message, topics, resolved) : null;
         };
-    filter.run();
     this.refilter = hasVersion ? filter : null;
-    GroupOptions options = GroupOptions.of(message);
-    this.group =
-        options == null ? null : new GroupStream(stream, claims, options, topics, start, access);
-    if (group == null) {
-      cursors.addMissing();
+    try {
+      filter.run();
+      GroupOptions options = GroupOptions.of(message);
+      this.group =
+          options == null ? null : new GroupStream(stream, claims, options, topics, start, access);
+      if (group == null) {
+        cursors.addMissing();
+      }
+    } catch (RuntimeException e) {
+      stream.close();
+      throw e;
     }
     if (selfGranting) {
       stream.grant(limits.urlCreditRecords(), limits.urlCreditBytes());
     } else {
       stream.grant(message.getCreditRecords(), message.getCreditBytes());
     }
+  }
+
+  /** The partitions of members differ, and so can those of a pattern, by the client's rights. */
+  private static Object sourceOf(Subscribe message, Isolation isolation) {
+    return message.getGroup() != null || message.getPattern() != null
+        ? new Object()
+        : List.of(
+            List.copyOf(message.getTopics()),
+            List.copyOf(message.getPartitions()),
+            isolation,
+            message.getStart().equals(StartSpec.TABLE));
   }
 
   /** Finds the start positions and reports them to the client; fails if they cannot be found. */
@@ -289,8 +305,12 @@ public final class StreamSubscription implements OpenStream {
   }
 
   @Override
-  public long heapBytes() {
-    return stream.heapBytes() + (group == null ? 0 : MEMBER_BYTES);
+  public long countHeap() {
+    return stream.countHeap()
+        + topics.heapBytes()
+        + start.heapBytes()
+        + (table == null ? 0 : TableStart.heapBytes(cursors.all()))
+        + (group == null ? 0 : group.heapBytes(cursors.all().size()));
   }
 
   @Override

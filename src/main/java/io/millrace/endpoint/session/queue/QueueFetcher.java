@@ -256,6 +256,10 @@ final class QueueFetcher {
     }
   }
 
+  int partitionCount() {
+    return sources.size();
+  }
+
   FetchNumbers numbers() {
     return numbers;
   }

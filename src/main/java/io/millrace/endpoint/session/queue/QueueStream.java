@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueStream implements OpenStream {
   private static final int HEAP_BYTES = 4_000;
+  private static final int PARTITION_BYTES = 300;
 
   /** How often a busy worker asks whether another has taken the last attempt that is next. */
   private static final int LAST_ATTEMPT_POLL_MS = 250;
@@ -135,8 +136,8 @@ public final class QueueStream implements OpenStream {
   }
 
   @Override
-  public long heapBytes() {
-    return HEAP_BYTES;
+  public long countHeap() {
+    return HEAP_BYTES + (long) fetcher.partitionCount() * PARTITION_BYTES;
   }
 
   @Override

@@ -172,6 +172,7 @@ final class Audiences {
     Audience audience =
         (isView ? viewsByQuery : byQuery)
             .computeIfAbsent(filter.query(), query -> new Audience(query, isView));
+    filter.shared.onFiled(audience.entry.termCount());
     Follower follower = new Follower(filter, cursor, audience);
     audience.members = SmallSets.with(audience.members, follower);
     followers.put(cursor, follower);

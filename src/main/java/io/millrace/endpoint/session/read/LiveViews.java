@@ -30,6 +30,11 @@ final class LiveViews {
   /** The heap of a row in its group and in the index, without the bytes of its key. */
   static final int ROW_BYTES = 256;
 
+  private static final int VIEW_BYTES = 250;
+
+  /** The heap of a group without its rows. */
+  private static final int GROUP_BYTES = 400;
+
   private final TableMemory memory;
   private final Map<PartitionId, Map<String, Set<Group>>> holders = new HashMap<>();
   private final Map<Kind, List<Group>> groups = new HashMap<>();
@@ -184,6 +189,11 @@ final class LiveViews {
       this.session = session;
       this.cursor = cursor;
       this.kind = kind;
+    }
+
+    /** An estimate of its heap and of its share of a group, without the rows. */
+    int heapBytes() {
+      return VIEW_BYTES + (member == null ? 0 : GROUP_BYTES / member.group.cursors.size());
     }
 
     /** The rows, by {@link RowChanges#rowOf}. A worker may read them until the next delivery. */

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.read;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.Credit;
+import io.millrace.endpoint.session.OpenStream;
 import io.millrace.endpoint.session.Pace;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.filter.Query;
@@ -38,6 +39,7 @@ public final class RecordStream {
   private static final long CREDIT_HINT_MS = 2_000;
 
   private static final int STREAM_BYTES = 1_200;
+  private static final int FILTER_BYTES = 300;
   private static final int CURSOR_BYTES = 280;
 
   private final StreamSession session;
@@ -79,9 +81,23 @@ public final class RecordStream {
     member = groupMember;
   }
 
-  /** Filters the records; call it before the stream opens. */
-  public void filterBy(Query query, ClientAccess access, boolean tellsProgress) {
-    filter = new StreamFilter(this, cursors, query, access, tellsProgress);
+  /**
+   * Filters the records; call it before the stream opens or closes.
+   *
+   * @param source see {@link SharedFilters#acquire}
+   * @return the equal query that the loop's streams share
+   */
+  public Query filterBy(Query query, Object source, ClientAccess access, boolean tellsProgress) {
+    SharedFilters.Filter acquired = shared.filters.acquire(query, source);
+    releaseFilter();
+    filter = new StreamFilter(this, cursors, acquired, access, tellsProgress);
+    return acquired.searched;
+  }
+
+  private void releaseFilter() {
+    if (filter != null && !closed) {
+      filter.shared.release();
+    }
   }
 
   SharedReads shared() {
@@ -531,6 +547,7 @@ public final class RecordStream {
 
   /** Stops reading. */
   public void close() {
+    releaseFilter();
     closed = true;
     shared.progressRounds.remove(this);
     reader.cancel();
@@ -540,12 +557,13 @@ public final class RecordStream {
     }
   }
 
-  /** An estimate of its heap, with its entries in tailers. */
-  public long heapBytes() {
+  /** See {@link OpenStream#countHeap}. */
+  public long countHeap() {
     int partitions = cursors.all().size();
-    return STREAM_BYTES
-        + (long) partitions * CURSOR_BYTES
-        + (filter == null ? 0 : filter.size.heapBytes(partitions));
+    if (filter != null && !closed) {
+      filter.shared.count(partitions);
+    }
+    return STREAM_BYTES + (filter == null ? 0 : FILTER_BYTES) + (long) partitions * CURSOR_BYTES;
   }
 
   public int id() {

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The parts that all record streams of one event loop share: tailers, live views and the rounds of
- * progress reports.
+ * The parts that all record streams of one event loop share: tailers, filters, live views and the
+ * rounds of progress reports.
  *
  * <p>Threading: its loop's event loop.
  */
@@ -17,6 +17,7 @@ public final class SharedReads {
 
   final Tailers tailers;
   final FilteredTailers filteredTailers;
+  final SharedFilters filters;
   final LiveViews liveViews;
   final Rounds<RecordStream> progressRounds;
   final RecentReads recent;
@@ -33,6 +34,7 @@ public final class SharedReads {
   public SharedReads(SessionLoop loop, TableMemory tableMemory) {
     this.progressRounds =
         new Rounds<>(loop, Priority.BACKLOG, PROGRESS_MS, PROGRESS_MS, RecordStream::onRound);
+    this.filters = new SharedFilters(loop.services().socketMemory());
     this.recent = new RecentReads(loop);
     this.tailers = new Tailers(loop, leaderRetries::add);
     this.liveViews = new LiveViews(tableMemory);

@@ -22,6 +22,16 @@ public sealed interface StartSpec {
    */
   String TABLE = "table";
 
+  /** An estimate of the heap of its positions. */
+  default long heapBytes() {
+    if (this instanceof Offsets offsets) {
+      return offsets.byTopic().entrySet().stream()
+          .mapToLong(topic -> 200 + topic.getKey().length() + 80L * topic.getValue().size())
+          .sum();
+    }
+    return this instanceof Resume resume ? 200 + 120L * resume.positions().size() : 0;
+  }
+
   /** Starts at the first offset in the log. */
   record Earliest() implements StartSpec {}
 

@@ -9,7 +9,6 @@ import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
-import io.millrace.filter.QuerySize;
 import io.millrace.model.StreamException;
 import io.millrace.model.keys.KeyHint;
 import io.millrace.record.IndexedRead;
@@ -31,14 +30,13 @@ final class StreamFilter {
   /** A table's first pass drops most records after the scan, so small credit does not limit it. */
   private static final int MIN_TABLE_RECORDS = 1_000;
 
-  final QuerySize size;
+  final SharedFilters.Filter shared;
 
   private final RecordStream stream;
   private final StreamCursors cursors;
   private final StreamSession session;
   private final SessionLoop loop;
   private final Query query;
-  private final Query searched;
   private final ClientAccess access;
   private final boolean tellsProgress;
   private final KeyHints hints;
@@ -55,18 +53,17 @@ final class StreamFilter {
   StreamFilter(
       RecordStream stream,
       StreamCursors cursors,
-      Query query,
+      SharedFilters.Filter shared,
       ClientAccess access,
       boolean tellsProgress) {
     this.stream = stream;
     this.cursors = cursors;
     this.session = stream.session();
     this.loop = session.loop();
-    this.query = query.tellingErasures();
-    this.searched = query;
-    this.size = QuerySize.of(query);
+    this.query = shared.followed;
+    this.shared = shared;
     this.access = access;
-    this.hints = new KeyHints(loop, access, query);
+    this.hints = new KeyHints(loop, access, shared.keys);
     this.tellsProgress = tellsProgress;
   }
 
@@ -76,7 +73,8 @@ final class StreamFilter {
 
   /** A search for the records that the stream would get. */
   MatchSearch newSearch() {
-    return new MatchSearch(loop, access, searched, session.isolation(), loop.requestDeadline());
+    return new MatchSearch(
+        loop, access, shared.searched, session.isolation(), loop.requestDeadline());
   }
 
   KeyHints hints() {

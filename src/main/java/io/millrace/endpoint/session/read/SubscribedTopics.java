@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * later.
  */
 public final class SubscribedTopics {
+  /** The heap of a name beside its characters, with the cached decision on its rights. */
+  private static final int NAME_BYTES = 250;
+
   private final ClientAccess access;
   private final Set<TopicName> names;
   private final @Nullable NamePattern pattern;
@@ -123,6 +126,15 @@ public final class SubscribedTopics {
       throw invalid("the ticket limits these topics differently; subscribe to each by its name");
     }
     return queries.isEmpty() ? asked : queries.get(0);
+  }
+
+  /** An estimate of the heap of its names or its pattern. */
+  public long heapBytes() {
+    long sizeBytes = pattern == null ? 0 : pattern.heapBytes();
+    for (TopicName name : names) {
+      sizeBytes += NAME_BYTES + name.value().length();
+    }
+    return sizeBytes;
   }
 
   /** The named topics; empty if there is a pattern. */

@@ -38,11 +38,16 @@ final class TableCursor {
   /** The size of a read at a room's listed row, behind which the records of other rooms follow. */
   private static final int ROOM_READ_BYTES = 8 << 10;
 
+  private static final int CURSOR_BYTES = 100;
+  private static final int LIST_BYTES = 150;
+  private static final int LISTED_ROW_BYTES = 64;
+
   private final SessionLoop loop;
   private final Supplier<TopicImage> topic;
   private final int partition;
   private final long endOffset;
   private final @Nullable NavigableSet<Long> listed;
+  private final int heapBytes;
 
   /** When the client last had all stable records; empty if nobody knows. */
   private OptionalLong atEndNanos = OptionalLong.empty();
@@ -63,6 +68,12 @@ final class TableCursor {
     this.partition = partition;
     this.endOffset = endOffset;
     this.listed = listed;
+    this.heapBytes =
+        CURSOR_BYTES + (listed == null ? 0 : LIST_BYTES + listed.size() * LISTED_ROW_BYTES);
+  }
+
+  int heapBytes() {
+    return heapBytes;
   }
 
   /** A table that the client has had up to its position. */

@@ -30,6 +30,7 @@ import java.util.function.Supplier;
  */
 public final class TableStart {
   private static final int PARTITIONS_AT_ONCE = 16;
+  private static final int TABLE_BYTES = 300;
 
   private final StreamSession session;
   private final SessionLoop loop;
@@ -60,6 +61,16 @@ public final class TableStart {
       KeyClient.requireIndex(topic);
       topics.put(topic.name(), topic);
     }
+  }
+
+  /** An estimate of a table's heap. The keys of a live view count as {@link TableMemory}. */
+  public static long heapBytes(Collection<StreamCursor> cursors) {
+    long sizeBytes = TABLE_BYTES;
+    for (StreamCursor cursor : cursors) {
+      sizeBytes += cursor.table == null ? 0 : cursor.table.heapBytes();
+      sizeBytes += cursor.rows == null ? 0 : cursor.rows.heapBytes();
+    }
+    return sizeBytes;
   }
 
   /** Whether a row can stop matching, so that the server has to know the client's rows. */

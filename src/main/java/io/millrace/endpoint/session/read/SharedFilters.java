@@ -1,0 +1,95 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.endpoint.SocketMemory;
+import io.millrace.filter.Query;
+import io.millrace.filter.QuerySize;
+import io.millrace.model.keys.KeyRanges;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The filters of one event loop's streams. Streams with equal queries on the same partitions have
+ * one parsed query, and one entry in the index of each partition. So they count once toward the
+ * {@link SocketMemory}.
+ *
+ * <p>Threading: its loop's event loop.
+ */
+final class SharedFilters {
+  private static final int FILTER_BYTES = 200;
+
+  private final SocketMemory memory;
+  private final Map<Key, Filter> filters = new HashMap<>();
+
+  private record Key(Query query, Object source) {}
+
+  SharedFilters(SocketMemory memory) {
+    this.memory = memory;
+  }
+
+  /**
+   * The filter for a stream, which has to release it.
+   *
+   * @param source equal only for streams that follow the same tailers in the same way
+   */
+  Filter acquire(Query query, Object source) {
+    Filter filter = filters.computeIfAbsent(new Key(query, source), Filter::new);
+    filter.streams++;
+    return filter;
+  }
+
+  /** A query, and what is derived from it. */
+  final class Filter {
+    final Query searched;
+
+    /** The query for following the log. */
+    final Query followed;
+
+    final @Nullable KeyRanges keys;
+
+    private final Key key;
+    private final QuerySize size;
+
+    /**
+     * The most terms of an entry so far; -1 before the first. A stream that is behind has no
+     * entries, but room is kept for them, since a crowd would else be admitted and then not fit.
+     */
+    private int filedTerms = -1;
+
+    private int streams;
+    private long countedBytes;
+
+    private Filter(Key key) {
+      this.key = key;
+      this.searched = key.query();
+      this.followed = searched.tellingErasures();
+      this.keys = searched.keyRanges().orElse(null);
+      this.size = QuerySize.of(searched, keys);
+    }
+
+    /** Notes an entry that the index of a partition has for it. */
+    void onFiled(int terms) {
+      filedTerms = Math.max(filedTerms, terms);
+    }
+
+    /** Counts its heap again, for streams with so many partitions. */
+    void count(int partitions) {
+      long entryBytes = QuerySize.entryBytes(filedTerms < 0 ? size.maxTerms() : filedTerms);
+      setCounted(FILTER_BYTES + size.ownBytes() + partitions * entryBytes);
+    }
+
+    void release() {
+      if (--streams == 0) {
+        filters.remove(key);
+        setCounted(0);
+      }
+    }
+
+    private void setCounted(long sizeBytes) {
+      if (sizeBytes != countedBytes) {
+        memory.add(sizeBytes - countedBytes);
+        countedBytes = sizeBytes;
+      }
+    }
+  }
+}
