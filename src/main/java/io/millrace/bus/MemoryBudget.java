@@ -19,6 +19,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>Large requests, above 8 MiB, first wait for their turn in a queue of their own. Together they
  * leave 8 MiB of the limit free, so the others never wait for a large one to arrive.
  *
+ * <p>Receive buffers count too, from a read until their last byte is released. They cannot wait, so
+ * they shrink as the memory fills ({@link #maxBufferBytes}).
+ *
  * <p>Invariant: without the extra memory for small requests, {@code reservedBytes <= limitBytes},
  * unless a single request is larger.
  *
@@ -30,13 +33,22 @@ public final class MemoryBudget {
   private static final int EXTRA_PART = 8;
   private static final long LARGE_BYTES = 8 << 20;
 
+  /** So many receive buffers fit into the room that is left for them. */
+  private static final int BUFFER_PART = 64;
+
+  /**
+   * A request that waits for records is usually smaller, and then does not pause its connection.
+   */
+  private static final long MIN_IN_FLIGHT_BYTES = 16 << 10;
+
   private final long limitBytes;
   private final AtomicLong smallRequestBytes = new AtomicLong();
   private final AtomicLong reservedBytes = new AtomicLong();
+  private final AtomicLong bufferBytes = new AtomicLong();
   private final ArrayDeque<Reservation> waiting = new ArrayDeque<>();
-  // These two are guarded by the lock of the queue above.
+  // These two change under the lock of the queue above.
   private final ArrayDeque<Reservation> awaitingTurn = new ArrayDeque<>();
-  private long largeBytes;
+  private final AtomicLong largeBytes = new AtomicLong();
   // Volatile so that the fast path sees waiting reservations without the lock.
   private volatile int waitingCount;
   private volatile long grants;
@@ -106,6 +118,36 @@ public final class MemoryBudget {
     return reservedBytes.get() + smallRequestBytes.get();
   }
 
+  /** The reserved bytes, and those of receive buffers. */
+  public long usedBytes() {
+    return reservedBytes() + bufferBytes.get();
+  }
+
+  /** Counts a receive buffer until {@link #releaseBuffer}. */
+  public void addBuffer(int sizeBytes) {
+    bufferBytes.addAndGet(sizeBytes);
+  }
+
+  public void releaseBuffer(int sizeBytes) {
+    bufferBytes.addAndGet(-sizeBytes);
+    if (waitingCount > 0) {
+      grantWaiting();
+    }
+  }
+
+  /** The largest receive buffer that there is room for; 0 once half of the memory is used. */
+  public long maxBufferBytes() {
+    return Long.highestOneBit(Math.max(0, limitBytes / 2 - usedBytes()) / BUFFER_PART);
+  }
+
+  /**
+   * The bytes of requests in flight from which a connection is not read: as many as are free. Busy
+   * connections thus get equal shares, and their producers fill their batches meanwhile.
+   */
+  public long maxInFlightBytes() {
+    return Math.max(MIN_IN_FLIGHT_BYTES, limitBytes - usedBytes());
+  }
+
   public long limitBytes() {
     return limitBytes;
   }
@@ -131,13 +173,25 @@ public final class MemoryBudget {
   private boolean tryTake(long sizeBytes) {
     while (true) {
       long reserved = reservedBytes.get();
-      if (reserved > 0 && reserved + sizeBytes > limitBytes) {
+      if (reserved > 0
+          && reserved + sizeBytes + bufferBytesBeside(reserved, sizeBytes) > limitBytes) {
         return false;
       }
       if (reservedBytes.compareAndSet(reserved, reserved + sizeBytes)) {
         return true;
       }
     }
+  }
+
+  /**
+   * The buffers that a request has to wait for. Many are released only once their requests are
+   * granted, so they never take the room that large requests leave, nor more than half. A request
+   * that needs much of the memory waits for none, since its own buffer could be the one too many.
+   */
+  private long bufferBytesBeside(long reserved, long sizeBytes) {
+    return reserved > largeBytes.get() && sizeBytes <= limitBytes / BUFFER_PART
+        ? Math.min(bufferBytes.get(), limitBytes / 2)
+        : 0;
   }
 
   private void releaseBytes(long sizeBytes) {
@@ -151,10 +205,10 @@ public final class MemoryBudget {
     List<Reservation> granted = new ArrayList<>();
     synchronized (waiting) {
       while (!awaitingTurn.isEmpty()
-          && largeBytes + awaitingTurn.peek().sizeBytes <= largeLimitBytes()) {
+          && largeBytes.get() + awaitingTurn.peek().sizeBytes <= largeLimitBytes()) {
         Reservation next = awaitingTurn.remove();
         next.turnBytes = next.sizeBytes;
-        largeBytes += next.sizeBytes;
+        largeBytes.addAndGet(next.sizeBytes);
         waiting.add(next);
         waitingCount = waiting.size(); // Before tryTake, so that no release goes unnoticed.
       }
@@ -240,7 +294,7 @@ public final class MemoryBudget {
     private void shrinkTurnTo(long keptBytes) {
       if (turnBytes > keptBytes) {
         synchronized (waiting) {
-          largeBytes -= turnBytes - keptBytes;
+          largeBytes.addAndGet(keptBytes - turnBytes);
           turnBytes = keptBytes;
         }
         grantWaiting();

@@ -41,7 +41,7 @@ public record ConnectionMemory(
     metrics.gauge(
         "request.memory.used.bytes",
         "Memory of requests that are being received or processed.",
-        incoming::reservedBytes);
+        incoming::usedBytes);
     metrics.gauge(
         "response.memory.used.bytes",
         "Memory of responses that wait to be sent to clients.",

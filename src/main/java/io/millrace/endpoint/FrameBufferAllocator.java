@@ -6,14 +6,16 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An allocator of receive buffers that lets a socket receive directly into the frame that is being
  * read, if much of that frame is missing, so that the kernel's copy is the only one; otherwise
  * buffers adapt to the amount received. A busy stream of small frames gets its whole turn in one
- * read, while a {@linkplain LargeReceiveBuffers large buffer} is available.
+ * read. Buffers shrink as the request memory fills, so that the bytes of connections that have to
+ * wait stay in the kernel.
  *
  * <p>Only for a channel whose decoder is the first handler of received bytes: a TLS handler passes
  * on other bytes than it received.
@@ -24,16 +26,26 @@ final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
   /** After so many bytes the loop turns to its other sockets, and then reads on. */
   static final int TURN_BYTES = 256 * 1024;
 
-  private final Supplier<@Nullable ByteBuf> frame;
-  private final LargeReceiveBuffers large;
+  /** The buffer that a connection gets even without memory, to find a frame's length. */
+  static final int MIN_BYTES = 2 * 1024;
+
+  /**
+   * When less than this is missing, the rest is copied: it often arrives together with the next
+   * frame.
+   */
+  private static final int WORTH_RECEIVING_ALONE_BYTES = 32 * 1024;
+
+  private final IntFunction<@Nullable ByteBuf> frame;
+  private final LongSupplier maxBytes;
 
   /**
    * @param frame supplies one more reference of the frame whose next bytes belong after its writer
-   *     index, or null
+   *     index, if it lacks at least so many; or null
+   * @param maxBytes supplies the size of the largest buffer that there is memory for
    */
-  FrameBufferAllocator(Supplier<@Nullable ByteBuf> frame, LargeReceiveBuffers large) {
+  FrameBufferAllocator(IntFunction<@Nullable ByteBuf> frame, LongSupplier maxBytes) {
     this.frame = frame;
-    this.large = large;
+    this.maxBytes = maxBytes;
   }
 
   @Override
@@ -55,13 +67,13 @@ final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
 
     @Override
     public ByteBuf allocate(ByteBufAllocator allocator) {
-      ByteBuf begun = frame.get();
+      int roomBytes = (int) Math.max(MIN_BYTES, Math.min(TURN_BYTES, maxBytes.getAsLong()));
+      ByteBuf begun = frame.apply(Math.min(roomBytes, WORTH_RECEIVING_ALONE_BYTES));
       isIntoFrame = begun != null;
       if (begun != null) {
         return begun;
       }
-      ByteBuf turn = isBusy ? large.tryAllocate(allocator) : null;
-      return turn != null ? turn : adaptive.allocate(allocator);
+      return allocator.ioBuffer(isBusy ? roomBytes : Math.min(roomBytes, adaptive.guess()));
     }
 
     @Override

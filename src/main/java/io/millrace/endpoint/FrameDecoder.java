@@ -19,20 +19,16 @@ import org.jspecify.annotations.Nullable;
  * <p>A frame that arrived in one piece is a view of the receive buffer, not a copy. For one that
  * did not there is a buffer of its size, and {@link #roomInFrame} has the rest of a large one
  * received right there. Its memory stays reserved until its last reference is released ({@link
- * ReservedFrame}), or the connection closes before it is whole.
+ * ReservedFrame}), or the connection closes before it is whole. Receive buffers count beside their
+ * frames, since one waiting frame keeps its whole buffer.
  *
  * <p>Threading: its channel's event loop.
  */
 final class FrameDecoder extends ChannelInboundHandlerAdapter implements IncomingRequest {
   private static final int NO_LENGTH = -1;
 
-  /**
-   * When less than this is missing, the rest is copied: it often arrives together with the next
-   * frame.
-   */
-  private static final int WORTH_RECEIVING_ALONE_BYTES = 32 * 1024;
-
   private final FrameSocket socket;
+  private final MemoryBudget budget;
   private final RequestMemory memory;
   private final IntSupplier maxFrameBytes;
   private final Consumer<StreamException> onMalformed;
@@ -58,6 +54,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
       IntSupplier maxFrameBytes,
       Consumer<StreamException> onMalformed) {
     this.socket = socket;
+    this.budget = memory;
     this.memory =
         new RequestMemory(memory, socket.executor(), heldUp -> socket.setMemoryGranted(!heldUp));
     this.maxFrameBytes = maxFrameBytes;
@@ -76,16 +73,28 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
         });
   }
 
+  /** The allocator of its channel's receive buffers, unless that has TLS. */
+  FrameBufferAllocator newAllocator() {
+    return new FrameBufferAllocator(
+        this::roomInFrame, () -> isReadToEnd() ? Long.MAX_VALUE : budget.maxBufferBytes());
+  }
+
+  /**
+   * Whether a read is one of those that empty the socket of a peer that has closed it, although
+   * reading is paused. {@link UnreadRequests} counts those bytes.
+   */
+  private boolean isReadToEnd() {
+    return !socket.mayRead() && !socket.isTls();
+  }
+
   /**
    * One more reference of the incomplete frame, whose remaining bytes are to be received behind its
    * writer index and then passed to {@link #channelRead}; null if the next bytes need a buffer of
-   * their own.
+   * their own, or fewer than this are missing.
    */
-  @Nullable ByteBuf roomInFrame() {
+  private @Nullable ByteBuf roomInFrame(int minBytes) {
     ByteBuf begun = frame;
-    return begun != null
-            && received.isEmpty()
-            && begun.writableBytes() >= WORTH_RECEIVING_ALONE_BYTES
+    return begun != null && received.isEmpty() && begun.writableBytes() >= minBytes
         ? begun.retain()
         : null;
   }
@@ -96,8 +105,10 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
     progress |= bytes.isReadable();
     if (isFrame(bytes)) {
       bytes.release(); // The bytes were received in place.
-    } else {
+    } else if (isReadToEnd()) {
       received.add(bytes);
+    } else {
+      received.add(ReservedFrame.ofReceived(context.alloc(), bytes, budget));
     }
     cut(context);
   }
@@ -254,6 +265,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
     ByteBuf begun = frame;
     boolean isWhole = begun != null && begun.writerIndex() == length;
     return broken || !socket.isServed() ? 0 : received.sizeBytes() + (isWhole ? length : 0);
+  }
+
+  /** See {@link MemoryBudget#maxInFlightBytes}. */
+  long maxInFlightBytes() {
+    return budget.maxInFlightBytes();
   }
 
   ReceivedBytes received() {

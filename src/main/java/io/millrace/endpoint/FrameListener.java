@@ -38,7 +38,6 @@ public abstract class FrameListener extends ListenerVerticle {
   private final IncomingRequests incomingRequests;
   private final Metrics.Counter refused;
   private final UnreadRequests unread;
-  private final LargeReceiveBuffers largeBuffers = new LargeReceiveBuffers();
   private final AtomicInteger open = new AtomicInteger();
   private Metrics.@Nullable Registration openGauge;
   private @Nullable NetServer server;
@@ -104,7 +103,6 @@ public abstract class FrameListener extends ListenerVerticle {
             () -> {
               tick();
               incomingRequests.tick();
-              largeBuffers.releaseUnused();
             });
     NetServer bound = vertx.createNetServer(options);
     server = bound;
@@ -139,10 +137,7 @@ public abstract class FrameListener extends ListenerVerticle {
     decoder.onForeign(protocol -> refuseForeign(handler, peer, protocol));
     socket.decodedBy(decoder);
     if (!connection.isSsl()) {
-      channel
-          .channel()
-          .config()
-          .setRecvByteBufAllocator(new FrameBufferAllocator(decoder::roomInFrame, largeBuffers));
+      channel.channel().config().setRecvByteBufAllocator(decoder.newAllocator());
     }
     channel.pipeline().addBefore(channel.name(), "frames", decoder);
     channel
@@ -249,7 +244,6 @@ public abstract class FrameListener extends ListenerVerticle {
         .eventually(
             () -> {
               unread.close();
-              largeBuffers.close();
               release();
               vertx.cancelTimer(timer);
               if (openGauge != null) {

@@ -202,6 +202,11 @@ public final class FrameSocket {
     return outbound.isExceeded();
   }
 
+  /** The bytes of requests in flight from which the node is too short of memory to read more. */
+  public long maxInFlightBytes() {
+    return decoder == null ? Long.MAX_VALUE : decoder.maxInFlightBytes();
+  }
+
   /** Sets whether the handler wants more frames. */
   public void setReading(boolean wanted) {
     if (wanted != reading) {

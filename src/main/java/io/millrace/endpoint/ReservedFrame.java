@@ -14,19 +14,33 @@ import io.netty.buffer.CompositeByteBuf;
  * <p>Threading: as any buffer; references may be released on any thread.
  */
 public final class ReservedFrame extends CompositeByteBuf {
-  private final MemoryBudget.Reservation reservation;
+  private final Runnable releaseMemory;
 
   /** Takes over one reference of the bytes. */
   public ReservedFrame(
       ByteBufAllocator allocator, ByteBuf bytes, MemoryBudget.Reservation reservation) {
+    this(allocator, bytes, reservation::release);
+  }
+
+  private ReservedFrame(ByteBufAllocator allocator, ByteBuf bytes, Runnable releaseMemory) {
     super(allocator, bytes.isDirect(), 1);
-    this.reservation = reservation;
+    this.releaseMemory = releaseMemory;
     addComponent(true, bytes);
+  }
+
+  /**
+   * A receive buffer that counts with its whole capacity, as long as a frame is a view of it or
+   * some of it is not decoded. Takes over one reference.
+   */
+  static ByteBuf ofReceived(ByteBufAllocator allocator, ByteBuf buffer, MemoryBudget budget) {
+    int sizeBytes = buffer.capacity();
+    budget.addBuffer(sizeBytes);
+    return new ReservedFrame(allocator, buffer, () -> budget.releaseBuffer(sizeBytes));
   }
 
   @Override
   protected void deallocate() {
     super.deallocate();
-    reservation.release();
+    releaseMemory.run();
   }
 }

@@ -40,6 +40,60 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void shouldMakeAFrameWaitForReceiveBuffers() {
+    // given
+    reserve(50, "first");
+    budget.addBuffer(50);
+    boolean atOnce = reserve(1, "second").grantedAtOnce();
+
+    // when
+    budget.releaseBuffer(50);
+
+    // then
+    assertThat(atOnce).isFalse();
+    assertThat(granted).containsExactly("second");
+  }
+
+  @Test
+  void shouldNotLetTheBuffersOfWaitingFramesBlockThem() {
+    // when
+    budget.addBuffer(500);
+
+    // then
+    assertThat(reserve(49, "first").grantedAtOnce()).isTrue();
+    assertThat(reserve(1, "second").grantedAtOnce()).isTrue();
+    assertThat(reserve(50, "the rest of a yielded frame").grantedAtOnce()).isTrue();
+  }
+
+  @Test
+  void shouldKeepRoomBesideALargeRequestWhateverBuffersThereAre() {
+    // given
+    MemoryBudget large = new MemoryBudget(64 << 20);
+    large.addBuffer(20 << 20);
+
+    // when
+    large.reserve(56 << 20, () -> granted.add("large"));
+
+    // then
+    assertThat(granted).containsExactly("large");
+    assertThat(large.reserve(1 << 20, () -> {}).grantedAtOnce()).isTrue();
+  }
+
+  @Test
+  void shouldLeaveOneBusyConnectionItsWindowAndShrinkItForMany() {
+    // given
+    MemoryBudget shared = new MemoryBudget(64 << 20);
+
+    // when // then
+    shared.addBuffer(16 << 20);
+    assertThat(shared.maxBufferBytes()).isEqualTo(256 << 10);
+    assertThat(shared.maxInFlightBytes()).isEqualTo(48 << 20);
+    shared.addBuffer(48 << 20);
+    assertThat(shared.maxBufferBytes()).isZero();
+    assertThat(shared.maxInFlightBytes()).isEqualTo(16 << 10);
+  }
+
+  @Test
   void shouldLetAFrameLargerThanTheLimitPassAlone() {
     // given
     MemoryBudget.Reservation first = reserve(1, "first");

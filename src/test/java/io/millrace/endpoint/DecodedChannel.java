@@ -26,12 +26,21 @@ final class DecodedChannel {
             reason -> {
               throw new AssertionError(reason);
             });
-    channel
-        .config()
-        .setRecvByteBufAllocator(
-            new FrameBufferAllocator(decoder::roomInFrame, new LargeReceiveBuffers()));
+    channel.config().setRecvByteBufAllocator(decoder.newAllocator());
+    socket.decodedBy(decoder);
     channel.pipeline().addFirst(decoder);
     buffers = (RecvByteBufAllocator.ExtendedHandle) channel.unsafe().recvBufAllocHandle();
+  }
+
+  /** Receives these bytes in full buffers, until reading pauses. */
+  void receiveWhileReading(ByteBuf sent) {
+    while (sent.isReadable() && channel.config().isAutoRead()) {
+      ByteBuf buffer = nextBuffer();
+      int sizeBytes = Math.min(buffer.writableBytes(), sent.readableBytes());
+      buffers.attemptedBytesRead(buffer.writableBytes());
+      buffers.lastBytesRead(sizeBytes);
+      channel.writeInbound(buffer.writeBytes(sent, sizeBytes));
+    }
   }
 
   /** What the socket would receive into next. */

@@ -198,7 +198,7 @@ public abstract class EndpointFixture implements AutoCloseable {
     await(stop());
     until(() -> limits.openNow() == 0);
     until(() -> limits.memory().usedBytes() == 0);
-    until(() -> memory.reservedBytes() == 0);
+    until(() -> memory.usedBytes() == 0);
     until(() -> outgoing.waitingBytes() == 0);
     await(vertx.close());
     assertThat(partitions.slicesHeld()).as("slices held").isZero();

@@ -3,26 +3,19 @@ package io.millrace.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import java.util.ArrayDeque;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class FrameBufferAllocatorTest {
   private static final int USUAL_MAX_BYTES = 64 * 1024;
 
   private final ArrayDeque<ByteBuf> begunFrames = new ArrayDeque<>();
-  private final LargeReceiveBuffers large = new LargeReceiveBuffers();
+  private long maxBytes = Long.MAX_VALUE;
   private final RecvByteBufAllocator.ExtendedHandle buffers =
-      new FrameBufferAllocator(begunFrames::poll, large).newHandle();
-
-  @AfterEach
-  void close() {
-    large.close();
-  }
+      new FrameBufferAllocator(minBytes -> begunFrames.poll(), () -> maxBytes).newHandle();
 
   @Test
   void shouldReadAWholeTurnAtOnceOnlyWhileMuchArrives() {
@@ -42,32 +35,16 @@ class FrameBufferAllocatorTest {
   }
 
   @Test
-  void shouldUseUsualBuffersWhileWaitingFramesKeepAllLargeOnes() {
+  void shouldUseSmallerBuffersWhileMemoryIsShort() {
     fillBuffers();
-    ArrayDeque<ByteBuf> waitingFrames = new ArrayDeque<>();
-    for (int i = 0; i < LargeReceiveBuffers.MAX_COUNT; i++) {
-      ByteBuf buffer = buffers.allocate(ByteBufAllocator.DEFAULT);
-      waitingFrames.add(buffer.retainedSlice(0, 100));
-      buffer.release();
-    }
 
-    assertThat(receive(Integer.MAX_VALUE)).isEqualTo(USUAL_MAX_BYTES);
-    waitingFrames.removeLast().release();
+    maxBytes = 8_192;
+    assertThat(receive(Integer.MAX_VALUE)).isEqualTo(8_192);
+    maxBytes = 0;
+    assertThat(receive(Integer.MAX_VALUE)).isEqualTo(FrameBufferAllocator.MIN_BYTES);
+    maxBytes = Long.MAX_VALUE;
+    fillBuffers();
     assertThat(receive(Integer.MAX_VALUE)).isEqualTo(FrameBufferAllocator.TURN_BYTES);
-    waitingFrames.forEach(ByteBuf::release);
-  }
-
-  @Test
-  void shouldFreeALargeBufferOnlyAfterItsLastUse() {
-    fillBuffers();
-    ByteBuf used = buffers.allocate(UnpooledByteBufAllocator.DEFAULT);
-    ByteBuf unused = buffers.allocate(UnpooledByteBufAllocator.DEFAULT);
-    unused.release();
-
-    large.releaseUnused();
-    assertThat(unused.refCnt()).isZero();
-    large.close();
-    assertThat(used.release()).isTrue();
   }
 
   private void fillBuffers() {

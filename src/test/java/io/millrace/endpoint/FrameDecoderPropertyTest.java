@@ -40,7 +40,7 @@ class FrameDecoderPropertyTest {
     assertThat(receiver.taken).extracting(ByteBufUtil::getBytes).containsExactlyElementsOf(frames);
     receiver.taken.forEach(ByteBuf::release);
     receiver.channel.finishAndReleaseAll();
-    assertThat(receiver.memory.reservedBytes()).isZero();
+    assertThat(receiver.memory.usedBytes()).isZero();
   }
 
   private static List<byte[]> frames(SplittableRandom random) {

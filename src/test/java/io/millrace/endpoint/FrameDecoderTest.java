@@ -7,9 +7,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -81,6 +84,49 @@ final class FrameDecoderTest {
     // then
     assertThat(whileHeld).isEqualTo(FRAME_BYTES);
     assertThat(memory.reservedBytes()).isZero();
+  }
+
+  @ParameterizedTest
+  @MethodSource("allocators")
+  void shouldCountAReceiveBufferWhileAFrameKeepsIt(ByteBufAllocator allocator) {
+    // given
+    EmbeddedChannel channel = decoded(allocator).channel;
+    ByteBuf buffer = allocator.directBuffer(65_536).writeInt(FRAME_BYTES).writeZero(FRAME_BYTES);
+
+    // when
+    channel.writeInbound(buffer);
+    long whileHeld = memory.usedBytes();
+    channel.finishAndReleaseAll();
+
+    // then
+    assertThat(whileHeld).isEqualTo(65_536 + FRAME_BYTES);
+    assertThat(memory.usedBytes()).isZero();
+  }
+
+  @Test
+  void shouldLeaveTheBytesOfBusyConnectionsInTheKernelWhenMemoryIsShort() {
+    // given
+    UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
+    MemoryBudget budget = new MemoryBudget(16 << 20);
+    ByteBuf sent = Unpooled.buffer();
+    for (int i = 0; i < 8; i++) {
+      sent.writeInt(20_000).writeZero(20_000);
+    }
+    List<DecodedChannel> producers =
+        Stream.generate(() -> new DecodedChannel(allocator, budget, MAX_FRAME_BYTES))
+            .limit(500)
+            .toList();
+
+    // when
+    producers.forEach(producer -> producer.receiveWhileReading(sent.duplicate()));
+
+    // then
+    long allocatedBytes = allocator.metric().usedDirectMemory();
+    long usedBytes = budget.usedBytes();
+    producers.forEach(producer -> producer.channel.finishAndReleaseAll());
+    assertThat(allocatedBytes).isBetween(budget.limitBytes() / 2, usedBytes);
+    assertThat(usedBytes).isLessThan(budget.limitBytes() + 500 * FrameBufferAllocator.MIN_BYTES);
+    assertThat(budget.usedBytes()).isZero();
   }
 
   @ParameterizedTest

@@ -363,7 +363,7 @@ public final class KafkaConnection implements FrameHandler {
     socket.setReading(
         phase != Phase.ENDING
             && calls.size() < limits.maxInFlightRequests()
-            && inFlightBytes < limits.maxInFlightBytes()
+            && inFlightBytes < Math.min(limits.maxInFlightBytes(), socket.maxInFlightBytes())
             && awaited == null
             && canRespond()
             && !throttle.isPaused());

@@ -42,9 +42,10 @@ final class Backpressure {
   void began(int sizeBytes, boolean isSilent) {
     requests++;
     requestBytes += sizeBytes;
-    if (!tooManyInFlight && isLimitReached()) {
+    if (!tooManyInFlight && (isLimitReached() || isMemoryShort())) {
       tooManyInFlight = true;
-      if (!isSilent) {
+      // Without memory nearly every request pauses its connection, and the client can do nothing.
+      if (!isSilent && isLimitReached()) {
         onTooManyInFlight.accept(requests);
       }
       update();
@@ -55,6 +56,10 @@ final class Backpressure {
     return requests >= maxRequests || requestBytes >= maxBytes;
   }
 
+  private boolean isMemoryShort() {
+    return requestBytes >= transport.maxInFlightBytes();
+  }
+
   /** Removes a request; true if reading resumes because of that. */
   boolean ended(int sizeBytes) {
     if (requests == 0 || requestBytes < sizeBytes) {
@@ -63,7 +68,12 @@ final class Backpressure {
     }
     requests--;
     requestBytes -= sizeBytes;
-    tooManyInFlight = isLimitReached();
+    return recheck();
+  }
+
+  /** Compares the requests in flight with the node's memory again; true if reading resumes. */
+  boolean recheck() {
+    tooManyInFlight = isLimitReached() || isMemoryShort();
     return update();
   }
 

@@ -78,6 +78,11 @@ public interface SessionTransport {
    */
   default void setReading(boolean reading) {}
 
+  /** The bytes of requests in flight from which the node is too short of memory to read more. */
+  default long maxInFlightBytes() {
+    return Long.MAX_VALUE;
+  }
+
   /** Sends a ping; the answer is reported by {@link StreamSession#onSignOfLife}. */
   void ping();
 

@@ -66,6 +66,11 @@ final class TcpTransport implements SessionTransport {
   }
 
   @Override
+  public long maxInFlightBytes() {
+    return socket.maxInFlightBytes();
+  }
+
+  @Override
   public void setKnown() {
     socket.setKnown();
   }

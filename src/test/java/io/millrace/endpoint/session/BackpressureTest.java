@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
+import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.Produced;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class BackpressureTest {
@@ -29,6 +32,53 @@ final class BackpressureTest {
       assertThat(fixture.transport.reading).isTrue();
       assertThat(fixture.transport.take()).containsExactly(new Pong(1L));
     }
+  }
+
+  @Test
+  void shouldPauseQuietlyUntilAWriteIsAnsweredWhileMemoryIsShort() {
+    try (SessionFixture fixture = greeted()) {
+      // given
+      fixture.broker.topic("t", 1);
+      fixture.transport.maxInFlightBytes = 1_000;
+
+      // when
+      write(fixture, 1_000);
+      boolean before = fixture.transport.reading;
+      fixture.pass(SessionLoop.TICK_MS);
+      fixture.broker.answerProduces();
+
+      // then
+      assertThat(before).isFalse();
+      assertThat(fixture.transport.reading).isTrue();
+      assertThat(fixture.transport.take()).singleElement().isInstanceOf(Produced.class);
+    }
+  }
+
+  @Test
+  void shouldReadAgainWhenMemoryIsFreeThoughAWriteStillWaits() {
+    try (SessionFixture fixture = greeted()) {
+      // given
+      fixture.broker.topic("t", 1);
+      fixture.transport.maxInFlightBytes = 1_000;
+      write(fixture, 1_000);
+
+      // when
+      fixture.transport.maxInFlightBytes = 1_000_000;
+      fixture.pass(1_000);
+
+      // then
+      assertThat(fixture.transport.reading).isTrue();
+      assertThat(fixture.transport.take()).isEmpty();
+    }
+  }
+
+  private static void write(SessionFixture fixture, int valueBytes) {
+    fixture.send(
+        ProduceRecords.newBuilder()
+            .setRequestId(1)
+            .setTopic("t")
+            .setRecords(List.of(SessionFixture.plain("k", "v".repeat(valueBytes))))
+            .build());
   }
 
   @Test

@@ -33,6 +33,8 @@ public final class FakeTransport implements SessionTransport {
   boolean lasting = true;
   boolean overfull;
   public boolean reading = true;
+
+  public long maxInFlightBytes = Long.MAX_VALUE;
   int pings;
   public CloseCode closedWith;
 
@@ -101,6 +103,11 @@ public final class FakeTransport implements SessionTransport {
   @Override
   public void setReading(boolean reading) {
     this.reading = reading;
+  }
+
+  @Override
+  public long maxInFlightBytes() {
+    return maxInFlightBytes;
   }
 
   @Override
