@@ -4,6 +4,8 @@ import io.millrace.client.ClusterProblems.ProblemDetails;
 import io.millrace.client.ProducerRecord;
 import io.millrace.model.StreamException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +37,13 @@ final class ExpiryWarning {
       return Optional.empty();
     }
     try (AdminSession session = AdminSession.of(settings)) {
-      return AdminSession.await(session.admin().problems("")).problems().stream()
+      // A node repeats its answer to a question for two seconds, so the list of all problems can be
+      // older than the write. The answer about a topic names only its most severe problem.
+      List<ProblemDetails> problems = new ArrayList<>();
+      for (String about : List.of("topic " + topic, "")) {
+        problems.addAll(AdminSession.await(session.admin().problems(about)).problems());
+      }
+      return problems.stream()
           .filter(problem -> problem.id().equals(PROBLEM_ID + topic))
           .filter(problem -> ageMs > retentionMs(problem))
           .findFirst()

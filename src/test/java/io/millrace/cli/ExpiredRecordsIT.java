@@ -4,6 +4,7 @@ import static io.millrace.cli.CommandBroker.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.diagnosis.ExpiredWrites;
+import io.millrace.testing.Await;
 import io.millrace.testing.KafkaClients;
 import io.millrace.testing.LogLines;
 import io.vertx.core.json.JsonObject;
@@ -31,7 +32,14 @@ class ExpiredRecordsIT {
   @BeforeAll
   static void start(@TempDir Path data) {
     broker =
-        new CommandBroker(data, "kafka.port", "0", "transaction.state.log.num.partitions", "1");
+        new CommandBroker(
+            data,
+            "event.loops",
+            "1",
+            "kafka.port",
+            "0",
+            "transaction.state.log.num.partitions",
+            "1");
   }
 
   @AfterAll
@@ -83,6 +91,7 @@ class ExpiredRecordsIT {
   void shouldWarnOfAnOldExportUntilTheTopicKeepsIt() {
     // given
     broker.done("topic", "create", "loaded");
+    broker.done("why");
 
     // when
     CommandResult old = load("loaded", daysAgo(8));
@@ -96,7 +105,7 @@ class ExpiredRecordsIT {
     assertThat(old.err()).contains("warning", "exceed the retention of 'loaded'");
     assertThat(recent.err()).isEmpty();
     assertThat(why).contains("raise retention.ms").doesNotContain("in seconds");
-    assertThat(broker.done("why", "topic", "loaded")).contains(NOTHING);
+    Await.until("a new diagnosis", () -> broker.done("why", "topic", "loaded").contains(NOTHING));
   }
 
   @ParameterizedTest
