@@ -74,6 +74,10 @@ final class ConsumerSeeks {
         if (seek.moves(partition)) {
           stream.receiver().begin(position);
           stream.delivery().target().onSought(partition);
+          GroupMembership group = stream.group();
+          if (group != null) {
+            group.commits().onSought(partition);
+          }
         }
       }
       seek.done.succeed();

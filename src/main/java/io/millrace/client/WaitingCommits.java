@@ -13,8 +13,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +60,9 @@ final class WaitingCommits {
     private final int firstGeneration;
     private long committedOffset;
     private int leaderEpochAtLoss = -1;
+
+    /** The offset that an earlier generation has committed in this one, until a seek. */
+    private @Nullable CommittedOffset carried;
 
     Ownership(String topicId, int firstGeneration) {
       this.topicId = topicId;
@@ -124,6 +129,15 @@ final class WaitingCommits {
       ownerships.put(partition, ownership);
     }
     ownership.committedOffset = position.getNextOffset();
+    ownership.carried = null;
+  }
+
+  /** The application has moved a partition, so its next commit may move the group back. */
+  void onSought(TopicPartition partition) {
+    Ownership ownership = ownerships.get(partition);
+    if (ownership != null) {
+      ownership.carried = null;
+    }
   }
 
   /** The member loses all its partitions; their delivered positions are still known. */
@@ -201,7 +215,7 @@ final class WaitingCommits {
   private void send(Entry entry) {
     entry.isSent = true;
     Future<Map<TopicPartition, CommittedOffset>> answer =
-        isCurrent(entry.ofGeneration) ? committer.commit(entry.offsets) : carryOver(entry);
+        isCurrent(entry.ofGeneration) ? commitCurrent(entry) : carryOver(entry);
     answer.onComplete(
         committed -> onCommitted(entry, committed),
         cause -> {
@@ -211,6 +225,24 @@ final class WaitingCommits {
               failure,
               failure.retriable() && failure.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         });
+  }
+
+  /**
+   * Commits offsets of this generation. After a commit was carried over, its records are delivered
+   * again, and the position among them would move the group back. Only a named offset may do that.
+   */
+  private Future<Map<TopicPartition, CommittedOffset>> commitCurrent(Entry entry) {
+    Map<TopicPartition, CommittedOffset> offsets = new LinkedHashMap<>(entry.offsets);
+    if (entry.isExplicit) {
+      offsets.keySet().forEach(this::onSought);
+    }
+    offsets.replaceAll(
+        (partition, wanted) -> {
+          Ownership ownership = ownerships.get(partition);
+          CommittedOffset carried = ownership == null ? null : ownership.carried;
+          return carried != null && carried.offset() > wanted.offset() ? carried : wanted;
+        });
+    return committer.commit(offsets);
   }
 
   private Future<Map<TopicPartition, CommittedOffset>> carryOver(Entry entry) {
@@ -236,6 +268,8 @@ final class WaitingCommits {
     } else if (!gone.isEmpty()) {
       LOG.warn("The consumer has lost {}; their uncommitted records are delivered again", gone);
     }
+    kept.forEach(
+        (partition, offset) -> Objects.requireNonNull(ownerships.get(partition)).carried = offset);
     return committer.commit(kept);
   }
 

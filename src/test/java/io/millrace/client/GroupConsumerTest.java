@@ -662,6 +662,30 @@ class GroupConsumerTest {
   }
 
   @Test
+  void shouldNotUndoACarriedCommitWhileItsRecordsAreDeliveredAgain() {
+    // given
+    Consumer consumer = member("enable.auto.commit", "false");
+    assign(1, 7, 0, 20);
+    broker.cut();
+    consumer.commit(Map.of(FIRST, CommittedOffset.at(30)));
+    loop.runFor(5_000);
+    assign(2, 7, 0, 20);
+
+    // when
+    consumer.commit();
+    loop.runFor(100);
+    consumer.commit(Map.of(FIRST, CommittedOffset.at(10)));
+    loop.runFor(100);
+    consumer.commit();
+    loop.runFor(100);
+
+    // then
+    assertThat(commits())
+        .map(positions -> positions.get(0).getOffset())
+        .containsExactly(30L, 30L, 10L, 20L);
+  }
+
+  @Test
   void shouldWarnNowAndThenWhileNoBrokerAnswers() {
     // given
     Wire.Opener closedPort =
