@@ -140,13 +140,10 @@ final class ConnectedCluster implements Cluster, AutoCloseable {
         Map.of(
             ClientSettings.SASL_MECHANISM.name(),
             user.mechanisms().get(0).mechanismName(),
-            ClientSettings.SASL_JAAS_CONFIG.name(),
-            "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
-                .formatted(escaped(user.name()), escaped(password))));
-  }
-
-  private static String escaped(String text) {
-    return text.replace("\\", "\\\\").replace("\"", "\\\"");
+            ClientSettings.SASL_USERNAME.name(),
+            user.name(),
+            ClientSettings.SASL_PASSWORD.name(),
+            password));
   }
 
   @Override

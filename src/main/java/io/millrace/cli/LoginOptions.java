@@ -30,7 +30,10 @@ final class LoginOptions {
   private static final String JAAS = ClientSettings.SASL_JAAS_CONFIG.name();
   private static final String TOKEN = ClientSettings.SASL_TOKEN.name();
   private static final String TOKEN_FILE = ClientSettings.SASL_TOKEN_FILE.name();
-  private static final List<String> WAYS = List.of(JAAS, TOKEN, TOKEN_FILE);
+  private static final String USER = ClientSettings.SASL_USERNAME.name();
+  private static final String PASSWORD = ClientSettings.SASL_PASSWORD.name();
+  private static final List<List<String>> WAYS =
+      List.of(List.of(USER, PASSWORD), List.of(JAAS), List.of(TOKEN), List.of(TOKEN_FILE));
   private static final Pattern CREDENTIALS =
       Pattern.compile("username=\"([^\"]*)\".*password=\"([^\"]*)\"", Pattern.DOTALL);
 
@@ -69,7 +72,7 @@ final class LoginOptions {
 
   /** True if the settings have a way to log in. */
   static boolean areIn(Map<String, String> settings) {
-    return WAYS.stream().anyMatch(settings::containsKey);
+    return WAYS.stream().flatMap(List::stream).anyMatch(settings::containsKey);
   }
 
   /**
@@ -77,11 +80,7 @@ final class LoginOptions {
    * credentials.
    */
   LoginOptions orElse(Profiles.Profile profile) {
-    return login == null
-            && profile
-                .settings()
-                .keySet()
-                .containsAll(List.of(JAAS, ClientSettings.SASL_MECHANISM.name()))
+    return login == null && LoginFile.hasPassword(profile.settings())
         ? new LoginOptions(profile.file())
         : this;
   }
@@ -89,7 +88,9 @@ final class LoginOptions {
   /** Puts settings over others; a way to log in replaces an earlier one. */
   static void override(Map<String, String> settings, Map<String, String> stronger) {
     if (areIn(stronger)) {
-      settings.keySet().removeAll(WAYS);
+      WAYS.stream()
+          .filter(way -> way.stream().noneMatch(stronger::containsKey))
+          .forEach(way -> way.forEach(settings::remove));
     }
     settings.putAll(stronger);
   }
@@ -148,12 +149,19 @@ final class LoginOptions {
   }
 
   private static String basic(Path file) {
-    Matcher credentials = CREDENTIALS.matcher(LoginFile.read(file).getOrDefault(JAAS, ""));
+    Map<String, String> settings = LoginFile.read(file);
+    if (settings.containsKey(USER)) {
+      return basic(settings.get(USER) + ":" + settings.get(PASSWORD));
+    }
+    Matcher credentials = CREDENTIALS.matcher(settings.getOrDefault(JAAS, ""));
     if (!credentials.find()) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG, file + " has no username and password in " + JAAS);
     }
-    String pair = credentials.group(1) + ":" + credentials.group(2);
+    return basic(credentials.group(1) + ":" + credentials.group(2));
+  }
+
+  private static String basic(String pair) {
     return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -166,6 +174,6 @@ final class LoginOptions {
 
   /** A client setting as it may be shown. */
   static String shown(String name, String value) {
-    return name + "=" + (name.equals(JAAS) || name.equals(TOKEN) ? "..." : value);
+    return name + "=" + (List.of(PASSWORD, JAAS, TOKEN).contains(name) ? "..." : value);
   }
 }

@@ -22,6 +22,7 @@ interface ClientLogin {
   static @Nullable ClientLogin of(SettingValues settings) {
     List<Setting<String>> given =
         Stream.of(
+                ClientSettings.SASL_USERNAME,
                 ClientSettings.SASL_JAAS_CONFIG,
                 ClientSettings.SASL_TOKEN,
                 ClientSettings.SASL_TOKEN_FILE)
@@ -34,7 +35,8 @@ interface ClientLogin {
     } else if (given.isEmpty()) {
       return null;
     }
-    return given.contains(ClientSettings.SASL_JAAS_CONFIG)
+    return given.contains(ClientSettings.SASL_USERNAME)
+            || given.contains(ClientSettings.SASL_JAAS_CONFIG)
         ? new PasswordLogin(settings)
         : new TokenLogin(settings);
   }

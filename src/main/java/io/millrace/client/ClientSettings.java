@@ -67,17 +67,22 @@ public final class ClientSettings {
   public static final Setting<Integer> FRAME_MAX_BYTES =
       Setting.integer("receive.frame.max.bytes", 67_108_864, 65_536, Integer.MAX_VALUE)
           .doc("Largest frame accepted from a broker.");
+  public static final Setting<String> SASL_USERNAME =
+      Setting.text("sasl.username", "")
+          .doc("The user to authenticate as; empty for no password authentication.");
+  public static final Setting<String> SASL_PASSWORD =
+      Setting.text("sasl.password", "").doc("The password of sasl.username.");
   public static final Setting<String> SASL_JAAS_CONFIG =
       Setting.text("sasl.jaas.config", "")
           .doc(
-              "User name and password in Kafka's JAAS format; empty for no password"
-                  + " authentication.");
+              "User name and password in Kafka's JAAS format, instead of sasl.username and"
+                  + " sasl.password.");
   public static final Setting<String> SASL_MECHANISM =
       Setting.text("sasl.mechanism", "SCRAM-SHA-256")
           .doc("The authentication mechanism: SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN.");
   public static final Setting<String> SASL_TOKEN =
       Setting.text("sasl.oauthbearer.token", "")
-          .doc("A token or ticket to authenticate with, instead of sasl.jaas.config.");
+          .doc("A token or ticket to authenticate with, instead of a password.");
 
   public static final Setting<String> SASL_TOKEN_FILE =
       Setting.text("sasl.oauthbearer.token.file", "")
@@ -134,6 +139,11 @@ public final class ClientSettings {
         : Optional.of(BearerToken.read(file));
   }
 
+  /** The value of {@code sasl.password}, which unlike others keeps the spaces at its ends. */
+  public static String password(SettingValues values) {
+    return values.given().getOrDefault(SASL_PASSWORD.name(), "");
+  }
+
   /** These settings and the ones of one kind of client. */
   static List<Setting<?>> and(List<Setting<?>> more) {
     List<Setting<?>> joined = new ArrayList<>(ALL);
@@ -152,6 +162,9 @@ public final class ClientSettings {
     boolean trust = !values.get(TLS_TRUST_PEM).isEmpty();
     if (!values.get(TLS_ENABLED) && (certificate || trust)) {
       throw contradiction("there are tls files but tls.enabled is false: set it to true");
+    }
+    if (values.get(SASL_USERNAME).isEmpty() != password(values).isEmpty()) {
+      throw contradiction("sasl.username and sasl.password belong together: give both or none");
     }
     ClientLogin unused = ClientLogin.of(values);
     Optional<String> unusedToken = token(values);

@@ -56,7 +56,8 @@ final class KafkaCounterparts {
       case "interceptor.classes" -> "pass a ClientInterceptor to the client's method interceptor";
       case "transaction.timeout.ms" ->
           "use a producer's delivery.timeout.ms, since a transaction is one request";
-      case "security.protocol" -> "use tls.enabled for SSL, and sasl.jaas.config for SASL";
+      case "security.protocol" ->
+          "use tls.enabled for SSL, and sasl.username and sasl.password for SASL";
       default ->
           name.startsWith("ssl.")
               ? "use tls.enabled, tls.trust.pem, tls.certificate.pem, tls.key.pem or tls.verify.hostname"

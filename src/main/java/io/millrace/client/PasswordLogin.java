@@ -23,8 +23,8 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log-in of one connection, with the user name and password in the setting {@code
- * sasl.jaas.config}.
+ * The log-in of one connection, with the user name and password in {@code sasl.username} and {@code
+ * sasl.password}, or in {@code sasl.jaas.config}.
  *
  * <p>Threading: the loop; hashing the password takes it some milliseconds.
  */
@@ -39,13 +39,19 @@ final class PasswordLogin implements ClientLogin {
    */
   PasswordLogin(SettingValues settings) {
     this.mechanism = settings.get(ClientSettings.SASL_MECHANISM);
-    Map<String, ?> options = options(settings.get(ClientSettings.SASL_JAAS_CONFIG));
+    Map<String, ?> options = options(settings);
     String user = option(options, "username");
     String password = option(options, "password");
     this.client = client(mechanism, callbacks -> answer(callbacks, user, password));
   }
 
-  private static Map<String, ?> options(String jaasConfig) {
+  private static Map<String, ?> options(SettingValues settings) {
+    String jaasConfig = settings.get(ClientSettings.SASL_JAAS_CONFIG);
+    if (jaasConfig.isEmpty()) {
+      return Map.of(
+          "username", settings.get(ClientSettings.SASL_USERNAME),
+          "password", ClientSettings.password(settings));
+    }
     try {
       AppConfigurationEntry entry =
           JaasContext.loadClientContext(Map.of("sasl.jaas.config", new Password(jaasConfig)))

@@ -17,6 +17,8 @@ import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
 import org.apache.kafka.common.security.oauthbearer.internals.secured.BasicOAuthBearerToken;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 
 /**
  * The log-in of Millrace's clients as settings of Kafka's client, and the handler by which that
@@ -47,6 +49,9 @@ public final class KafkaLoginSettings implements AuthenticateCallbackHandler {
     } else if (!own.get(ClientSettings.SASL_JAAS_CONFIG).isEmpty()) {
       kafka.put("sasl.mechanism", own.get(ClientSettings.SASL_MECHANISM));
       kafka.put("sasl.jaas.config", own.get(ClientSettings.SASL_JAAS_CONFIG));
+    } else if (!own.get(ClientSettings.SASL_USERNAME).isEmpty()) {
+      kafka.put("sasl.mechanism", own.get(ClientSettings.SASL_MECHANISM));
+      kafka.put("sasl.jaas.config", jaasConfig(own));
     }
     if (!kafka.isEmpty()) {
       kafka.put(
@@ -57,6 +62,19 @@ public final class KafkaLoginSettings implements AuthenticateCallbackHandler {
       kafka.put("ssl.truststore.location", own.get(ClientSettings.TLS_TRUST_PEM));
     }
     return kafka;
+  }
+
+  private static String jaasConfig(SettingValues own) {
+    boolean isPlain = own.get(ClientSettings.SASL_MECHANISM).equals("PLAIN");
+    return "%s required username=\"%s\" password=\"%s\";"
+        .formatted(
+            (isPlain ? PlainLoginModule.class : ScramLoginModule.class).getName(),
+            escaped(own.get(ClientSettings.SASL_USERNAME)),
+            escaped(ClientSettings.password(own)));
+  }
+
+  private static String escaped(String text) {
+    return text.replace("\\", "\\\\").replace("\"", "\\\"");
   }
 
   private static SettingValues common(Map<String, String> given) {

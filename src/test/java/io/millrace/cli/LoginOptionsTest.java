@@ -3,11 +3,15 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class LoginOptionsTest {
@@ -34,6 +38,32 @@ class LoginOptionsTest {
         .isEqualTo(Map.of("sasl.oauthbearer.token.file", "f"));
     assertThatThrownBy(() -> options("--token", "a", "--login", "f").settings(environment))
         .hasMessageContaining("only one");
+  }
+
+  @Test
+  void shouldLogInWithTheSettingsFileOfAJavaClient(@TempDir Path folder) throws IOException {
+    // given
+    String file =
+        Files.writeString(
+                folder.resolve("app.properties"),
+                "sasl.username=ann\nsasl.password=a\"b\ntls.enabled=true\ntls.trust.pem=/ca.pem\n")
+            .toString();
+    Map<String, String> saved = new HashMap<>(Map.of("sasl.jaas.config", "..."));
+
+    // when
+    LoginOptions.override(saved, options("--login", file).settings(Map.of()));
+    LoginOptions.override(saved, Map.of("sasl.password", "new"));
+
+    // then
+    assertThat(saved)
+        .isEqualTo(
+            Map.of(
+                "sasl.username", "ann",
+                "sasl.password", "new",
+                "tls.enabled", "true",
+                "tls.trust.pem", "/ca.pem"));
+    assertThat(options("--login", file).authorization(Map.of(), URI.create("https://a.test/")))
+        .contains("Basic YW5uOmEiYg==");
   }
 
   @Test
@@ -66,7 +96,9 @@ class LoginOptionsTest {
             "--property",
             "sasl.oauthbearer.token=" + TOKEN,
             "--property",
-            "sasl.jaas.config=secret");
+            "sasl.jaas.config=secret",
+            "--property",
+            "sasl.password=secret");
 
     // when
     List<String> shown =

@@ -49,6 +49,44 @@ class ClientLoginIT {
     EndpointFixture.await(wrong.close());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN"})
+  void shouldTakeAUserAndAPasswordAsTheyAre(String mechanism) {
+    // given
+    String password = " a\"b\\c; ";
+    server.users.set("alice", password);
+    Admin admin =
+        Admin.create(
+            server.vertx,
+            Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + server.port(),
+                "sasl.mechanism",
+                mechanism,
+                "sasl.username",
+                "alice",
+                "sasl.password",
+                password));
+
+    // when
+    String user = EndpointFixture.await(admin.whoami().eventually(admin::close)).user();
+
+    // then
+    assertThat(user).isEqualTo("alice");
+  }
+
+  @Test
+  void shouldRefuseHalfALoginAndTwoOfThem() {
+    for (String name : List.of("sasl.username", "sasl.password")) {
+      assertThatThrownBy(() -> Admin.create(server.vertx, Map.of(name, "a")))
+          .hasMessageContaining("sasl.username and sasl.password belong together");
+    }
+    Map<String, String> both =
+        Map.of("sasl.username", "a", "sasl.password", "b", "sasl.oauthbearer.token", "c");
+    assertThatThrownBy(() -> Admin.create(server.vertx, both))
+        .hasMessageContaining("sasl.username and sasl.oauthbearer.token are both set");
+  }
+
   @Test
   void shouldNotShowAPasswordThatCannotBeRead() {
     assertThatThrownBy(() -> client("PLAIN", "planted\";secret"))
