@@ -4,6 +4,8 @@
 # Precedence, highest first: --set key=value, the environment (MILLRACE_HTTP_PORT for
 # http.port), this file (--config FILE), the default. A setting that is marked 'live' can also be
 # changed with 'millrace config set' while the broker runs; that value overrides all of these.
+#
+# A value that begins with ${config.dir} is a path in the directory of this file.
 
 # ---- The node ----
 

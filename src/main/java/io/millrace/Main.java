@@ -19,7 +19,7 @@ public final class Main {
       if (arguments.length > 0 && arguments[0].equals("serve")) {
         CompilerDirectives.add();
       }
-      System.exit(MillraceCommand.run(Server::start, arguments));
+      System.exit(MillraceCommand.run(Server::start, Server::readSettings, arguments));
     }
   }
 }

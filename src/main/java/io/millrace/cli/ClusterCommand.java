@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
 /** The {@code cluster} command, with a method for each of its subcommands. */
 @Command(
     name = "cluster",
-    description = "Check cluster health, remove nodes, rebalance, back up and recover.",
+    description =
+        "Set up a cluster, check its health, remove nodes, rebalance, back up and recover.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ClusterCanStopCommand.class,
@@ -37,7 +38,7 @@ import picocli.CommandLine.Parameters;
 final class ClusterCommand extends CommandGroup {
   ClusterCommand() {
     super(
-        "status, nodes, can-stop, drain, moves, forget, rebalance, accept-loss, recover, backup, restore, require-login or"
+        "setup, status, nodes, can-stop, drain, moves, forget, rebalance, accept-loss, recover, backup, restore, require-login or"
             + " renew-ticket-key");
   }
 

@@ -83,12 +83,12 @@ public final class MillraceCommand {
   private MillraceCommand() {}
 
   /** Runs one command line and returns the exit code for the process. */
-  public static int run(ServerStarter starter, String... arguments) {
+  public static int run(ServerStarter starter, SettingsReader reader, String... arguments) {
     if (arguments.length == 0 || WITHOUT_CLIENT.contains(arguments[0])) {
-      return commandLine(starter, arguments).execute(arguments);
+      return commandLine(starter, reader, arguments).execute(arguments);
     }
     ClientPreloading preloading = new ClientPreloading();
-    CommandLine line = commandLine(starter, arguments);
+    CommandLine line = commandLine(starter, reader, arguments);
     preloading.finish();
     return line.execute(arguments);
   }
@@ -98,8 +98,9 @@ public final class MillraceCommand {
    * library inspects every field and method of each command that it is given, which for all
    * commands takes as long as half a broker's start.
    */
-  static CommandLine commandLine(ServerStarter starter, String... arguments) {
-    Map<String, Supplier<Object>> commands = commands(starter);
+  static CommandLine commandLine(
+      ServerStarter starter, SettingsReader reader, String... arguments) {
+    Map<String, Supplier<Object>> commands = commands(starter, reader);
     Set<String> wanted =
         arguments.length > 0 && !arguments[0].equals(HELP) && commands.containsKey(arguments[0])
             ? Set.of(arguments[0])
@@ -142,10 +143,13 @@ public final class MillraceCommand {
     return new CommandLine.RunLast().execute(parsed);
   }
 
-  private static Map<String, Supplier<Object>> commands(ServerStarter starter) {
+  private static Map<String, Supplier<Object>> commands(
+      ServerStarter starter, SettingsReader reader) {
     Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
     commands.put("serve", () -> new ServeCommand(starter));
-    commands.put("cluster", ClusterCommand::new);
+    commands.put(
+        "cluster",
+        () -> new CommandLine(new ClusterCommand()).addSubcommand(new ClusterSetupCommand(reader)));
     commands.put("node", NodeCommand::new);
     commands.put("why", WhyCommand::new);
     commands.put("topic", TopicCommand::new);
@@ -172,7 +176,7 @@ public final class MillraceCommand {
     commands.put("verify", VerifyCommand::new);
     commands.put("kafka-topics", KafkaTopicsCommand::new);
     commands.put("version", VersionCommand::new);
-    commands.put("completion", () -> new CompletionCommand(() -> commandLine(starter)));
+    commands.put("completion", () -> new CompletionCommand(() -> commandLine(starter, reader)));
     commands.put(HELP, HelpCommand::new);
     return commands;
   }

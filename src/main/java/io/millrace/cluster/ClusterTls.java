@@ -69,8 +69,14 @@ public final class ClusterTls {
           ErrorCode.INVALID_CONFIG,
           String.format(
               "%s is for '%s' and %s is %s; with cluster.tls.* the certificate's common name must"
-                  + " be node.id, and both be given",
-              ClusterSettings.CLUSTER_TLS_CERTIFICATE, name, ServerSettings.NODE_ID, nodeId));
+                  + " be node.id, %s",
+              ClusterSettings.CLUSTER_TLS_CERTIFICATE,
+              name,
+              ServerSettings.NODE_ID,
+              nodeId,
+              nodeId < 0
+                  ? "which a node with an empty data directory must be given"
+                  : "so use a certificate with CN=" + nodeId));
     }
     return Optional.of(tls);
   }

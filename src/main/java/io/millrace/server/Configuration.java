@@ -1,13 +1,17 @@
 package io.millrace.server;
 
 import io.millrace.cluster.ClusterConfig;
+import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
+import io.millrace.node.NodeDisk;
 import io.millrace.server.GivenSettings.Given;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,6 +74,15 @@ record Configuration(
     return loading.finished(Map.of());
   }
 
+  /** The values of a file and of flags, each checked by itself; throws as {@link #load}. */
+  static Map<String, String> given(Optional<Path> file, List<String> flags) {
+    Loading loading = new Loading();
+    file.ifPresent(loading::file);
+    loading.flags(flags);
+    loading.requireNoProblems();
+    return loading.given.values().given();
+  }
+
   private static final class Loading {
     private final GivenSettings given = new GivenSettings();
     private final List<String> problems = given.problems();
@@ -82,8 +95,16 @@ record Configuration(
       SettingsFile.read(file, problems)
           .forEach(
               (name, entry) ->
-                  source.put(name, new Given(entry.text(), file + ":" + entry.line())));
+                  source.put(
+                      name, new Given(located(entry.text(), file), file + ":" + entry.line())));
       take(source);
+    }
+
+    /** The value with the directory of its file in place of a leading placeholder. */
+    private static String located(String text, Path file) {
+      return text.startsWith(BrokerSettings.CONFIG_DIR)
+          ? file.toAbsolutePath().getParent() + text.substring(BrokerSettings.CONFIG_DIR.length())
+          : text;
     }
 
     void environment(Map<String, String> environment) {
@@ -170,7 +191,36 @@ record Configuration(
           });
     }
 
+    /** Gives a node without {@code node.id} the stored one, which its certificate must name. */
+    private void implyNodeId() {
+      SettingValues settings = given.values();
+      if (settings.get(ServerSettings.NODE_ID) >= 0
+          || !ClusterConfig.isWanted(settings)
+          || settings.get(ClusterSettings.CLUSTER_TLS_CERTIFICATE).isEmpty()) {
+        return;
+      }
+      Path data = Path.of(settings.get(ServerSettings.DATA_DIR));
+      String origin = data.resolve(DirectoryIdentity.FILE).toString();
+      try {
+        DirectoryIdentity.read(NodeDisk.local(data).disk(), data)
+            .ifPresent(
+                stored ->
+                    given.give(
+                        ServerSettings.NODE_ID.name(),
+                        new Given(stored.nodeId().toString(), origin)));
+      } catch (IOException e) {
+        problems.add("node.id is not set, and " + origin + " cannot be read: " + e);
+      }
+    }
+
+    void requireNoProblems() {
+      if (!problems.isEmpty()) {
+        throw new StreamException(ErrorCode.INVALID_CONFIG, String.join("\n", problems));
+      }
+    }
+
     Configuration finished(Map<String, String> passwords) {
+      implyNodeId();
       SettingValues settings = given.values();
       if (problems.isEmpty()) {
         problems.addAll(SettingsCheck.problems(settings));
@@ -182,9 +232,7 @@ record Configuration(
             .ifPresent(problems::add);
       }
       ListedUsers users = ListedUsers.of(passwords, settings, problems);
-      if (!problems.isEmpty()) {
-        throw new StreamException(ErrorCode.INVALID_CONFIG, String.join("\n", problems));
-      }
+      requireNoProblems();
       return new Configuration(settings, given.origins(), given.warnings(), users);
     }
   }

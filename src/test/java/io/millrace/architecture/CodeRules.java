@@ -182,6 +182,7 @@ final class CodeRules {
           "cli.TemporaryBroker",
           // Files without records, and copies.
           "cli.Profiles",
+          "cli.setup.SetupFiles",
           "cluster.NodeAddressFile",
           "log.KeyHistoryFolder",
           "log.KeyIndexFolder",

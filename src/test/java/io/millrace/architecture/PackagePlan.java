@@ -492,8 +492,12 @@ final class PackagePlan {
           row("cli.apply", "a cluster as one file: export, plan and apply")
               .importing("client", "schema.format", "model.*")
               .using(YAML, VERTX_CORE),
+          row("cli.setup", "the settings, keys and certificates of a secure cluster")
+              .importing("model.*")
+              .using(VERTX_CORE),
           row("cli", "the commands")
               .importing(
+                  "cli.setup",
                   "cli.apply",
                   "cli.kafka",
                   "cli.input",

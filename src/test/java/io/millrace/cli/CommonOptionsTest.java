@@ -38,7 +38,7 @@ class CommonOptionsTest {
 
   /** The commands that talk to no cluster, or only to Kafka's port. */
   private static final String LOCAL =
-      "millrace (serve|kafka-topics|version|completion|help|log .*|node (backup|rejoin)|profile .*|cluster recover|verify check)";
+      "millrace (serve|kafka-topics|version|completion|help|log .*|node (backup|rejoin)|profile .*|cluster (recover|setup)|verify check)";
 
   private static Stream<CommandSpec> leaves(CommandLine command) {
     return command.getSubcommands().isEmpty()

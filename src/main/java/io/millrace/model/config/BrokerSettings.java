@@ -11,6 +11,9 @@ import java.util.Optional;
  * topics of this broker ({@link TopicDefaults}).
  */
 public final class BrokerSettings {
+  /** The placeholder for a settings file's own directory, at the start of a value in that file. */
+  public static final String CONFIG_DIR = "${config.dir}";
+
   private static final Map<String, List<Setting<?>>> AREAS = areasInOrder();
   private static final List<Setting<?>> ALL =
       AREAS.values().stream().flatMap(List::stream).toList();

@@ -1,0 +1,198 @@
+package io.millrace.cli.setup;
+
+import static io.millrace.model.config.ClusterSettings.CLUSTER_PORT;
+import static io.millrace.model.config.ListenerSettings.TCP_PORT;
+
+import io.millrace.cli.setup.Authority.Kind;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.ShellCommand;
+import io.millrace.model.StreamException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * One run of {@code cluster setup} on its directory. A node's settings are written last, so a run
+ * that is repeated completes the folder of one that was interrupted.
+ */
+public final class ClusterSetup {
+  private static final String PLAN = "setup.json";
+  private static final String AUTHORITIES = "authorities";
+
+  private final Path root;
+  private final Instant now;
+  private final Consumer<String> report;
+
+  /**
+   * @param report gets the lines for the user
+   */
+  public ClusterSetup(Path root, Instant now, Consumer<String> report) {
+    this.root = root;
+    this.now = now;
+    this.report = report;
+  }
+
+  /**
+   * Writes what the directory lacks, and renews certificates if the request says so.
+   *
+   * @throws StreamException INVALID_CONFIG if the request or the directory is wrong
+   */
+  public void run(SetupRequest request) throws IOException, InterruptedException {
+    SetupPlan before = readPlan();
+    SetupPlan plan = before.with(request);
+    if (plan.nodes().isEmpty()) {
+      throw invalid(root + " has no setup; name an existing one, or the hosts of a new one");
+    }
+    boolean isNew =
+        Files.notExists(root.resolve(ClientFiles.FOLDER))
+            && plan.nodes().stream().allMatch(node -> Files.notExists(folder(node)));
+    if (isNew) {
+      SetupFiles.writeSecret(SetupFiles.privateFolder(root).resolve(PLAN), plan.toJson());
+    }
+    Authority listeners = Authority.open(Kind.LISTENERS, root.resolve(AUTHORITIES), isNew, now);
+    Authority nodes = Authority.open(Kind.NODES, root.resolve(AUTHORITIES), isNew, now);
+    String password = password(isNew);
+    SetupFiles.writeSecret(root.resolve(PLAN), plan.toJson());
+    ClientFiles.write(root, plan, listeners.pem(), password);
+    List<PlannedNode> created = new ArrayList<>();
+    for (PlannedNode node : plan.nodes()) {
+      if (Files.notExists(folder(node).resolve(NodeSettings.FILE))) {
+        create(plan, node, listeners, nodes, password);
+        created.add(node);
+      } else if (request.renews()) {
+        renew(node, listeners);
+        renew(node, nodes);
+      } else {
+        report.accept("unchanged: " + folder(node));
+      }
+    }
+    if (created.size() < plan.nodes().size() && !plan.settings().equals(before.settings())) {
+      report.accept("The new settings apply only to folders that are created from now on.");
+    }
+    if (!created.isEmpty()) {
+      advise(plan, created, isNew);
+    } else if (request.renews()) {
+      report.accept(
+          "Copy each folder's new .pem and .key files to its node, which reloads them within 10 s.");
+    } else {
+      report.accept(
+          "No node was added. To add one on the same host, name that host once for each of its nodes.");
+    }
+  }
+
+  private SetupPlan readPlan() throws IOException {
+    Path file = root.resolve(PLAN);
+    if (Files.exists(file)) {
+      String text = Files.readString(file);
+      try {
+        return SetupPlan.fromJson(text);
+      } catch (RuntimeException e) {
+        String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+        throw new StreamException(
+            ErrorCode.INVALID_CONFIG, file + " is corrupt; correct or restore it: " + reason, e);
+      }
+    }
+    if (Files.exists(root) && !isEmptyFolder(root)) {
+      throw invalid(root + " exists, but has no " + PLAN + "; name a new or empty directory");
+    }
+    return SetupPlan.EMPTY;
+  }
+
+  private static boolean isEmptyFolder(Path path) throws IOException {
+    if (!Files.isDirectory(path)) {
+      return false;
+    }
+    try (Stream<Path> files = Files.list(path)) {
+      return files.findAny().isEmpty();
+    }
+  }
+
+  private String password(boolean isNew) throws IOException {
+    Path file = root.resolve(NodeSettings.PASSWORD);
+    if (isNew && Files.notExists(file)) {
+      SetupFiles.writeSecret(file, SetupFiles.newPassword() + "\n");
+    }
+    return Authority.read(file).lines().findFirst().orElse("");
+  }
+
+  private Path folder(PlannedNode node) {
+    return root.resolve(node.folder());
+  }
+
+  private void create(
+      SetupPlan plan, PlannedNode node, Authority listeners, Authority nodes, String password)
+      throws IOException, InterruptedException {
+    Path folder = SetupFiles.privateFolder(folder(node));
+    for (Authority authority : List.of(listeners, nodes)) {
+      if (Files.notExists(folder.resolve(authority.kind().certificateFile))) {
+        Instant unused = authority.issue(node, folder);
+      }
+    }
+    if (Files.notExists(folder.resolve(NodeSettings.NODES_AUTHORITY))) {
+      SetupFiles.writePublic(folder.resolve(NodeSettings.NODES_AUTHORITY), nodes.pem());
+    }
+    SetupFiles.writeSecret(folder.resolve(NodeSettings.PASSWORD), password + "\n");
+    // A given setting may have credentials in a URL.
+    SetupFiles.writeSecret(folder.resolve(NodeSettings.FILE), NodeSettings.yaml(plan, node));
+    report.accept("created: %s for %s".formatted(folder, node.host().name()));
+  }
+
+  private void renew(PlannedNode node, Authority authority)
+      throws IOException, InterruptedException {
+    Path file = folder(node).resolve(authority.kind().certificateFile);
+    if (Files.exists(file) && !authority.hasIssued(file)) {
+      report.accept("not renewed: " + file + " is from another authority");
+    } else {
+      Instant end = authority.issue(node, folder(node));
+      report.accept("renewed: " + file + " until " + LocalDate.ofInstant(end, ZoneOffset.UTC));
+    }
+  }
+
+  private void advise(SetupPlan plan, List<PlannedNode> created, boolean isNew) {
+    report.accept("");
+    report.accept("Start each new node on its host, with a copy of its folder:");
+    for (PlannedNode node : created) {
+      report.accept("  millrace serve --config " + quoted(folder(node).resolve(NodeSettings.FILE)));
+    }
+    if (isNew) {
+      report.accept("Save the administrator's settings as a profile:");
+      report.accept(
+          "  millrace profile create secure -b %s --login %s"
+              .formatted(
+                  ShellCommand.quoted(String.join(",", plan.addresses(TCP_PORT))),
+                  quoted(root.resolve(ClientFiles.ADMIN))));
+    }
+    report.accept(
+        "Give applications the files in %s, which list all nodes."
+            .formatted(root.resolve(ClientFiles.FOLDER)));
+    report.accept("");
+    report.accept("Not protected:");
+    report.accept(
+        "- Discovery has no TLS or authentication. Let only nodes reach "
+            + String.join(", ", plan.addresses(CLUSTER_PORT))
+            + ".");
+    report.accept("- Data on disk is not encrypted, and the health checks need no authentication.");
+    report.accept(
+        "- Whoever reads %s or a node's folder controls the cluster. Keep a private backup."
+            .formatted(root));
+    if (!SetupFiles.HAS_PERMISSIONS) {
+      report.accept(
+          "- On this system, the files have the permissions of the directory above them.");
+    }
+  }
+
+  private static String quoted(Path path) {
+    return ShellCommand.quoted(path.toString());
+  }
+
+  private static StreamException invalid(String message) {
+    return new StreamException(ErrorCode.INVALID_CONFIG, message);
+  }
+}
