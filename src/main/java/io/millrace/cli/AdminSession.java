@@ -34,6 +34,10 @@ final class AdminSession implements AutoCloseable {
   private static final int LEAST_SETUP_MS = 2_000;
   private static final long CONNECT_TIMEOUT_MS = 3_000;
   private static final Pattern EVERY_ADDRESS = Pattern.compile("^(0\\.0\\.0\\.0|\\[[0:]+])(?=:)");
+
+  /** A failure that the client blames on a TLS setting or a certificate, so a server is there. */
+  private static final Pattern TLS_ADVICE = Pattern.compile("; .*( tls\\.[a-z]+|the clock)");
+
   private static final TopicLoad UNKNOWN_LOAD = new TopicLoad(0, 0, 0);
 
   private final Vertx vertx = CommandVertx.open();
@@ -80,6 +84,9 @@ final class AdminSession implements AutoCloseable {
       } else if (e.getCause() instanceof StreamException answer
           && answer.code() == ErrorCode.REQUEST_TIMED_OUT) {
         throw e; // A broker has answered.
+      } else if (TLS_ADVICE.matcher(String.valueOf(e.getMessage())).find()) {
+        throw new StreamException(
+            e.code(), e.getMessage() + "; a command takes settings as --property NAME=VALUE", e);
       }
       throw new StreamException(
           e.code(),

@@ -35,6 +35,7 @@ final class AdminRequests {
   private final int requestTimeoutMs;
   private final Promise<Void> greeted = Promise.promise();
   private final Promise<Void> closed = Promise.promise();
+  private volatile Promise<Void> nextRefusal = Promise.promise();
   private volatile List<String> features = List.of();
 
   AdminRequests(
@@ -52,6 +53,13 @@ final class AdminRequests {
     }
 
     @Override
+    public void onConnectionRefused(StreamException refusal) {
+      Promise<Void> awaited = nextRefusal;
+      nextRefusal = Promise.promise();
+      awaited.fail(refusal);
+    }
+
+    @Override
     public boolean needsCluster() {
       return false;
     }
@@ -62,9 +70,16 @@ final class AdminRequests {
     greeted.tryComplete();
   }
 
-  /** Whether the broker has this optional feature; waits for the first connection. */
+  /**
+   * Whether the broker has this optional feature. It waits for the first connection, and fails as a
+   * request does if the broker refuses that.
+   */
   Future<Boolean> isSupported(String feature) {
-    return connected(requestTimeoutMs).map(up -> features.contains(feature));
+    Promise<Void> connected = awaitConnection(requestTimeoutMs);
+    if (!greeted.future().isComplete()) {
+      nextRefusal.future().onFailure(connected::tryFail);
+    }
+    return connected.future().map(up -> features.contains(feature));
   }
 
   /**
@@ -107,11 +122,15 @@ final class AdminRequests {
 
   /** Waits for the first connection; completes and fails as {@link Admin#connected} says. */
   Future<Void> connected(long timeoutMs) {
+    return awaitConnection(timeoutMs).future();
+  }
+
+  private Promise<Void> awaitConnection(long timeoutMs) {
     Promise<Void> connected = loop.callbacks().promise();
     long leftMs = Math.max(0, requestTimeoutMs - timeoutMs);
     loop.schedule(timeoutMs, () -> giveUpIfAllFailed(connected, leftMs));
     greeted.future().onComplete(nothing -> connected.tryComplete(), connected::tryFail);
-    return connected.future();
+    return connected;
   }
 
   private void giveUpIfAllFailed(Promise<Void> connected, long leftMs) {

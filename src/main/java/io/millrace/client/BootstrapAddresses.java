@@ -8,10 +8,12 @@ import java.util.random.RandomGenerator;
 /** The configured addresses, at first in random order. The one that was used last comes last. */
 final class BootstrapAddresses {
   private final List<BrokerAddress> all;
+  private final String port;
   private final List<BrokerAddress> order = new ArrayList<>();
 
   BootstrapAddresses(SettingValues settings, RandomGenerator random) {
     this.all = BrokerAddress.listOf(settings);
+    this.port = settings.get(ClientSettings.VIA) == ClientSettings.Via.TCP ? "TCP" : "HTTP";
     all.forEach(each -> order.add(order.isEmpty() ? 0 : random.nextInt(order.size() + 1), each));
   }
 
@@ -29,6 +31,13 @@ final class BootstrapAddresses {
     if (order.remove(address)) {
       order.add(address);
     }
+  }
+
+  /** The sentence that blames these addresses; empty if the reason has a remedy of its own. */
+  String adviceAfter(String reason) {
+    return reason.contains("; ")
+        ? ""
+        : " bootstrap.servers must name a broker's " + port + " port.";
   }
 
   int size() {

@@ -76,6 +76,7 @@ final class BrokerChannel {
   private long earliestReopenNanos;
   private long nextWarningNanos;
   private boolean wasAccepted;
+  private boolean hasAnswered; // The peer of this attempt, which therefore is a broker.
 
   /** That of the last wire; null if the client does not log in. */
   private @Nullable ClientLogin login;
@@ -208,6 +209,7 @@ final class BrokerChannel {
 
   private void toOpening() {
     state = new Searching();
+    hasAnswered = false;
     int mine = ++generation;
     BooleanSupplier isWanted = () -> mine == generation;
     if (search.hasUntriedNodes()) {
@@ -274,6 +276,7 @@ final class BrokerChannel {
 
   private void onMessage(SpecificRecord message, BrokerAddress from) {
     lastHeardNanos = loop.nanoTime();
+    hasAnswered = true;
 
     if (message instanceof Ping ping) {
       Wire wire = openWire();
@@ -292,7 +295,7 @@ final class BrokerChannel {
     } else if (message instanceof Error error
         && error.getRequestId() == null
         && error.getStreamId() == null) {
-      refused(ReplyMessages.exception(error));
+      refused(ClientLogin.withAdvice(ReplyMessages.exception(error), settings));
     } else if (!(message instanceof Pong)) {
       connection.onMessage(message);
     }
@@ -405,11 +408,8 @@ final class BrokerChannel {
       nextWarningNanos = loop.nanoTime() + FIRST_WARNING_NANOS;
     } else if (loop.nanoTime() - nextWarningNanos >= 0) {
       nextWarningNanos = loop.nanoTime() + WARNING_INTERVAL_NANOS;
-      LOG.warn(
-          "Cannot connect to {}, and keeps trying: {}. bootstrap.servers must name a broker's {} port.",
-          addresses,
-          reason,
-          settings.get(ClientSettings.VIA) == ClientSettings.Via.TCP ? "TCP" : "HTTP");
+      String advice = hasAnswered ? "" : addresses.adviceAfter(reason);
+      LOG.warn("Cannot connect to {}, and keeps trying: {}.{}", addresses, reason, advice);
     } else {
       LOG.debug("No connection: {}", reason);
     }

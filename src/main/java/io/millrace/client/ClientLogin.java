@@ -1,5 +1,7 @@
 package io.millrace.client;
 
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.Authenticate;
@@ -20,14 +22,7 @@ interface ClientLogin {
    * @throws StreamException INVALID_CONFIG if they cannot be read or ask for several
    */
   static @Nullable ClientLogin of(SettingValues settings) {
-    List<Setting<String>> given =
-        Stream.of(
-                ClientSettings.SASL_USERNAME,
-                ClientSettings.SASL_JAAS_CONFIG,
-                ClientSettings.SASL_TOKEN,
-                ClientSettings.SASL_TOKEN_FILE)
-            .filter(one -> !settings.get(one).isEmpty())
-            .toList();
+    List<Setting<String>> given = given(settings);
     if (given.size() > 1) {
       throw ClientSettings.contradiction(
           "%s and %s are both set; choose one authentication method"
@@ -39,6 +34,31 @@ interface ClientLogin {
             || given.contains(ClientSettings.SASL_JAAS_CONFIG)
         ? new PasswordLogin(settings)
         : new TokenLogin(settings);
+  }
+
+  private static List<Setting<String>> given(SettingValues settings) {
+    return Stream.of(
+            ClientSettings.SASL_USERNAME,
+            ClientSettings.SASL_JAAS_CONFIG,
+            ClientSettings.SASL_TOKEN,
+            ClientSettings.SASL_TOKEN_FILE)
+        .filter(one -> !settings.get(one).isEmpty())
+        .toList();
+  }
+
+  /** A refused log-in with the settings that are at fault; another refusal as it is. */
+  static StreamException withAdvice(StreamException refusal, SettingValues settings) {
+    if (refusal.code() != ErrorCode.AUTHENTICATION_FAILED) {
+      return refusal;
+    }
+    List<Setting<String>> given = given(settings);
+    String advice =
+        given.isEmpty()
+            ? "set sasl.username and sasl.password"
+            : given.contains(ClientSettings.SASL_USERNAME)
+                ? "check sasl.username and sasl.password"
+                : "check " + given.get(0).name();
+    return new StreamException(refusal.code(), refusal.getMessage() + "; " + advice);
   }
 
   /**

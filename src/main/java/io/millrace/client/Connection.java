@@ -70,6 +70,9 @@ final class Connection {
     /** The socket takes data again. */
     default void onWritable() {}
 
+    /** The broker has refused this attempt to connect, and the waiting requests have failed. */
+    default void onConnectionRefused(StreamException refusal) {}
+
     /** The broker has refused the log-in, and will always. */
     default void onLockedOut(StreamException refusal) {}
 
@@ -414,6 +417,7 @@ final class Connection {
   void onRefused(StreamException refusal) {
     if (!refusal.retriable() && channel.wire() == null) {
       pending.fail(false, refusal);
+      listener.onConnectionRefused(refusal);
     }
   }
 

@@ -108,8 +108,9 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
   private String closeReason() {
     return hasAnswered
         ? "the broker closed the connection"
-        : "the broker closed the connection without an answer; if that is its Kafka port, use its"
-            + " TCP port (tcp.port, 7070 unless it was set)";
+        : "the broker closed the connection without an answer"
+            + (socket.isSsl() ? "" : TlsFailures.IF_ENCRYPTED)
+            + "; if that is its Kafka port, use its TCP port (tcp.port, 7070 unless it was set)";
   }
 
   private void closeWithin(int timeoutMs) {
@@ -141,7 +142,7 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
-    context.dispatch(cause, failure -> events.onClosed(ClientExceptions.reason(failure)));
+    context.dispatch(cause, failure -> events.onClosed(TlsFailures.reason(failure)));
     abort();
   }
 
@@ -177,7 +178,7 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
                 if (connected.succeeded()) {
                   adopt(connected.result(), events);
                 } else {
-                  events.onClosed(ClientExceptions.reason(connected.cause()));
+                  events.onClosed(TlsFailures.reason(connected.cause()));
                 }
               });
     }

@@ -95,7 +95,7 @@ final class WebSocketWire implements Wire {
           close();
         });
     socket.drainHandler(ignored -> events.onWritable());
-    socket.exceptionHandler(failure -> events.onClosed(ClientExceptions.reason(failure)));
+    socket.exceptionHandler(failure -> events.onClosed(TlsFailures.reason(failure)));
     socket.closeHandler(ignored -> events.onClosed(closeReason()));
     events.onOpen(this);
   }
@@ -141,10 +141,11 @@ final class WebSocketWire implements Wire {
               });
     }
 
-    private static String reason(Throwable failure) {
+    private String reason(Throwable failure) {
       boolean isUnanswered =
           failure instanceof WebSocketHandshakeException || failure instanceof HttpClosedException;
-      return ClientExceptions.reason(failure)
+      return TlsFailures.reason(failure)
+          + (isUnanswered && !tls ? TlsFailures.IF_ENCRYPTED : "")
           + (isUnanswered
               ? "; if that is the broker's Kafka port or TCP port, use its HTTP port (http.port,"
                   + " 8080 unless it was set)"

@@ -129,4 +129,31 @@ class LoginFileIT {
           .containsPattern("admin +yes");
     }
   }
+
+  @Test
+  void shouldNameTheTlsSettingThatACommandLacks() {
+    // given
+    try (Server server =
+        open(
+            "security.mode",
+            "enforce",
+            "tcp.tls.enable",
+            "true",
+            "tls.certificate.file",
+            TestTls.pem("server", "cert"),
+            "tls.key.file",
+            TestTls.pem("server", "key"))) {
+      String whoami =
+          "whoami -b 127.0.0.1:%s --login %s"
+              .formatted(server.port(Listener.TCP), data.resolve("admin.properties"));
+
+      // when
+      String withoutCa = TerminalRun.result(whoami.split(" ", -1)).err();
+
+      // then
+      assertThat(withoutCa)
+          .contains("is not trusted", "tls.trust.pem", "--property")
+          .doesNotContain("millrace serve");
+    }
+  }
 }

@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.client.ClientSettings.Via;
 import io.millrace.endpoint.TestTls;
@@ -192,6 +193,30 @@ class ClientIT {
       assertThat(metadata.offset()).isZero();
       assertThatThrownBy(() -> refused.get(DEADLINE_S, TimeUnit.SECONDS))
           .isInstanceOf(ExecutionException.class);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Via.class)
+  void shouldNameTheTlsSettingThatIsWrong(Via via) {
+    // given
+    String address = via == Via.TCP ? encrypted.tcpAddress() : encrypted.httpAddress();
+    Map<String, String> plain = settings(via, "bootstrap.servers", address);
+    Map<String, String> tls = SettingPairs.over(plain, "tls.enabled", "true");
+    String otherCa = TestTls.pem("cluster-ca", "cert");
+
+    // when // then
+    assertThat(failureOf(plain)).contains("set tls.enabled=true");
+    assertThat(failureOf(tls)).contains("is not trusted", "set tls.trust.pem");
+    assertThat(failureOf(SettingPairs.over(tls, "tls.trust.pem", otherCa)))
+        .contains("is not trusted", "set tls.trust.pem");
+    assertThat(failureOf(SettingPairs.over(tls, "bootstrap.servers", broker.httpAddress())))
+        .contains("does not use TLS", "tls.enabled=false");
+  }
+
+  private static String failureOf(Map<String, String> settings) {
+    try (BlockingAdmin admin = BlockingAdmin.open(settings)) {
+      return catchThrowable(() -> admin.connected(0)).getMessage();
     }
   }
 

@@ -76,6 +76,25 @@ class ClientLoginIT {
   }
 
   @Test
+  void shouldNameTheSettingsOfAWrongPasswordAtTheFirstRefusal() {
+    // given
+    server.users.set("alice", "secret");
+    Admin admin =
+        Admin.create(
+            server.vertx,
+            Map.of(
+                "bootstrap.servers", "127.0.0.1:" + server.port(),
+                "request.timeout.ms", "3600000",
+                "sasl.username", "alice",
+                "sasl.password", "guess"));
+
+    // when // then
+    assertThatThrownBy(() -> EndpointFixture.await(admin.whoami().eventually(admin::close)))
+        .hasStackTraceContaining(
+            "wrong user name or password; check sasl.username and sasl.password");
+  }
+
+  @Test
   void shouldRefuseHalfALoginAndTwoOfThem() {
     for (String name : List.of("sasl.username", "sasl.password")) {
       assertThatThrownBy(() -> Admin.create(server.vertx, Map.of(name, "a")))
