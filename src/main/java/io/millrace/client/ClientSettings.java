@@ -25,7 +25,9 @@ public final class ClientSettings {
                   + " moves when a node asks it to. If false, it uses only bootstrap.servers.");
   public static final Setting<String> CLIENT_ID =
       Setting.text("client.id", "")
-          .doc("Name of this client in quotas, in the broker's logs and among a group's members.");
+          .doc(
+              "Name of this client in quotas, in the broker's logs and among a group's members."
+                  + " If it is empty, the name is producer, admin, consumer, consumer-GROUP or worker-GROUP.");
   public static final Setting<Via> VIA =
       Setting.choice("via", Via.TCP)
           .doc("The transport: TCP (port 7070) or WebSocket (port 8080).");
@@ -142,6 +144,19 @@ public final class ClientSettings {
   /** The value of {@code sasl.password}, which unlike others keeps the spaces at its ends. */
   public static String password(SettingValues values) {
     return values.given().getOrDefault(SASL_PASSWORD.name(), "");
+  }
+
+  /** The {@code client.id}, or else the kind of client that has such settings, with its group. */
+  static String nameOf(SettingValues values) {
+    if (!values.get(CLIENT_ID).isEmpty()) {
+      return values.get(CLIENT_ID);
+    } else if (values.settings().contains(QueueWorkerSettings.MAX_LOCKED_RECORDS)) {
+      return "worker-" + values.get(QueueWorkerSettings.GROUP_ID);
+    } else if (values.settings().contains(ConsumerSettings.GROUP_ID)) {
+      String group = values.get(ConsumerSettings.GROUP_ID);
+      return group.isEmpty() ? "consumer" : "consumer-" + group;
+    }
+    return values.settings().contains(ProducerSettings.ACKS) ? "producer" : "admin";
   }
 
   /** These settings and the ones of one kind of client. */

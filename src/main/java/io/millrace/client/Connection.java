@@ -176,7 +176,7 @@ final class Connection {
   }
 
   Hello hello() {
-    String clientId = settings.get(ClientSettings.CLIENT_ID);
+    String clientId = ClientSettings.nameOf(settings);
     List<String> features = new ArrayList<>(List.of(Features.HEARTBEAT, Features.EMPTY_RECORDS));
     if (settings.get(ClientSettings.ISOLATION_LEVEL) == IsolationLevel.READ_UNCOMMITTED) {
       features.add(Features.UNCOMMITTED);

@@ -5,6 +5,7 @@ import {oneLine} from './value.js';
 
 const INKS = ['--first', '--second'];
 const MARK_LENGTH = 50;
+const LABEL_HEIGHT = 14;
 /** A node that was started just now has only points. */
 const SHORTEST_S = 300;
 /** Steps of the time axis in seconds: its labels have no seconds, so shorter steps would repeat them. */
@@ -45,14 +46,16 @@ function drawMarks(u, marks, ink) {
   let end = u.bbox.left + u.bbox.width;
   marks.slice().sort((a, b) => b.time - a.time).forEach((m) => {
     const x = Math.round(u.valToPos(m.time, 'x', true));
-    u.ctx.beginPath();
-    u.ctx.moveTo(x, u.bbox.top);
-    u.ctx.lineTo(x, u.bbox.top + u.bbox.height);
-    u.ctx.stroke();
     const text = oneLine(m.text).slice(0, MARK_LENGTH);
     const width = u.ctx.measureText(text).width;
     const left = x + gap + width <= end ? x + gap : x - gap - width;
-    if (left < u.bbox.left || left + width > end) return; // its place is taken
+    const fits = left >= u.bbox.left && left + width <= end;
+    u.ctx.beginPath();
+    // Without a label of its own, a line stays below those of the others.
+    u.ctx.moveTo(x, u.bbox.top + (fits ? 0 : LABEL_HEIGHT * ratio));
+    u.ctx.lineTo(x, u.bbox.top + u.bbox.height);
+    u.ctx.stroke();
+    if (!fits) return;
     u.ctx.fillText(text, left, u.bbox.top);
     end = left - gap;
   });

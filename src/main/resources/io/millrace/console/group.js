@@ -36,11 +36,17 @@ export default function Group({name, tab = 'partitions', query}) {
       <p><strong>This deletes its ${plural(g.partitions.length, 'committed offset')}.</strong> Consumers with this group id then start at the earliest or latest offset. No records are deleted.</p><//>`}`;
 }
 
+/**
+ * A member by its static id, or else by its client's name and the start of its random id. Kafka's clients have that name in the id.
+ * @param {{memberId: string, instanceId?: ?string, clientId?: string}} member
+ */
+const memberName = ({memberId, instanceId, clientId}) => instanceId || (clientId && !memberId.startsWith(clientId) ? `${clientId} ${memberId.slice(0, 8)}` : memberId);
+
 function Members({group}) {
   const {members} = group;
   if (members.length === 0) return html`<p class="empty">The group has no active members.${group.rebalanceCause && html` Last rebalance: <${Text} of=${group.rebalanceCause} />.`}</p>`;
   return html`<${Table} rows=${members} id=${(m) => m.memberId} columns=${[
-    ['Member', '', (m) => html`<${Text} of=${m.instanceId || m.memberId} /> <span class="soft p2"><${Text} of=${m.clientHost.replace('/', '')} /></span>`],
+    ['Member', '', (m) => html`<${Text} of=${memberName(m)} /> <span class="soft p2"><${Text} of=${m.clientHost.replace('/', '')} /></span>`],
     ['Client', 'p3 w14', (m) => html`<${Text} of=${m.clientId} />`],
     ['Partitions', 'num', (m) => count(m.partitionCount)],
     ['Records/s', 'num', (m) => short(m.recordsPerSecond)],
@@ -53,7 +59,7 @@ function Positions({group, skip}) {
   const late = (p) => Number(p.behindMs ?? p.lag ?? 0);
   return html`<${Table} rows=${group.partitions.slice().sort((a, b) => late(b) - late(a))} id=${(p) => `${p.topic} ${p.partition}`} columns=${[
     ['Partition', '', (p) => html`<${Text} of=${p.topic} /> <b>${p.partition}</b>`],
-    ['Member', 'p2 w14', (p) => p.memberId ? html`<${Text} of=${p.memberId} />` : UNKNOWN],
+    ['Member', 'p2 w14', (p) => p.memberId ? html`<${Text} of=${memberName(group.members.find((m) => m.memberId === p.memberId) ?? p)} />` : UNKNOWN],
     ['Committed', 'num wide p3', (p) => count(p.position)],
     ['End offset', 'num wide p3', (p) => count(p.endOffset)],
     ['Lag', 'num p2', (p) => short(p.lag)],

@@ -1,5 +1,5 @@
 // The records of a topic: as they come, by time or offset, with a text; one of them opened.
-import {html, useEffect, useRef, useState, Copy, Failed, OnDemand, Text, say, timelineAddress, topicAddress} from './ui.js';
+import {html, useEffect, useRef, useState, useAnswer, Copy, Failed, OnDemand, Text, say, timelineAddress, topicAddress} from './ui.js';
 import {later, request} from './api.js';
 import {bytes, clock, count, instant, plural, short} from './format.js';
 import {follow} from './live.js';
@@ -290,6 +290,16 @@ function inFull(of, part) {
   return kind === 'null' ? html`<i>none</i>` : kind === 'bytes' ? html`<i>bytes</i> ${spacedHex(all.slice(0, SHOWN))}${all.length > SHOWN && ' …'}` : html`<bdi>${oneLine(text, SHOWN)}</bdi>`;
 }
 
+/**
+ * A schema by its subject and version; by its id while those are not known. An id can belong to several subjects.
+ * @param {{id: number, topic: string}} props
+ */
+function SchemaName({id, topic}) {
+  const {answer = []} = useAnswer(`registry/schemas/ids/${id}/versions`);
+  const found = answer.find((each) => each.subject === `${topic}-value`) ?? answer[0];
+  return found ? html`<${Text} of=${found.subject} />, version ${found.version}` : `schema id ${id}`;
+}
+
 function Opened({record, topic, step, close, writeLike, erase}) {
   const [whole, setWhole] = useState(record.isCut ? null : record);
   const [shape, setShape] = useState('');
@@ -302,6 +312,7 @@ function Opened({record, topic, step, close, writeLike, erase}) {
     return () => { over = true; };
   }, []);
   const r = whole || record;
+  const schemaId = r.valueSchemaId ?? r.schemaId;
   const trace = r.headers.find((h) => h.name === 'traceparent')?.value?.split('-')[1];
   const {traceUrl} = document.body.dataset;
   const v = decode(r);
@@ -318,7 +329,7 @@ function Opened({record, topic, step, close, writeLike, erase}) {
     <p class="actions">${whole && html`<${Copy} label="Copy as JSON" text=${() => asJson(r)} /><${Copy} label="Copy value" text=${() => v.text ?? r.valueBase64 ?? ''} />`}<${Copy} label="Copy link" text=${() => location.href} />${writeLike && !r.erased && html`<button onClick=${() => writeLike(r)}>Write one like it</button>`}${erase && html`<button onClick=${() => erase({target: {partition: r.partition, offset: r.offset}})}>Erase…</button>`}</p>
     <div class="value-head"><h3>Key</h3><${KeyLink} topic=${topic} record=${r}>Timeline<//></div><pre class="one">${inFull(r, 'key')}</pre>
     <div class="value-head"><h3>Headers</h3>${trace && traceUrl && html`<a href=${traceUrl.replace('{traceId}', encodeURIComponent(trace))} target="_blank" rel="noreferrer">Open trace</a>`}</div>${r.headers.length === 0 ? html`<p class="soft">none</p>` : html`<dl class="headers">${r.headers.map((h) => html`<div><dt><${Text} of=${h.name} /></dt><dd>${inFull(h, 'value')}</dd></div>`)}</dl>`}
-    <div class="value-head"><h3>Value</h3><span class="soft">${v.kind === 'null' ? '' : bytes(r.size ?? v.size)}${r.valueSchemaId ?? r.schemaId ? `, schema ${r.valueSchemaId ?? r.schemaId}` : ''}</span>
+    <div class="value-head"><h3>Value</h3><span class="soft">${v.kind === 'null' ? '' : bytes(r.size ?? v.size)}${schemaId ? html`, <${SchemaName} key=${schemaId} id=${schemaId} topic=${topic} />` : ''}</span>
       ${v.kind !== 'null' && html`<fieldset class="segments small"><legend class="hidden">Show the value as</legend>${shapes.map(([s, label]) => html`<label key=${s}><input type="radio" name="shape" checked=${s === chosen} onChange=${() => setShape(s)} /><span>${label}</span></label>`)}</fieldset>`}</div>
     ${r.schemaError && html`<p class="note"><${Text} of=${r.schemaError} /></p>`}
     ${v.kind === 'null' ? html`<p>${r.erased ? `A marker: ${r.erased.offset ? `the record at offset ${r.erased.offset} is` : 'the earlier records of a key are'} erased.` : 'No value (a tombstone): the key is deleted.'}</p>` : html`<pre class="whole" tabindex="0" aria-label="Value"><bdi>${content()}</bdi></pre>`}

@@ -81,7 +81,7 @@ function aboutValue(value, shown) {
   if (shown.offset && isUnchanged(value)) {
     return shown.schemaId && !isEncodable(shown) ? 'Written as it is stored. The console cannot encode an edited value of this kind.' : 'Written as it is stored.';
   }
-  if (value.as === 'schema') return `Checked and encoded with ${isEncodable(shown) ? `schema ${shown.schemaId}` : 'the latest schema of the topic'}.`;
+  if (value.as === 'schema') return `Checked and encoded with ${isEncodable(shown) ? `schema id ${shown.schemaId}` : 'the latest schema of the topic'}.`;
   if (value.as === 'base64') return 'Decoded from Base64 and written as bytes.';
   try {
     JSON.parse(value.text);

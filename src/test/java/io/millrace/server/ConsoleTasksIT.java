@@ -209,6 +209,7 @@ class ConsoleTasksIT {
         "AVRO",
         USER.formatted(",{\"name\":\"age\",\"type\":\"int\",\"default\":0}"));
     writeLike("users", 0);
+    page.awaitText("users-value, version 1");
 
     // when
     console.fill("dialog textarea", "{\"name\":\"Bo\"}");
