@@ -20,6 +20,9 @@ import java.util.TreeSet;
  * end, records were deleted before it read them, or its members lag ({@link LagRules}).
  */
 public final class GroupRules {
+  /** Twice the usual interval of automatic commits, by which a healthy group's offsets trail. */
+  private static final long NOTICEABLE_MS = 10_000;
+
   private final LagRules lag;
   private final QueueRules queues;
 
@@ -54,6 +57,15 @@ public final class GroupRules {
     }
     missed(group).ifPresent(problems::add);
     return problems;
+  }
+
+  /** The sentences about a group that has no problem yet; empty unless it is noticeably behind. */
+  public static Optional<String> youngLag(String groupId, long records, long behindMs) {
+    return records == 0 || behindMs < NOTICEABLE_MS
+        ? Optional.empty()
+        : Optional.of(
+            "Group %s is %s behind. Its lag is %s. No cause is known yet; a lag counts as a problem after problem.delay.ms."
+                .formatted(groupId, duration(behindMs), count(records, "record")));
   }
 
   private static Problem rebalance(GroupStatus group) {

@@ -15,6 +15,7 @@ import io.millrace.bus.report.Reports;
 import io.millrace.diagnosis.ClusterEvent;
 import io.millrace.diagnosis.ClusterNotes;
 import io.millrace.diagnosis.DiskBalanceNotes;
+import io.millrace.diagnosis.GroupRules;
 import io.millrace.diagnosis.LapsedLease;
 import io.millrace.diagnosis.Omissions;
 import io.millrace.diagnosis.PendingMoves;
@@ -30,6 +31,7 @@ import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
+import io.millrace.model.group.GroupType;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -107,7 +109,11 @@ public final class ProblemAdmin {
       String headline,
       Set<String> rejecting,
       List<Finding> findings,
-      List<NodeId> missing) {}
+      List<NodeId> missing) {
+    Diagnosis with(Finding answer) {
+      return new Diagnosis(sentence, headline, rejecting, List.of(answer), missing);
+    }
+  }
 
   /**
    * A {@link Problem} as clients see it, or the statement that there is none.
@@ -196,7 +202,33 @@ public final class ProblemAdmin {
         services.lease().lapsedMs() > 0
             ? Future.succeededFuture()
             : new ProblemSubject(about).require(services, access);
-    return exists.compose(known -> examine(about));
+    return exists
+        .compose(known -> examine(about))
+        .compose(
+            found ->
+                about.startsWith("group ") && found.findings().get(0).level().equals("none")
+                    ? withLag(about, found)
+                    : Future.succeededFuture(found));
+  }
+
+  /** Tells a lag that is too young to be a problem, since whoever asks has noticed something. */
+  private Future<Diagnosis> withLag(String about, Diagnosis healthy) {
+    String group = about.substring("group ".length()).strip();
+    GroupAdmin groups = new GroupAdmin(services, access);
+    return groups
+        .describe(group)
+        .compose(
+            known ->
+                known.described().type() == GroupType.SHARE
+                    ? Future.succeededFuture(Optional.<String>empty())
+                    : groups
+                        .progress(group)
+                        .map(now -> GroupRules.youngLag(group, now.lag(), now.behindMs())))
+        .map(
+            lag ->
+                lag.map(text -> new Finding("", "none", 0L, about, text, text, List.of(), "", ""))
+                    .map(healthy::with)
+                    .orElse(healthy));
   }
 
   private Future<Diagnosis> examine(String about) {
@@ -250,8 +282,7 @@ public final class ProblemAdmin {
       ProblemSubject.requireTopic(topic, access);
       answer = removals.addTo(found.findings().get(0));
     }
-    return new Diagnosis(
-        found.sentence(), found.headline(), found.rejecting(), List.of(answer), found.missing());
+    return found.with(answer);
   }
 
   private Diagnosis diagnosis(String about, Reports<ProblemReport> reports, List<Entry> notes) {
