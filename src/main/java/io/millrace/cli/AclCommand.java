@@ -10,7 +10,6 @@ import io.millrace.model.access.PatternType;
 import io.millrace.model.access.Permission;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
-import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -102,24 +100,36 @@ final class AclCommand extends CommandGroup {
 
   @Command(name = "list", aliases = "ls", description = "List all ACLs.", sortOptions = false)
   int list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
-    return show(client, output, Admin::listAcls);
+    return show(AdminSession.ask(client, Admin::listAcls), output);
   }
 
   @Command(
       name = "missing",
       description = {
         "List the ACLs that clients will need when ACLs are enforced.",
-        "The list covers one broker, since it started with security.mode=report."
+        "The list covers each node since it started with security.mode=report. A generated group id"
+            + " or transactional id is listed by its prefix."
       },
       sortOptions = false)
-  int missing(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
-    return show(client, output, Admin::missingAcls);
+  int missing(
+      @Mixin ClientOptions client,
+      @Mixin OutputOption output,
+      @Option(names = "--yaml", description = "Print the ACLs as a file for 'millrace apply'.")
+          boolean isYaml)
+      throws InterruptedException {
+    if (isYaml && output.isJson()) {
+      throw usageError("give only one of --yaml and --output json");
+    }
+    MissingAclList missing = MissingAclList.ask(client);
+    missing.notes().forEach(note -> err().println("millrace: " + note));
+    if (!isYaml) {
+      return show(missing.acls(), output);
+    }
+    missing.toYaml(err()::println).lines().forEach(this::print);
+    return ExitCode.OK;
   }
 
-  private int show(
-      ClientOptions client, OutputOption output, Function<Admin, Future<List<Acl>>> which)
-      throws InterruptedException {
-    List<Acl> acls = AdminSession.ask(client, which);
+  private int show(List<Acl> acls, OutputOption output) {
     if (output.isJson()) {
       print(new JsonArray(acls.stream().map(AclCommand::json).toList()).encode());
       return ExitCode.OK;

@@ -8,6 +8,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.LoginDetails;
+import io.millrace.model.access.MissingAcls;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.SettingValues;
@@ -498,6 +499,11 @@ public final class Admin {
     return access.missingAcls();
   }
 
+  /** The same for all nodes, with each ACL once. */
+  public Future<MissingAcls> missingAclsOfCluster() {
+    return access.missingAclsOfCluster();
+  }
+
   /** Adds ACLs, all or none; returns how many are new. */
   public Future<Integer> addAcls(Collection<Acl> acls) {
     return access.changeAcls(acls, false);
@@ -516,6 +522,16 @@ public final class Admin {
   /** Sets quotas, or removes those with a value of 0, all or none; returns how many changed. */
   public Future<Integer> changeQuotas(Collection<Quota> quotas) {
     return access.changeQuotas(quotas);
+  }
+
+  /**
+   * Issues a ticket for a web page, which never exceeds the permissions of this client's user.
+   *
+   * @return fails with POLICY_VIOLATION unless the client has authenticated as a user, and uses TLS
+   *     or is on the broker's machine
+   */
+  public Future<String> issueTicket(TicketRequest request) {
+    return access.issueTicket(request);
   }
 
   /**

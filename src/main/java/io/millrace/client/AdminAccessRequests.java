@@ -5,6 +5,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.LoginDetails;
+import io.millrace.model.access.MissingAcls;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.ScramMechanism;
@@ -23,10 +24,13 @@ import io.millrace.protocol.stream.message.DescribeAccess;
 import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.ExplainAccess;
+import io.millrace.protocol.stream.message.ListMissingAcls;
 import io.millrace.protocol.stream.message.LoginDescribed;
+import io.millrace.protocol.stream.message.MissingAclsListed;
 import io.millrace.protocol.stream.message.QuotasDescribed;
 import io.millrace.protocol.stream.message.RenewTicketKey;
 import io.millrace.protocol.stream.message.StoreUser;
+import io.millrace.protocol.stream.message.TicketIssued;
 import io.millrace.protocol.stream.message.VerifierEntry;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
@@ -51,11 +55,31 @@ final class AdminAccessRequests {
   private final AdminRequests.OfFeature requests;
   private final AdminRequests.OfFeature logins;
   private final AdminRequests.OfFeature newer;
+  private final AdminRequests.OfFeature tickets;
+  private final AdminRequests.OfFeature reports;
 
   AdminAccessRequests(AdminRequests requests) {
     this.requests = requests.requiring(Features.ACCESS, "users and ACLs");
     this.logins = requests.requiring(Features.GROUP_PRINCIPALS, "whoami");
     this.newer = requests.requiring(Features.GROUP_PRINCIPALS, "groups and address ranges in ACLs");
+    this.tickets = requests.requiring(Features.ISSUE_TICKETS, "tickets for the Java client");
+    this.reports = requests.requiring(Features.MISSING_ACLS, "the missing ACLs of all nodes");
+  }
+
+  Future<String> issueTicket(TicketRequest request) {
+    return tickets.ask(request::message, true, TicketIssued.class, TicketIssued::getTicket);
+  }
+
+  Future<MissingAcls> missingAclsOfCluster() {
+    return reports.ask(
+        ListMissingAcls::new,
+        true,
+        MissingAclsListed.class,
+        listed ->
+            new MissingAcls(
+                listed.getAcls().stream().map(AclEntries::toAcl).toList(),
+                listed.getMissingNodes(),
+                listed.getTruncated()));
   }
 
   Future<LoginDetails> whoami() {

@@ -6,6 +6,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.LoginDetails;
+import io.millrace.model.access.MissingAcls;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.quota.Quota;
@@ -234,6 +235,11 @@ public final class BlockingAdmin implements AutoCloseable {
     return BlockingCalls.await(admin().missingAcls());
   }
 
+  /** Waits for {@link Admin#missingAclsOfCluster()}. */
+  public MissingAcls missingAclsOfCluster() throws InterruptedException {
+    return BlockingCalls.await(admin().missingAclsOfCluster());
+  }
+
   /** Waits for {@link Admin#addAcls(Collection)}. */
   public int addAcls(Collection<Acl> acls) throws InterruptedException {
     return BlockingCalls.await(admin().addAcls(acls));
@@ -252,6 +258,11 @@ public final class BlockingAdmin implements AutoCloseable {
   /** Waits for {@link Admin#changeQuotas(Collection)}. */
   public int changeQuotas(Collection<Quota> quotas) throws InterruptedException {
     return BlockingCalls.await(admin().changeQuotas(quotas));
+  }
+
+  /** Waits for {@link Admin#issueTicket(TicketRequest)}. */
+  public String issueTicket(TicketRequest request) throws InterruptedException {
+    return BlockingCalls.await(admin().issueTicket(request));
   }
 
   /** Waits for {@link Admin#renewTicketKey(int)}. */

@@ -107,7 +107,7 @@ final class TransactionSender {
       return;
     }
     if (transactionalId.isEmpty()) {
-      transactionalId = newId();
+      transactionalId = "millrace-" + newId(); // An ACL can name the prefix.
     }
     queue.add(
         new Sending(

@@ -12,6 +12,7 @@ import io.millrace.model.ShellCommand;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.access.GeneratedNames;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import java.util.ArrayList;
@@ -456,7 +457,13 @@ public final class Refusals {
                     ? type
                     : type.replace('-', ' ') + " " + resource.name()),
         "No ACL allows it.",
-        "To grant the permission, run the command below with 'add' in place of 'explain'.",
+        GeneratedNames.textOf(resource.type(), resource.name())
+            .map(all -> ShellCommand.of("millrace acl add", user, refusal.what(), type + ":" + all))
+            .map(
+                "That name looks generated, so grant the permission for all such names: %s"
+                    ::formatted)
+            .orElse(
+                "To grant the permission, run the command below with 'add' in place of 'explain'."),
         ShellCommand.of("millrace acl explain", user, refusal.what(), named));
   }
 }

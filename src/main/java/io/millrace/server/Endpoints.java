@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.bus.presence.NodePresence;
 import io.millrace.bus.presence.PresenceSweeper;
+import io.millrace.bus.report.AclReport;
 import io.millrace.bus.report.ClientReport;
 import io.millrace.bus.report.ConnectionReport;
 import io.millrace.bus.report.ReadinessReport;
@@ -14,6 +15,7 @@ import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.SocketMemory;
+import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.endpoint.http.HttpEndpoint;
 import io.millrace.endpoint.http.HttpServices;
@@ -280,9 +282,11 @@ final class Endpoints {
     return new PresenceSweeper(clients.current(), presence, identity.self(), TimeSource.SYSTEM);
   }
 
-  /** The reports on readiness and connections, by their names. */
+  /** The reports on readiness, connections and missing ACLs, by their names. */
   Map<String, NodeReportVerticle.Source> reports() {
     return Map.of(
+        AclReport.NAME,
+        any -> Future.succeededFuture(accessOfThisLoop().missingAcls().toJson()),
         ReadinessReport.NAME,
         any -> Future.succeededFuture(readiness().report().toJson()),
         ClientReport.NAME,
@@ -304,6 +308,16 @@ final class Endpoints {
   private Future<JsonObject> disconnect(@Nullable String issuer, String subject) {
     access.logins().expireTicketsOf(issuer, subject);
     return onThisLoop(nodeSessions.disconnect(issuer, subject));
+  }
+
+  private AccessControl accessOfThisLoop() {
+    return new AccessControl(
+        settings,
+        clients.current().metadata(),
+        access.quotas(),
+        access.logins().journal(),
+        access.logins().tokenNames(),
+        TimeSource.SYSTEM);
   }
 
   private ReadinessProbe readiness() {

@@ -18,7 +18,8 @@ export function randomId() {
   return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-const newTransactions = () => ({ transactionalId: randomId(), previousCommitId: '' });
+/** An ACL can name the prefix of the id. */
+const newTransactions = () => ({ transactionalId: `millrace-${randomId()}`, previousCommitId: '' });
 
 /** @type {(given: TopicRecords) => boolean} */
 const deletes = (given) => given.records.some(({ value }) => value === null);

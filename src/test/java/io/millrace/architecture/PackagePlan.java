@@ -333,7 +333,8 @@ final class PackagePlan {
               .importing("bus.*", "record", "model.*")
               .using(VERTX_CORE),
           row("endpoint.admin", "admin operations, once for the stream protocol and HTTP")
-              .importing("endpoint.access", "protocol.stream", "diagnosis", "bus.*", "model.*")
+              .importing(
+                  "filter", "endpoint.access", "protocol.stream", "diagnosis", "bus.*", "model.*")
               .using(VERTX_CORE),
           row("endpoint.session", "a stream session, whatever carries it")
               .importing(

@@ -3,8 +3,20 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.client.BlockingAdmin;
+import io.millrace.client.TicketRequest;
+import io.millrace.client.TopicPermissions;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.access.Operation;
+import io.millrace.testing.Http;
+import io.millrace.testing.SettingPairs;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -14,6 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands for users, ACLs and quotas, with a broker. */
 @Timeout(120)
 class AccessCommandsIT {
+  private static final String ORDERS =
+      "[{'key':'ann/1','valueJson':{'sum':1}},{'key':'ann/2','valueJson':{'sum':2,'cost':1}},"
+          + "{'key':'bob/1','valueJson':{'sum':3}}]";
+
   @TempDir private Path data;
   private CommandBroker broker;
 
@@ -182,5 +198,58 @@ class AccessCommandsIT {
         .contains("added", "it has no effect: no topic has '*.pay'");
     assertThat(run("user", "create", "jürgen", "--password-file", password))
         .contains("ASCII", "(1)");
+  }
+
+  @Test
+  void shouldIssueTicketsToAJavaClientOfADefaultBrokerOnceItHasAUser() throws Exception {
+    // given
+    TopicPermissions own =
+        TopicPermissions.of("orders", Operation.READ, Operation.WRITE)
+            .keyPrefixes(List.of("ann/"))
+            .where("value.sum > 1")
+            .select("sum")
+            .writeKeyPrefixes(List.of("ann/new/"));
+    TicketRequest request = TicketRequest.of(own).subject("ann").seconds(600);
+    Map<String, String> nobody = Map.of("bootstrap.servers", broker.address());
+    Map<String, String> shop =
+        SettingPairs.over(nobody, "sasl.username", "shop", "sasl.password", "secret");
+    broker.done("topic", "create", "orders");
+    broker.web().tree("POST", "/v1/topics/orders/records", ORDERS);
+    try (BlockingAdmin anonymous = BlockingAdmin.open(nobody)) {
+      assertThatThrownBy(() -> anonymous.issueTicket(request))
+          .hasMessageContainingAll("millrace user create", "sasl.username");
+      anonymous.storeUser("shop", "secret", true);
+    }
+
+    try (BlockingAdmin admin = BlockingAdmin.open(shop)) {
+      // when
+      Http page = broker.web().as("Bearer " + admin.issueTicket(request));
+
+      // then
+      assertThat(page.tree("/v1/topics/orders/records?offset=0").get("records"))
+          .map(record -> record.get("key").asText() + " " + record.get("value").asText())
+          .containsExactly("ann/2 {\"sum\":2}");
+      assertThat(Http.number(page.get("/v1/whoami"), "expiresInMs")).isBetween(1L, 600_000L);
+      assertThat(Stream.of("ann/3", "ann/new/3"))
+          .map(key -> JsonObject.of("key", key, "value", "v"))
+          .map(record -> page.send("POST", "/v1/topics/orders/records", record).statusCode())
+          .containsExactly(403, 200);
+      for (TicketRequest invalid :
+          List.of(
+              TicketRequest.of(),
+              TicketRequest.of(own, own),
+              TicketRequest.of(own.keyPrefixes(List.of())),
+              TicketRequest.of(own.where(" ")),
+              TicketRequest.of(TopicPermissions.of("orders", Operation.DELETE)),
+              TicketRequest.of(own).producerByteRate(1),
+              request.consumerByteRate(0),
+              request.label("x".repeat(101)),
+              request.seconds(3_601))) {
+        assertThatThrownBy(() -> admin.issueTicket(invalid))
+            .isInstanceOfSatisfying(
+                StreamException.class,
+                e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_REQUEST));
+      }
+    }
   }
 }

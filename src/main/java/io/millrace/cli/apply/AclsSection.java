@@ -89,8 +89,12 @@ final class AclsSection implements Section {
   }
 
   static List<Map<String, Object>> export(Admin admin, Consumer<String> warnings) {
+    return export(admin.listAcls().await(), warnings);
+  }
+
+  static List<Map<String, Object>> export(List<Acl> acls, Consumer<String> warnings) {
     Map<Map<String, Object>, List<String>> operations = new LinkedHashMap<>();
-    for (Acl acl : managed(admin.listAcls().await()).toList()) {
+    for (Acl acl : managed(acls).toList()) {
       if (matchesNothing(acl)) {
         warnings.accept(
             "the file lacks the ACL '%s', which no topic can match".formatted(line(acl)));

@@ -1,6 +1,7 @@
 package io.millrace.cli.apply;
 
 import io.millrace.model.StreamException;
+import io.millrace.model.access.Acl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,11 @@ public final class ClusterFile {
    */
   public static String export(Cluster cluster, Consumer<String> warnings) {
     return new ClusterExport(cluster, warnings).text();
+  }
+
+  /** The text of a file that has only these ACLs. */
+  public static String ofAcls(List<Acl> acls, Consumer<String> warnings) {
+    return toYaml(Map.of("acls", AclsSection.export(acls, warnings)));
   }
 
   static String toYaml(Map<String, ?> file) {

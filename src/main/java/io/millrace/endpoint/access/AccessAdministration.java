@@ -6,13 +6,17 @@ import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.Operation.DESCRIBE_CONFIGS;
 import static io.millrace.model.access.ResourceType.CLUSTER;
 
+import io.millrace.bus.client.NodeReportClient;
+import io.millrace.bus.report.AclReport;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
+import io.millrace.model.access.MissingAcls;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Permission;
 import io.millrace.model.access.Principal;
@@ -58,20 +62,22 @@ public final class AccessAdministration {
   /** The ACLs that clients of this node would have needed but do not have. */
   public List<Acl> missingAcls() {
     access.require(DESCRIBE);
-    return control.journal().missing().stream().filter(acl -> !isAllowed(acl)).toList();
+    return control.missingAcls().acls();
   }
 
-  private boolean isAllowed(Acl acl) {
-    return control
-        .authorizer()
-        .decide(
-            acl.principal(),
-            control.journal().groupsOf(acl.principal()),
-            acl.host(),
-            acl.operation(),
-            acl.pattern().type(),
-            acl.pattern().name())
-        .allowed();
+  /** The same for all nodes, with each ACL once. */
+  public Future<MissingAcls> missingAclsOf(NodeReportClient nodes) {
+    access.require(DESCRIBE);
+    return AclReport.ask(nodes)
+        .map(
+            all ->
+                new MissingAcls(
+                    all.byNode().values().stream()
+                        .flatMap(report -> report.acls().stream())
+                        .distinct()
+                        .toList(),
+                    all.missing().stream().map(NodeId::value).sorted().toList(),
+                    all.byNode().values().stream().anyMatch(AclReport::isTruncated)));
   }
 
   /**

@@ -4,6 +4,7 @@ import io.millrace.access.Authorizer;
 import io.millrace.access.CurrentAuthorizer;
 import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.report.AclReport;
 import io.millrace.model.Feature;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessChange;
@@ -91,6 +92,25 @@ public final class AccessControl {
     if (mode == SecurityMode.REPORT) {
       journal.keepGroups(identity);
     }
+  }
+
+  /** The ACLs that clients of this node would have needed, and still do not have. */
+  public AclReport missingAcls() {
+    return new AclReport(
+        journal.missing().stream().filter(acl -> !isAllowed(acl)).toList(), journal.isFull());
+  }
+
+  /** A prefix counts as a name, which only an ACL for all such names allows. */
+  private boolean isAllowed(Acl acl) {
+    return authorizer()
+        .decide(
+            acl.principal(),
+            journal.groupsOf(acl.principal()),
+            acl.host(),
+            acl.operation(),
+            acl.pattern().type(),
+            acl.pattern().name())
+        .allowed();
   }
 
   /** Whether ACLs bind clients, and all brokers know that. */

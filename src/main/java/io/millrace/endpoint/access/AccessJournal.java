@@ -6,6 +6,7 @@ import io.millrace.diagnosis.Refusals;
 import io.millrace.endpoint.access.AuditTrail.AuditEvent;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.Acl;
+import io.millrace.model.access.GeneratedNames;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.PatternType;
@@ -129,10 +130,11 @@ public final class AccessJournal {
   void onReported(Principal principal, Operation operation, ResourceType type, String name) {
     if (!name.isEmpty()
         && Math.max(name.length(), principal.name().length()) < MAX_NAME
-        && missing.size() < MAX_MISSING) {
+        && !isFull()) {
       missing.add(
           new Acl(
-              new ResourcePattern(type, PatternType.LITERAL, name),
+              GeneratedNames.patternOf(type, name)
+                  .orElseGet(() -> new ResourcePattern(type, PatternType.LITERAL, name)),
               principal,
               Acl.ANY_HOST,
               operation,
@@ -143,5 +145,10 @@ public final class AccessJournal {
   /** The ACLs that would have allowed what was only reported since the node started. */
   Set<Acl> missing() {
     return missing;
+  }
+
+  /** Whether {@link #missing} takes no more. */
+  boolean isFull() {
+    return missing.size() >= MAX_MISSING;
   }
 }

@@ -16,6 +16,7 @@ import io.millrace.model.TicketProducerIds;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.ClusterKey;
+import io.millrace.model.access.GeneratedNames;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.LoginDetails;
@@ -376,13 +377,15 @@ public final class ClientAccess {
         };
     String refused =
         client.principal() + " may not " + Needs.to(operation, type) + " '" + name + "'";
-    return new StreamException(code, refused + ticketAsCause(operation, type, name));
+    return new StreamException(code, refused + cause(operation, type, name));
   }
 
-  /** The end of a refusal's sentence; empty unless the client's ticket is the cause. */
-  private String ticketAsCause(Operation operation, ResourceType type, String name) {
+  /** The end of a refusal's sentence, about the client's ticket or a generated name. */
+  private String cause(Operation operation, ResourceType type, String name) {
     if (isInScope(operation, type, name)) {
-      return "";
+      return GeneratedNames.textOf(type, name)
+          .map("; that name looks generated, so its ACL should be for '%s'"::formatted)
+          .orElse("");
     } else if (identity().mayDo(operation, type, name)) {
       return " in this way with a ticket that limits records";
     }

@@ -175,7 +175,11 @@ public final class ClientLogins {
       access.auditChange(audited, false);
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
-          "tickets are issued by authenticated users, and not by other tickets");
+          issuer.isAnonymous()
+              ? "tickets are issued by authenticated users, whatever security.mode is; create one"
+                  + " with 'millrace user create NAME', and send its name and password: as Basic"
+                  + " authentication over HTTP, or as sasl.username and sasl.password in Java"
+              : "tickets are issued by authenticated users, and not by other tickets");
     }
     access.requireTicketsWith(scope);
     if (holder.isNamed() || scope.needsPersonalTickets()) {

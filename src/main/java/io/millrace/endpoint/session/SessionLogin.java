@@ -54,8 +54,13 @@ public final class SessionLogin {
     allowsTicketChanges = true;
   }
 
+  /** Whether the connection may carry a password or a ticket. */
+  public boolean isConfidential() {
+    return session.transport().isConfidential(session.peer());
+  }
+
   private List<String> mechanisms() {
-    return Authenticator.mechanisms(session.transport().isConfidential(session.peer()));
+    return Authenticator.mechanisms(isConfidential());
   }
 
   private void send(OpaqueBytes data, boolean isLast, long expiresInMs) {

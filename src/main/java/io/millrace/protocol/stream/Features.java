@@ -32,6 +32,12 @@ public final class Features {
   /** The server knows the messages about users and ACLs. */
   public static final String ACCESS = "access";
 
+  /** The server knows listMissingAcls. */
+  public static final String MISSING_ACLS = "missingAcls";
+
+  /** The server knows issueTicket. */
+  public static final String ISSUE_TICKETS = "issueTickets";
+
   /** The server can say what is wrong in the cluster, and why. */
   public static final String PROBLEMS = "problems";
 

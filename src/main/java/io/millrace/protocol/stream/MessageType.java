@@ -85,6 +85,7 @@ import io.millrace.protocol.stream.message.HistoryReply;
 import io.millrace.protocol.stream.message.Identified;
 import io.millrace.protocol.stream.message.Identify;
 import io.millrace.protocol.stream.message.InitProducer;
+import io.millrace.protocol.stream.message.IssueTicket;
 import io.millrace.protocol.stream.message.KeyHistoryDescribed;
 import io.millrace.protocol.stream.message.KeysLocated;
 import io.millrace.protocol.stream.message.LatestDecoded;
@@ -97,6 +98,7 @@ import io.millrace.protocol.stream.message.LinkCompared;
 import io.millrace.protocol.stream.message.LinksDescribed;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
+import io.millrace.protocol.stream.message.ListMissingAcls;
 import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.ListRows;
 import io.millrace.protocol.stream.message.ListTrash;
@@ -105,6 +107,7 @@ import io.millrace.protocol.stream.message.LoginDescribed;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.MirrorDescribed;
+import io.millrace.protocol.stream.message.MissingAclsListed;
 import io.millrace.protocol.stream.message.MoveHint;
 import io.millrace.protocol.stream.message.MovesDescribed;
 import io.millrace.protocol.stream.message.MovesPlanned;
@@ -189,6 +192,7 @@ import io.millrace.protocol.stream.message.SubscribeWorker;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.protocol.stream.message.SwitchLink;
 import io.millrace.protocol.stream.message.Throttle;
+import io.millrace.protocol.stream.message.TicketIssued;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.millrace.protocol.stream.message.TopicLoadsDescribed;
 import io.millrace.protocol.stream.message.TransactionProduced;
@@ -398,6 +402,10 @@ public enum MessageType {
   RENEW_TICKET_KEY(RenewTicketKey.class, 0x901bffa0c081d1c6L),
   EXPLAIN_ACCESS(ExplainAccess.class, 0x3a8c1ced1730ab17L),
   ACCESS_EXPLAINED(AccessExplained.class, 0xc908e74a69e4e9d7L),
+  LIST_MISSING_ACLS(ListMissingAcls.class, 0xf56c0b9af8de29cbL),
+  MISSING_ACLS_LISTED(MissingAclsListed.class, 0x5952c39e8c61e566L),
+  ISSUE_TICKET(IssueTicket.class, 0xbaf7ad235caa4678L),
+  TICKET_ISSUED(TicketIssued.class, 0xe03a062f7a0d9989L),
   DESCRIBE_LOGIN(DescribeLogin.class, 0x14fc2e3afe4ce20aL),
   LOGIN_DESCRIBED(LoginDescribed.class, 0xc5223ca538f56e75L),
   DESCRIBE_PROBLEMS(DescribeProblems.class, 0xc622891761b5a15dL),

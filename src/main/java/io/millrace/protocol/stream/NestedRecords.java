@@ -48,6 +48,7 @@ import io.millrace.protocol.stream.message.SettingOnNodes;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.StreamPartition;
 import io.millrace.protocol.stream.message.TableRow;
+import io.millrace.protocol.stream.message.TicketPermission;
 import io.millrace.protocol.stream.message.TopicDescription;
 import io.millrace.protocol.stream.message.TopicLoadEntry;
 import io.millrace.protocol.stream.message.TopicPreview;
@@ -124,6 +125,7 @@ final class NestedRecords {
               ErasureObstacle::new,
               ErasureCopy::new,
               UserEntry::new,
+              TicketPermission::new,
               VerifierEntry::new)
           .stream()
           .collect(

@@ -104,6 +104,7 @@ class AccessControlTest {
           "'type':'produceIf','topic':'?','records':[],'ifKeyOffset':'-1'",
           "'type':'listBlockingTransactions','topic':'?'",
           "'type':'listGroups'",
+          "'type':'listMissingAcls'",
           "'type':'listOffsets','partitions':[{'topic':'?','partition':0}],'timestampMs':'-1'",
           "'type':'produce','topic':'?','partition':0,'acks':-1,'batch':''",
           "'type':'produceRecords','topic':'?','records':[{'value':'v'}]",

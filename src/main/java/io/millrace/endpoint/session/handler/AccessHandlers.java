@@ -3,8 +3,11 @@ package io.millrace.endpoint.session.handler;
 import io.millrace.endpoint.access.AccessAdministration;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
+import io.millrace.endpoint.admin.TicketAdmin;
 import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
@@ -15,8 +18,10 @@ import io.millrace.model.access.LoginDetails;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.access.Scope;
 import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.ScramVerifier;
+import io.millrace.model.access.TicketHolder;
 import io.millrace.model.access.User;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.protocol.stream.AclEntries;
@@ -31,20 +36,27 @@ import io.millrace.protocol.stream.message.DescribeAccess;
 import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.ExplainAccess;
+import io.millrace.protocol.stream.message.IssueTicket;
+import io.millrace.protocol.stream.message.ListMissingAcls;
 import io.millrace.protocol.stream.message.LoginDescribed;
+import io.millrace.protocol.stream.message.MissingAclsListed;
 import io.millrace.protocol.stream.message.QuotasDescribed;
 import io.millrace.protocol.stream.message.RenewTicketKey;
 import io.millrace.protocol.stream.message.StoreUser;
+import io.millrace.protocol.stream.message.TicketIssued;
+import io.millrace.protocol.stream.message.TicketPermission;
 import io.millrace.protocol.stream.message.UserEntry;
 import io.millrace.protocol.stream.message.VerifierEntry;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.avro.specific.SpecificRecord;
 
-/** The handlers of requests about users, ACLs and quotas. */
+/** The handlers of requests about users, ACLs, quotas and tickets. */
 final class AccessHandlers {
   private AccessHandlers() {}
 
@@ -57,6 +69,52 @@ final class AccessHandlers {
             image.users().stream().map(AccessHandlers::entry).toList(),
             image.acls().stream().map(AclEntries::of).toList(),
             access.administration().missingAcls().stream().map(AclEntries::of).toList()));
+  }
+
+  static Call<?> listMissingAcls(SessionLoop loop, ListMissingAcls message, ClientAccess access) {
+    return new Call<>(
+        () -> access.administration().missingAclsOf(loop.admin().clients().reports()),
+        found ->
+            new MissingAclsListed(
+                message.getRequestId(),
+                found.acls().stream().map(AclEntries::of).toList(),
+                found.missingNodes(),
+                found.isTruncated()));
+  }
+
+  static void issueTicket(
+      StreamSession session, IssueTicket message, ByteBuf frame, ClientAccess access) {
+    if (!session.login().isConfidential()) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "a ticket is sent to other machines only over TLS; enable it on this listener, and set"
+              + " tls.enabled=true in the client");
+    }
+    Map<String, Scope> byTopic = new HashMap<>();
+    for (TicketPermission each : message.getPermissions()) {
+      Scope scope =
+          TicketAdmin.scope(
+              List.of(each.getTopic()),
+              each.getOperations(),
+              each.getKeyPrefixes(),
+              each.getWhere(),
+              each.getSelect(),
+              each.getWriteKeyPrefixes());
+      if (byTopic.put(each.getTopic(), scope) != null) {
+        throw new StreamException(
+            ErrorCode.INVALID_REQUEST, "permissions has the topic '" + each.getTopic() + "' twice");
+      }
+    }
+    if (byTopic.isEmpty()) {
+      throw new StreamException(ErrorCode.INVALID_REQUEST, "permissions has no topic");
+    }
+    TicketHolder holder =
+        TicketAdmin.holder(
+            message.getSubject(), message.getProducerByteRate(), message.getConsumerByteRate());
+    String ticket =
+        new TicketAdmin(session.loop().services().logins(), access)
+            .issue(Scope.of(byTopic), holder, message.getSeconds(), message.getLabel());
+    session.send(new TicketIssued(message.getRequestId(), ticket));
   }
 
   static void describeLogin(

@@ -104,6 +104,8 @@ final class ConnectionHandlers {
                 Features.TOPIC_LOADS,
                 Features.TRANSACTIONS,
                 Features.ACCESS,
+                Features.MISSING_ACLS,
+                Features.ISSUE_TICKETS,
                 Features.PROBLEMS,
                 Features.SAFE_OPERATIONS,
                 Features.SETTINGS,

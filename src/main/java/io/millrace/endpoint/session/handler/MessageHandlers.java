@@ -100,9 +100,11 @@ import io.millrace.protocol.stream.message.HandleDeadLetters;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.Identify;
 import io.millrace.protocol.stream.message.InitProducer;
+import io.millrace.protocol.stream.message.IssueTicket;
 import io.millrace.protocol.stream.message.LeaveQueue;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
+import io.millrace.protocol.stream.message.ListMissingAcls;
 import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.ListRows;
 import io.millrace.protocol.stream.message.ListTrash;
@@ -372,6 +374,8 @@ public final class MessageHandlers implements MessageDispatcher {
     add(DescribeAccess.class, Needs.to(DESCRIBE, CLUSTER), AccessHandlers::describeAccess);
     add(DescribeLogin.class, Needs.PRINCIPAL, AccessHandlers::describeLogin);
     add(ExplainAccess.class, Needs.to(DESCRIBE, CLUSTER), AccessHandlers::explainAccess);
+    add(IssueTicket.class, Needs.PRINCIPAL, AccessHandlers::issueTicket);
+    add(ListMissingAcls.class, Needs.to(DESCRIBE, CLUSTER), AccessHandlers::listMissingAcls);
     add(RenewTicketKey.class, Needs.to(ALTER, CLUSTER), AccessHandlers::renewTicketKey);
     add(StoreUser.class, Needs.to(ALTER, CLUSTER), AccessHandlers::storeUser);
   }
