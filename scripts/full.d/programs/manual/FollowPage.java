@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
@@ -166,10 +167,14 @@ public final class FollowPage implements AutoCloseable {
       case "Ctrl-C" -> step("kill $terminal && wait $terminal", "...", List.of());
       case "open" -> {
         if (browser == null) {
-          browser = BrowserPage.open(home.resolve("browser"));
+          browser = BrowserPage.open(home.resolve("browser"), Map.of("HOME", home.toString()));
         }
         browser.send("Network.clearBrowserCookies", new JsonObject());
         browser.send("Page.navigate", new JsonObject().put("url", words[1]));
+      }
+      case "close" -> {
+        browser.close();
+        browser = null;
       }
       case "type" -> {
         browser.await("document.activeElement.tagName === 'INPUT'");

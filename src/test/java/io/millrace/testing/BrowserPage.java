@@ -72,6 +72,11 @@ public final class BrowserPage implements AutoCloseable {
    * @param profile a folder for the browser's files
    */
   public static BrowserPage open(Path profile) throws Exception {
+    return open(profile, Map.of());
+  }
+
+  /** The same with more variables, such as the {@code HOME} that has the trusted certificates. */
+  public static BrowserPage open(Path profile, Map<String, String> environment) throws Exception {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -91,8 +96,9 @@ public final class BrowserPage implements AutoCloseable {
       command.add("--no-sandbox");
     }
     command.add("about:blank");
-    Process browser =
-        new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().putAll(environment);
+    Process browser = builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
     try {
       return new BrowserPage(browser, devTools(browser.errorReader()));
     } catch (Exception e) {

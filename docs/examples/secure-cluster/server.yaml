@@ -1,0 +1,1 @@
+topic.defaults.retention.ms: 30d
