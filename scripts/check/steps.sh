@@ -34,7 +34,8 @@ release() {
   client kafka-clients 2.8.2 4.4.0
   client kafka-tools
   long_run 59-erasure-copies 10
-  long_run 47-manual 20
+  long_run 47-manual 25
+  long_run 94-cluster-setup 10
   step 48-chat 5 scripts/full.d/48-chat.sh url
   long_run 49-crowd 10
   long_run 49-websocket-libraries 15

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.CommandResult;
 import io.millrace.cli.TerminalRun;
+import io.millrace.cli.setup.ClusterSetup;
+import io.millrace.cli.setup.SetupRequest;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.testing.Await;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -177,6 +180,19 @@ final class ClusterSetupIT {
 
     // then
     result.assertFailed(1, "nodes-ca.pem is missing");
+    assertThat(contents()).isEqualTo(before);
+  }
+
+  @Test
+  void shouldNotRenewWithAnExpiredAuthority() throws IOException {
+    // given
+    Map<String, String> before = contents();
+    ClusterSetup late = new ClusterSetup(out, Instant.parse("2200-01-01T00:00:00Z"), line -> {});
+
+    // when // then
+    assertThatThrownBy(
+            () -> late.run(new SetupRequest(List.of(), Map.of(), Optional.empty(), true)))
+        .hasMessageContaining("ca.pem is valid only until");
     assertThat(contents()).isEqualTo(before);
   }
 
