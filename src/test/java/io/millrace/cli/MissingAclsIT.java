@@ -3,10 +3,13 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.client.BlockingAdmin;
 import io.millrace.client.BlockingProducer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.Transaction;
 import io.millrace.endpoint.Listener;
+import io.millrace.model.TopicName;
+import io.millrace.testing.SettingPairs;
 import io.millrace.testing.TestNodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,8 +38,10 @@ final class MissingAclsIT {
               .filter(Files::exists)
               .findFirst()
               .orElseThrow();
-      assertThat(run("topic", "create", "bids").exitCode()).isZero();
       assertThat(run("user", "create", "app", "--password-file", password).exitCode()).isZero();
+      try (BlockingAdmin application = BlockingAdmin.open(settings(2))) {
+        application.createTopic(new TopicName("bids"));
+      }
       commit(2, "judge-" + UUID.randomUUID());
       commit(3, "judge-" + UUID.randomUUID());
       commit(3, "");
@@ -51,6 +56,7 @@ final class MissingAclsIT {
       assertThat(table.out().lines().skip(1).map(row -> row.replaceAll(" +", " ")))
           .containsExactly(
               "app write bids * allow",
+              "app create bids * allow",
               "app write transactional-id:judge-* * allow",
               "app write transactional-id:millrace-* * allow");
       assertThat(table.err()).contains("'transactional-id:judge-*' stands for generated names");
@@ -81,15 +87,18 @@ final class MissingAclsIT {
             .toArray(String[]::new));
   }
 
+  private Map<String, String> settings(int node) {
+    return Map.of(
+        "bootstrap.servers", nodes.address(node, Listener.TCP),
+        "node.discovery.enable", "false",
+        "sasl.username", "app",
+        "sasl.password", "secret-enough");
+  }
+
   private void commit(int node, String transactionalId) throws Exception {
     try (BlockingProducer producer =
         BlockingProducer.open(
-            Map.of(
-                "bootstrap.servers", nodes.address(node, Listener.TCP),
-                "node.discovery.enable", "false",
-                "sasl.username", "app",
-                "sasl.password", "secret-enough",
-                "transactional.id", transactionalId))) {
+            SettingPairs.over(settings(node), "transactional.id", transactionalId))) {
       Transaction bid = Transaction.of(List.of(ProducerRecord.ofText("bids", null, "1")));
       assertThat(producer.sendTransaction(bid)).hasSize(1);
     }

@@ -522,8 +522,15 @@ public final class ClientAccess {
 
   /** Whether the client may create a topic of this name. */
   public boolean mayCreate(String topic) {
-    return decide(CREATE, CLUSTER, ResourcePattern.CLUSTER_NAME, false)
-        || allows(CREATE, TOPIC, topic);
+    String cluster = ResourcePattern.CLUSTER_NAME;
+    // While ACLs are only reported, the cluster's check always passes, and would hide the topic's.
+    boolean asksCluster =
+        control.isOpen()
+            || control
+                .authorizer()
+                .decide(client.principal(), client.groups(), address(), CREATE, CLUSTER, cluster)
+                .allowed();
+    return (asksCluster && decide(CREATE, CLUSTER, cluster, false)) || allows(CREATE, TOPIC, topic);
   }
 
   /** The controller, for those commands that the client may give. */

@@ -183,6 +183,27 @@ class AccessControlTest {
   }
 
   @Test
+  void shouldSendNoTicketWhereOthersCouldReadIt() {
+    try (SessionFixture fixture = enforcing()) {
+      // given
+      fixture.broker.changeAccess(access -> access.withUser(new User("ann", false, List.of())));
+      fixture.session.onLoggedIn(Identity.of(new Principal("ann")));
+      fixture.transport.confidential = false;
+
+      // when
+      fixture.sendWithoutHello(
+          "{'type':'issueTicket','requestId':'1','permissions':[{'topic':'t','operations':['read']}]}"
+              .replace('\'', '"'));
+
+      // then
+      assertThat(fixture.transport.takeText())
+          .singleElement()
+          .asString()
+          .contains("POLICY_VIOLATION", "only over TLS");
+    }
+  }
+
+  @Test
   void shouldCloseTheSessionOfADeletedUser() {
     try (SessionFixture fixture = enforcing()) {
       // given

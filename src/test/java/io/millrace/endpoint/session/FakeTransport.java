@@ -29,6 +29,7 @@ public final class FakeTransport implements SessionTransport {
   public long sharedCapacityBytes;
 
   public boolean writable = true;
+  public boolean confidential = true;
   public Pace pace = Pace.UNLIMITED;
   boolean lasting = true;
   boolean overfull;
@@ -113,6 +114,11 @@ public final class FakeTransport implements SessionTransport {
   @Override
   public void ping() {
     pings++;
+  }
+
+  @Override
+  public boolean isConfidential(String peer) {
+    return confidential;
   }
 
   @Override
