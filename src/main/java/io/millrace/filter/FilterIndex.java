@@ -31,6 +31,24 @@ public final class FilterIndex<T> {
   private long records;
   private long evaluations;
 
+  /** The receiver of the results for one record. */
+  public interface Verdicts<T> {
+    /** Whether a query has to be evaluated. */
+    default boolean isWanted(T owner) {
+      return true;
+    }
+
+    /**
+     * Called once for each query that was evaluated.
+     *
+     * @param isUndecodable whether it needed a key or value that could not be decoded
+     */
+    void onEvaluated(T owner, boolean matches, boolean isUndecodable);
+
+    /** Called if a field under which queries are filed could not be decoded. */
+    default void onUndecodable() {}
+  }
+
   /** A query in the index. */
   public final class Entry {
     private final Query query;
@@ -74,7 +92,7 @@ public final class FilterIndex<T> {
     private final Map<Datum, Set<Entry>> prefixed = new HashMap<>();
     private final NavigableMap<Integer, Integer> prefixLengths = new TreeMap<>();
 
-    /** The entries for which a miss counts only if their ticket shows the record. */
+    /** The entries for which a miss counts only if their ticket or keys allow the record. */
     private final Set<Entry> guarded = new HashSet<>();
 
     private int numbers;
@@ -96,15 +114,16 @@ public final class FilterIndex<T> {
       }
     }
 
-    void evaluateAll(RecordFields record, List<T> matched) {
+    void evaluateAll(RecordFields record, Verdicts<T> matched) {
       equal.values().forEach(entries -> evaluate(entries, record, matched));
       prefixed.values().forEach(entries -> evaluate(entries, record, matched));
     }
 
-    void lookUp(RecordFields record, List<T> matched) {
+    void lookUp(RecordFields record, Verdicts<T> matched) {
       Datum datum = record.get(field);
       if (record.takeMissed()) {
         missed++;
+        matched.onUndecodable();
         evaluate(guarded, record, matched);
       }
       evaluate(equal.get(datum), record, matched);
@@ -123,6 +142,18 @@ public final class FilterIndex<T> {
 
   /** Adds a query, under those of its terms that the fewest others have. */
   public Entry add(Query query, T owner) {
+    return add(query, owner, query.hidesRecords());
+  }
+
+  /**
+   * The same for a query that is evaluated for each undecodable record, so that {@link Verdicts}
+   * hear of all its misses.
+   */
+  public Entry addGuarded(Query query, T owner) {
+    return add(query, owner, true);
+  }
+
+  private Entry add(Query query, T owner, boolean isGuarded) {
     List<Term> terms = Term.requiredBy(query.where(), this::cost);
     Entry entry = new Entry(query, owner, terms == null ? List.of() : terms);
     if (terms == null) {
@@ -134,7 +165,7 @@ public final class FilterIndex<T> {
           .placeOf(term)
           .merge(term.literal(), Set.of(entry), (all, one) -> SmallSets.with(all, entry));
       shelf.count(term, 1);
-      if (!query.hidesRecords()) {
+      if (!isGuarded) {
         entry.missedBefore.put(shelf, shelf.missed);
       } else if (query.asksFor(term.field())) {
         shelf.guarded.add(entry);
@@ -187,6 +218,18 @@ public final class FilterIndex<T> {
    * @param matched gets their owners, each once
    */
   public RecordFields match(RecordReader reader, ContentDecoder decoder, List<T> matched) {
+    return match(
+        reader,
+        decoder,
+        (owner, matches, isUndecodable) -> {
+          if (matches) {
+            matched.add(owner);
+          }
+        });
+  }
+
+  /** The same with all results. */
+  public RecordFields match(RecordReader reader, ContentDecoder decoder, Verdicts<T> matched) {
     if (paths == null) {
       paths = FieldPaths.of(fields.keySet());
     }
@@ -203,20 +246,22 @@ public final class FilterIndex<T> {
     return record;
   }
 
-  private void evaluate(@Nullable Set<Entry> candidates, RecordFields record, List<T> matched) {
+  private void evaluate(@Nullable Set<Entry> candidates, RecordFields record, Verdicts<T> matched) {
     if (candidates == null || candidates.isEmpty()) {
       return;
     }
     for (Entry entry : candidates) {
-      if (entry.lastRecord != records) {
+      if (entry.lastRecord != records && matched.isWanted(entry.owner)) {
         entry.lastRecord = records;
         entry.evaluated++;
         evaluations++;
-        if (entry.query.matches(record)) {
+        boolean matches = entry.query.matches(record);
+        if (matches) {
           entry.query.decodeSelected(record);
-          matched.add(entry.owner);
         }
-        entry.missed += record.takeMissed() ? 1 : 0;
+        boolean isUndecodable = record.takeMissed();
+        entry.missed += isUndecodable ? 1 : 0;
+        matched.onEvaluated(entry.owner, matches, isUndecodable);
       }
     }
   }

@@ -128,7 +128,9 @@ public enum Feature {
   /** Topics and groups store when they began, so a group reads newer topics from their start. */
   NEW_TOPICS(13),
   /** The metadata log has the disconnected subjects, so a restarted node refuses their tickets. */
-  STORED_DISCONNECTS(13);
+  STORED_DISCONNECTS(13),
+  /** Leaders send the feeds of other nodes only the keys that their readers want. */
+  SIEVES(13);
 
   private final int version;
 

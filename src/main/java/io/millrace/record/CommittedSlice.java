@@ -95,6 +95,11 @@ public final class CommittedSlice implements RecordSlice {
         slice, batch -> !(batch.isErasureMarker() && ErasureMarker.isKeyless(batch.read(), 0)));
   }
 
+  /** The batches that end after an offset. References are shared with the slice. */
+  public static RecordSlice from(RecordSlice slice, long offset) throws IOException {
+    return slice.baseOffset() >= offset ? slice : only(slice, batch -> batch.nextOffset() > offset);
+  }
+
   private interface Visibility {
     boolean test(BatchHeaderIterator batch) throws IOException;
   }

@@ -23,7 +23,7 @@ import java.util.Optional;
  *     skip, by their first offset; empty for other reads
  * @param hasMarkers whether there may be markers of transactions among the batches, which such a
  *     reader must skip as well; false for other reads
- * @param indexed present if the slice has only the keys of the read's hint
+ * @param indexed present if the slice has only some keys: those of the read's hint, or of a sieve
  */
 public record ReadResult(
     ErrorCode error,
@@ -189,5 +189,23 @@ public record ReadResult(
   /** Whether the key history index has found no record in the range of the slice. */
   public boolean isSkipped() {
     return indexed.isPresent() && indexed.get().records() == 0;
+  }
+
+  /** Whether compaction may have removed some of its records, from this offset on. */
+  public boolean isCompactedFrom(long fromOffset) throws IOException {
+    if (indexed.isPresent() || slice.isEmpty()) {
+      return indexed.filter(IndexedRead::isCompacted).isPresent();
+    }
+    long expected = fromOffset;
+    for (BatchHeaderIterator batch = new BatchHeaderIterator(slice.get()); batch.advance(); ) {
+      if (batch.nextOffset() > fromOffset) {
+        if (batch.recordCount() < batch.offsetCount()
+            || batch.nextOffset() - batch.offsetCount() > expected) {
+          return true;
+        }
+        expected = batch.nextOffset();
+      }
+    }
+    return false;
   }
 }

@@ -38,6 +38,7 @@ import io.millrace.endpoint.session.NodeSessions;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
+import io.millrace.endpoint.session.feed.NodeFeeds;
 import io.millrace.endpoint.session.group.MemberClaims;
 import io.millrace.endpoint.session.handler.MessageHandlers;
 import io.millrace.endpoint.session.presence.LoopPresence;
@@ -109,6 +110,7 @@ final class Endpoints {
   private final NodeSessions nodeSessions = new NodeSessions();
   private final ClientBalancer balancer = new ClientBalancer(nodeSessions);
   private final Map<Thread, LoopScheduler> schedulers = new ConcurrentHashMap<>();
+  private final NodeFeeds feeds = new NodeFeeds();
   private final TableMemory tableMemory;
   private final NodeProducers producers;
   private final NodePresence presence;
@@ -175,6 +177,7 @@ final class Endpoints {
   void measure() {
     memory.measure(loops.metrics());
     tableMemory.measure(loops.metrics());
+    feeds.measure(loops.metrics());
     connections.memory().measure(loops.metrics());
     loops
         .metrics()
@@ -267,7 +270,7 @@ final class Endpoints {
             meters,
             loop ->
                 new MessageHandlers(
-                    new SharedReads(loop, tableMemory),
+                    new SharedReads(loop, tableMemory, feeds),
                     new EndpointProducers(loop, producers),
                     new LoopPresence(loop, presence),
                     claims,

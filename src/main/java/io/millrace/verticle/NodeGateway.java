@@ -7,6 +7,7 @@ import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.request.Addresses;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * single-node cluster; otherwise deployed once the shards run.
  */
 public final class NodeGateway extends VerticleBase {
+  /** The sieves of all other nodes may take a sixteenth of the heap. */
+  private static final int HEAP_PER_SIEVES = 16;
+
   private final GatewayEnvironment environment;
   private @Nullable LoopBus loop;
   private @Nullable Relay relay;
@@ -30,8 +34,8 @@ public final class NodeGateway extends VerticleBase {
     TypedBus bus = environment.bus();
     LoopBus opened = LoopBus.open(vertx, bus, environment.time(), environment.limits());
     loop = opened;
-    PeerOutbox toPeers =
-        new PeerOutbox(bus, (delayMs, task) -> vertx.setTimer(delayMs, id -> task.run()));
+    PeerOutbox.Later later = (delayMs, task) -> vertx.setTimer(delayMs, id -> task.run());
+    PeerOutbox toPeers = new PeerOutbox(bus, later);
     peerOutbox = toPeers;
     BusPartitionClient partitions =
         new BusPartitionClient(
@@ -41,6 +45,13 @@ public final class NodeGateway extends VerticleBase {
             partitions,
             partitions.shares(environment.latest()::get),
             partitions.keys(),
+            new SievedReads(
+                partitions,
+                new Outbox(toPeers),
+                later,
+                this::onWorker,
+                environment.time(),
+                Runtime.getRuntime().maxMemory() / HEAP_PER_SIEVES),
             new Outbox(toPeers),
             environment.time());
     requests = taken;
@@ -50,6 +61,10 @@ public final class NodeGateway extends VerticleBase {
     relay =
         Relay.open(vertx, bus, environment.self(), environment.latest()::get, environment.time());
     return Future.succeededFuture();
+  }
+
+  private <T> Future<T> onWorker(Callable<T> task) {
+    return vertx.executeBlocking(task, false);
   }
 
   @Override

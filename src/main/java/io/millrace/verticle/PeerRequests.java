@@ -31,6 +31,7 @@ final class PeerRequests {
   private final PartitionClient partitions;
   private final ShareClient shares;
   private final BusKeyClient keys;
+  private final SievedReads sieved;
   private final Outbox outbox;
   private final TimeSource time;
   private final Map<Caller, PartitionClient.Waiting> waiting = new HashMap<>();
@@ -39,9 +40,11 @@ final class PeerRequests {
       PartitionClient partitions,
       ShareClient shares,
       BusKeyClient keys,
+      SievedReads sieved,
       Outbox outbox,
       TimeSource time) {
     this.keys = keys;
+    this.sieved = sieved;
     this.shares = shares;
     this.partitions = partitions;
     this.outbox = outbox;
@@ -53,7 +56,12 @@ final class PeerRequests {
       append(append);
     } else if (request instanceof ShardRequest.Read read) {
       read(read);
+    } else if (request instanceof ShardRequest.SievedRead read) {
+      sieved.read(read);
+    } else if (request instanceof ShardRequest.ChangeSieve change) {
+      sieved.change(change.change());
     } else if (request instanceof ShardRequest.Forget forget) {
+      sieved.forget(Caller.of(forget));
       PartitionClient.Waiting forgotten = waiting.remove(Caller.of(forget));
       if (forgotten != null) {
         forgotten.cancel();
@@ -251,6 +259,7 @@ final class PeerRequests {
   void close() {
     waiting.values().forEach(PartitionClient.Waiting::cancel);
     waiting.clear();
+    sieved.close();
   }
 
   /** A waiting fetch, or one that is about to start. */

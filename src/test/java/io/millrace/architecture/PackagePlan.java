@@ -200,7 +200,7 @@ final class PackagePlan {
               .importing("bus.client", "bus.request", "record", "model.*")
               .using(VERTX_CORE),
           row("verticle", "what all verticles share, and the gateway for other nodes")
-              .importing("bus.*", "record", "model.*")
+              .importing("bus.*", "filter", "record", "model.*")
               .using(VERTX_CORE),
           row("verticle.replication", "followers' fetch loops, and the leaders' answers")
               .importing(
@@ -354,8 +354,13 @@ final class PackagePlan {
                   "model.*")
               .using(AVRO, VERTX_CORE),
           sessionPart(
+              "endpoint.session.feed",
+              "the node's readers at the end of partitions, which all its loops share",
+              "filter"),
+          sessionPart(
               "endpoint.session.read",
-              "streams of records: cursors, tailers, filters, tables, lookups by key",
+              "streams of records: cursors, shared reads, filters, tables, lookups by key",
+              "endpoint.session.feed",
               "diagnosis",
               "endpoint",
               "filter"),

@@ -20,6 +20,7 @@ import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
+import io.millrace.endpoint.session.feed.NodeFeeds;
 import io.millrace.endpoint.session.group.MemberClaims;
 import io.millrace.endpoint.session.handler.MessageHandlers;
 import io.millrace.endpoint.session.presence.LoopPresence;
@@ -108,7 +109,7 @@ public abstract class EndpointFixture implements AutoCloseable {
             new CountingDispatcher(
                 handled,
                 new MessageHandlers(
-                    new SharedReads(loop, new TableMemory(settings)),
+                    new SharedReads(loop, new TableMemory(settings), new NodeFeeds()),
                     new EndpointProducers(loop, new NodeProducers(settings)),
                     new LoopPresence(loop, new NodePresence(settings, "run")),
                     new MemberClaims(),

@@ -49,6 +49,7 @@ class RowsTest {
               Feature.ADDED_PARTITIONS,
               Feature.NEW_TOPICS,
               Feature.STORED_LOCKS,
+              Feature.SIEVES,
               TopicSettings.ERASURE_HIDE_KEYLESS_MARKERS,
               Feature.TICKET_CONDITIONS,
               Feature.PERSONAL_TICKETS,

@@ -12,6 +12,7 @@ import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
+import io.millrace.model.ErasureStatus.Waiting;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -49,6 +51,7 @@ public final class BusPartitionClient implements PartitionClient {
   private final LocalShards local;
   private final ShardPorts ports;
   private final boolean patient;
+  private final BusSieveClient sieves;
   private final LongSupplier imageVersion;
   private final Map<Integer, SessionShards> sessions = new HashMap<>();
   private final Set<FetchCall> fetches = new LinkedHashSet<>();
@@ -79,6 +82,7 @@ public final class BusPartitionClient implements PartitionClient {
     this.loop = loop;
     this.patient = patient;
     this.ports = ports;
+    this.sieves = new BusSieveClient(loop, ports);
     this.imageVersion = imageVersion;
   }
 
@@ -133,6 +137,12 @@ public final class BusPartitionClient implements PartitionClient {
   private void onImage() {
     List.copyOf(fetches).forEach(FetchCall::onImage);
     List.copyOf(produces).forEach(ProduceCall::onImage);
+    sieves.onImage();
+  }
+
+  @Override
+  public Optional<SieveClient> sieves() {
+    return patient ? Optional.of(sieves) : Optional.empty();
   }
 
   @Override

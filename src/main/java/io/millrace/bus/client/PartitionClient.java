@@ -10,6 +10,7 @@ import io.millrace.bus.request.ProduceRequest;
 import io.millrace.model.PartitionId;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +38,11 @@ public interface PartitionClient {
 
   /** Reads records, and waits for more if there are fewer than {@code minBytes}. */
   Waiting fetch(FetchRequest request, Consumer<FetchReply> whenDone);
+
+  /** The client for the sieves of other nodes; empty if it reaches no other node. */
+  default Optional<SieveClient> sieves() {
+    return Optional.empty();
+  }
 
   /** Ends a {@link FetchRequest.Session}; a client that watches no partitions has nothing to do. */
   default void endSession(int id) {}

@@ -7,8 +7,10 @@ import io.millrace.model.KeyResult;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.keys.RowBatches;
 import io.millrace.model.share.ShareStatus;
+import io.millrace.record.BufferSlice;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -67,6 +69,63 @@ public sealed interface ShardReply extends BusReply {
     @Override
     public void discard() {
       done.discard();
+    }
+  }
+
+  /**
+   * The records of a range of offsets that have passed a sieve, or an ordinary result. The range
+   * begins at the offset of the request. The receiver releases the slice.
+   *
+   * @param results exactly one
+   * @param version of the sieve, or {@link #UNSIEVED} or {@link #NO_SIEVE}
+   * @param nextOffset the end of the range; -1 for an ordinary result
+   */
+  record Sieved(long correlationId, List<ReadResult> results, long version, long nextOffset)
+      implements ShardReply {
+    /** The version of an ordinary result. */
+    public static final long UNSIEVED = -1;
+
+    /** The same if the leader lacks the sieve, or the version that was asked for. */
+    public static final long NO_SIEVE = -2;
+
+    /** An ordinary result. */
+    public static Sieved whole(long correlationId, ReadResult result) {
+      return new Sieved(correlationId, List.of(result), UNSIEVED, -1);
+    }
+
+    public boolean isSieved() {
+      return version >= 0;
+    }
+
+    public ReadResult result() {
+      return results.get(0);
+    }
+
+    /** The sieved result with a slice for the whole range, which takes over the batches. */
+    public ReadResult resultFrom(long fromOffset) {
+      ReadResult result = result();
+      try {
+        RecordSlice passed = result.slice().orElse(null);
+        ByteBuffer batches = passed == null ? ByteBuffer.allocate(0) : passed.readAll();
+        int records = result.indexed().orElseThrow().records();
+        return result.withIndexed(
+            BufferSlice.covering(batches, fromOffset, nextOffset, records),
+            result.indexed().orElseThrow());
+      } catch (IOException e) {
+        return ReadResult.unreadable(e);
+      } finally {
+        discard();
+      }
+    }
+
+    @Override
+    public long sizeBytes() {
+      return result().slice().map(RecordSlice::sizeBytes).orElse(0);
+    }
+
+    @Override
+    public void discard() {
+      results.forEach(ReadResult::releaseRecords);
     }
   }
 

@@ -9,10 +9,12 @@ import io.millrace.model.keys.RowOffsets;
 import io.millrace.model.share.ShareInspection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A request to a log shard. Each is answered by one {@link ShardReply} with its correlation id,
- * except {@link Forget} and {@link EndSession}; a {@link Read} that waits gets a second reply.
+ * except {@link Forget}, {@link EndSession} and {@link ChangeSieve}; a {@link Read} that waits gets
+ * a second reply.
  */
 public sealed interface ShardRequest extends BusMessage {
   /** Unique among the requests of its reply address. */
@@ -169,6 +171,43 @@ public sealed interface ShardRequest extends BusMessage {
         sole = false;
         untilNanos = 0;
       }
+    }
+  }
+
+  /** Changes a sieve of the sender at another node's gateway; not answered. */
+  record ChangeSieve(
+      long correlationId,
+      Address<ReplyBatch> replyTo,
+      SieveChange change,
+      long imageVersion,
+      long deadlineNanos)
+      implements ShardRequest {
+    @Override
+    public long sizeBytes() {
+      return Stream.concat(change.added().stream(), change.removed().stream())
+          .mapToLong(range -> range.bytes().size())
+          .sum();
+    }
+  }
+
+  /**
+   * Waits at another node's gateway for the records that pass a sieve; answered by {@link
+   * ShardReply.Sieved}, at the latest at its deadline.
+   *
+   * @param entries exactly one
+   * @param version the oldest version of the sieve that may be used
+   */
+  record SievedRead(
+      long correlationId,
+      Address<ReplyBatch> replyTo,
+      List<FetchRequest.Entry> entries,
+      long sieveId,
+      long version,
+      long imageVersion,
+      long deadlineNanos)
+      implements ShardRequest {
+    public FetchRequest.Entry entry() {
+      return entries.get(0);
     }
   }
 

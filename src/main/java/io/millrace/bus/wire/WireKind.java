@@ -118,6 +118,11 @@ enum WireKind {
   // Fetches of followers with consumers; earlier releases do not know it.
   SERVING_REPLICA_FETCH(117, "ServingReplicaFetch", ReplicaFetchRequest.class),
 
+  // Feeds of some keys; earlier releases do not know them.
+  CHANGE_SIEVE(107, "ChangeSieveRequest", ShardRequest.ChangeSieve.class),
+  SIEVED_READ(108, "SievedReadRequest", ShardRequest.SievedRead.class),
+  SIEVED(109, "SievedReadReply", ShardReply.Sieved.class),
+
   // Detours around dead links; earlier releases have no consumer for it.
   RELAY(124, "RelayEnvelope", RelayEnvelope.class),
 

@@ -49,7 +49,7 @@ public final class LoopQueues {
     this.emptyNanos = loop.nowNanos();
   }
 
-  /** The reads of streams that share no tailer. */
+  /** The reads of streams that read for themselves. */
   public Turns reads(Priority priority) {
     return priority == Priority.LIVE ? liveReads : backlogReads;
   }

@@ -12,14 +12,13 @@ import java.util.concurrent.TimeUnit;
  * <p>Threading: one event loop. The sessions of all its listeners share one scheduler.
  */
 public final class LoopScheduler {
-  /** The shortest turn, and the time after which a long task should hand in its rest. */
+  /** The length of a turn, and the time after which a long task should hand in its rest. */
   static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /**
-   * A turn is as long as other work has made it wait, up to this, so that writers cannot starve
-   * readers.
+   * The most that one task is charged. It may have been long only because the process stood still.
    */
-  static final long MAX_TURN_NANOS = 10 * STEP_NANOS;
+  private static final long MAX_TASK_NANOS = 10 * STEP_NANOS;
 
   /** While both priorities have work, the backlog gets a quarter of the time. */
   private static final int LIVE_PER_BACKLOG = 3;
@@ -36,7 +35,6 @@ public final class LoopScheduler {
   private final TimeSource time;
   private final ArrayDeque<Runnable> live = new ArrayDeque<>();
   private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
-  private long turnNanos = STEP_NANOS;
   private long spentNanos;
   private long stepEndNanos;
 
@@ -56,7 +54,7 @@ public final class LoopScheduler {
    */
   void run(Priority priority, Runnable task) {
     queueOf(priority).add(task);
-    if (!isRunning && spentNanos < turnNanos) {
+    if (!isRunning && spentNanos < STEP_NANOS) {
       work();
     }
   }
@@ -64,11 +62,6 @@ public final class LoopScheduler {
   /** Whether the running task may continue. */
   public boolean hasTime() {
     return time.monotonicNanos() - stepEndNanos < 0;
-  }
-
-  /** Whether other work has made the present turn wait. */
-  public boolean isLate() {
-    return turnNanos > STEP_NANOS;
   }
 
   /** Whether the caller is one of its tasks. */
@@ -87,13 +80,13 @@ public final class LoopScheduler {
   private void work() {
     isRunning = true;
     try {
-      while (spentNanos < turnNanos && !isIdle()) {
+      while (spentNanos < STEP_NANOS && !isIdle()) {
         runNext();
       }
     } finally {
       isRunning = false;
-      if (spentNanos >= turnNanos || !isIdle()) {
-        spentNanos = turnNanos;
+      if (spentNanos >= STEP_NANOS || !isIdle()) {
+        spentNanos = STEP_NANOS;
         // Behind the flushes of this turn, which are not other work.
         loop.later(this::awaitNextTurn);
       }
@@ -110,8 +103,7 @@ public final class LoopScheduler {
     long beganNanos = time.monotonicNanos();
     stepEndNanos = beganNanos + STEP_NANOS;
     (isLive ? live : backlog).remove().run();
-    // A task may have been long only because the process stood still.
-    long tookNanos = Math.min(time.monotonicNanos() - beganNanos, MAX_TURN_NANOS);
+    long tookNanos = Math.min(time.monotonicNanos() - beganNanos, MAX_TASK_NANOS);
     spentNanos += tookNanos;
     if (isContested) {
       owedNanos += isLive ? tookNanos / LIVE_PER_BACKLOG : -tookNanos;
@@ -119,12 +111,9 @@ public final class LoopScheduler {
   }
 
   private void awaitNextTurn() {
-    long dueNanos = time.monotonicNanos();
     loop.afterReading(
         0,
         () -> {
-          turnNanos =
-              Math.max(STEP_NANOS, Math.min(time.monotonicNanos() - dueNanos, MAX_TURN_NANOS));
           spentNanos = 0;
           work();
         });

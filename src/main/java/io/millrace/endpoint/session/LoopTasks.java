@@ -16,7 +16,10 @@ public interface LoopTasks {
   /** Runs the task at once, in the context of this listener. */
   void now(Runnable task);
 
-  /** Runs the task after those that wait. A chain of such tasks keeps the loop from its sockets. */
+  /**
+   * Runs the task after those that wait. A chain of such tasks keeps the loop from its sockets. Any
+   * thread may call it.
+   */
   void later(Runnable task);
 
   /** Runs the task after a delay, which may be 0, and after the loop has read its sockets. */

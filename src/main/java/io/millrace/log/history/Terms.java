@@ -1,12 +1,10 @@
 package io.millrace.log.history;
 
 import io.millrace.record.Erasure;
-import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordReader;
 import io.millrace.schema.format.SchemaPrefix;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * The byte strings under which an index lists batches. The first byte of a term is its kind. A
@@ -45,8 +43,6 @@ final class Terms {
     if (erasure != null && erasure.lacksKeySchema(record)) {
       return true;
     }
-    List<RecordHeader> headers = record.headers();
-    boolean mayBe = !headers.isEmpty() || (key.hasRemaining() && (key.get(0) & ~1) == 0);
-    return mayBe && SchemaPrefix.of(true, headers, key).isPresent();
+    return SchemaPrefix.isOfKey(record.headers(), key);
   }
 }

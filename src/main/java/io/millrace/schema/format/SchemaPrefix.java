@@ -43,6 +43,12 @@ public record SchemaPrefix(int id, @Nullable UUID guid, ByteBuffer indexes, Byte
     return found.isPresent() ? found : read(content, null);
   }
 
+  /** Whether a key names a schema, in its first bytes or in a header. */
+  public static boolean isOfKey(List<RecordHeader> headers, ByteBuffer key) {
+    boolean mayBe = !headers.isEmpty() || (key.hasRemaining() && (key.get(0) & ~1) == 0);
+    return mayBe && of(true, headers, key).isPresent();
+  }
+
   /** Whether a key or value begins with this id, and no header names its schema. */
   public static boolean beginsWithId(
       boolean isKey, List<RecordHeader> headers, byte[] content, int id) {

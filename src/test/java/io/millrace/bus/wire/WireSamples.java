@@ -31,6 +31,7 @@ import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.bus.request.ShareRequest;
 import io.millrace.bus.request.ShareResult;
+import io.millrace.bus.request.SieveChange;
 import io.millrace.model.AbortedTransaction;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
@@ -207,6 +208,22 @@ final class WireSamples {
             12, List.of(found, KeyResult.failed(ErrorCode.KEY_INDEX_FULL, "full")));
   }
 
+  private static BusMessage ofSieves(WireKind kind) {
+    List<KeyRanges.Range> keys =
+        List.of(new KeyRanges.Range(OpaqueBytes.of(new byte[] {1}), false));
+    SieveChange change = new SieveChange(-7, 3, 4, keys, KeyRanges.ALL.ranges(), true);
+    FetchRequest.Entry entry = new FetchRequest.Entry(PARTITION, 5, 3, 100, Isolation.COMMITTED);
+    ReadResult passed =
+        new ReadResult(ErrorCode.NONE, "", Optional.empty(), 9, 0, 3)
+            .withIndexed(BufferSlice.of(batch()), new IndexedRead(1, 0, true, true));
+    return switch (kind) {
+      case CHANGE_SIEVE -> new ShardRequest.ChangeSieve(0, LOOP, change, 0, DEADLINE_NANOS);
+      case SIEVED_READ ->
+          new ShardRequest.SievedRead(2, LOOP, List.of(entry), -7, 4, 77, DEADLINE_NANOS);
+      default -> new ShardReply.Sieved(2, List.of(passed), 4, 9);
+    };
+  }
+
   private static BusMessage ofRows(WireKind kind) {
     OpaqueBytes prefix = OpaqueBytes.of(new byte[] {1});
     ByteBuffer key = ByteBuffer.wrap(new byte[] {1, 2});
@@ -309,6 +326,7 @@ final class WireSamples {
   private static BusMessage ofCluster(WireKind kind) {
     return switch (kind) {
       case LIST_KEYS, KEYS_LISTED, READ_ROWS, ROWS_READ -> ofRows(kind);
+      case CHANGE_SIEVE, SIEVED_READ, SIEVED -> ofSieves(kind);
       case NODE_REPORT_REQUEST -> new NodeReportRequest(13, LOOP, "disks", "");
       case BACKUP_REQUEST -> new BackupRequest(14, LOOP, "move");
       case BACKUP_REPLY -> new BackupReply(14, false, 5, "the object store");

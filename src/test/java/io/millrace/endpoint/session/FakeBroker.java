@@ -2,6 +2,7 @@ package io.millrace.endpoint.session;
 
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.SieveClient;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.LogsReply;
@@ -12,6 +13,7 @@ import io.millrace.bus.request.ProduceRequest;
 import io.millrace.log.Batches;
 import io.millrace.model.AbortedTransaction;
 import io.millrace.model.BatchResult;
+import io.millrace.model.ErasureStatus.Waiting;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
@@ -55,9 +57,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 
 /**
  * Partitions and metadata in memory, on the test's thread. Replies to produce requests come when
@@ -163,6 +165,9 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
   public final ArrayDeque<ErrorCode> lookupErrors = new ArrayDeque<>();
 
   public int lookups;
+
+  /** The way to the sieves of the leader; null for a single node. */
+  SieveClient sieves;
 
   /** The log that answers reads from a follower, after {@link #follow}. */
   public final Log replica = new Log();
@@ -331,10 +336,36 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
   /** Appends a transaction with these values and its marker, and wakes who waits. */
   public void appendTransaction(
       TopicImage topic, int partition, boolean isCommit, String... values) {
-    Log log = log(topic, partition);
+    appendTransaction(
+        log(topic, partition), isCommit, id -> Batches.transactional(1_000, id, 0, 0, values));
+  }
+
+  /** The same with one record, {@code key=value}. */
+  public void appendKeyedTransaction(
+      TopicImage topic, int partition, boolean isCommit, String record) {
+    String[] parts = record.split("=", 2);
+    appendTransaction(
+        log(topic, partition),
+        isCommit,
+        id -> {
+          RecordBatchBuilder batch =
+              new RecordBatchBuilder(CompressionType.NONE, 100)
+                  .producer(id, (short) 0, 0)
+                  .transactional();
+          batch.append(
+              1_000,
+              parts[0].getBytes(StandardCharsets.UTF_8),
+              parts[1].getBytes(StandardCharsets.UTF_8),
+              List.of());
+          return batch.build();
+        });
+  }
+
+  private void appendTransaction(
+      Log log, boolean isCommit, LongFunction<ByteBuffer> batchOfProducer) {
     long producerId = nextProducerId++;
     log.openFrom = log.end;
-    log.append(Batches.transactional(1_000, producerId, 0, 0, values));
+    log.append(batchOfProducer.apply(producerId));
     if (!isCommit) {
       log.aborted.add(new AbortedTransaction(producerId, log.openFrom));
     }
@@ -363,6 +394,15 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
     List<Waiter> ended = List.copyOf(waiters);
     waiters.clear();
     ended.forEach(waiter -> waiter.whenDone.accept(read(waiter.request)));
+  }
+
+  public int heldSlices() {
+    return heldSlices.get();
+  }
+
+  @Override
+  public Optional<SieveClient> sieves() {
+    return Optional.ofNullable(sieves);
   }
 
   public int waiting() {

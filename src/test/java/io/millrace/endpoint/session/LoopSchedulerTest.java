@@ -9,8 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 final class LoopSchedulerTest implements TimeSource {
   private final FakeTasks loop = new FakeTasks();
@@ -45,20 +43,19 @@ final class LoopSchedulerTest implements TimeSource {
     assertThat(Collections.frequency(done.subList(0, 100), Priority.BACKLOG)).isEqualTo(25);
   }
 
-  @ParameterizedTest
-  @CsvSource({"0, 10", "4, 40", "900, 100"})
-  void shouldLengthenATurnThatOtherWorkHasDelayed(long delayMs, int expectedTasks) {
+  @Test
+  void shouldNotLengthenATurnThatOtherWorkHasDelayed() {
     // given
     add(Priority.LIVE, 200);
     done.clear();
     loop.waiting.remove(0).run();
 
     // when
-    nowNanos += TimeUnit.MILLISECONDS.toNanos(delayMs);
+    nowNanos += TimeUnit.MILLISECONDS.toNanos(900);
     loop.waiting.remove(0).run();
 
     // then
-    assertThat(done).hasSize(expectedTasks);
+    assertThat(done).hasSize(10);
   }
 
   private void add(Priority priority, int tasks) {

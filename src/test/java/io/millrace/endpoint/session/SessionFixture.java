@@ -14,6 +14,7 @@ import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.session.feed.NodeFeeds;
 import io.millrace.endpoint.session.group.MemberClaims;
 import io.millrace.endpoint.session.handler.MessageHandlers;
 import io.millrace.endpoint.session.presence.LoopPresence;
@@ -68,7 +69,9 @@ import org.apache.avro.specific.SpecificRecord;
 
 /** A session between a client in the test's hand and a broker in memory, with a clock to turn. */
 public final class SessionFixture implements TimeSource, AutoCloseable {
-  public final FakeBroker broker = new FakeBroker();
+  private static final CrowdLimits FEW = new CrowdLimits(2, 2, 3);
+
+  public final FakeBroker broker;
   public final FakeShares shares = new FakeShares();
   public final FakeTasks tasks = new FakeTasks();
   public final TestQuotas quotas = new TestQuotas();
@@ -80,6 +83,7 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
   public final FakeTransport transport;
   public final FakeGroups groups;
   public final TableMemory tableMemory;
+  public final NodeFeeds feeds;
   public SharedReads reads;
   public EndpointProducers producers;
   public final SessionLoop loop;
@@ -107,17 +111,33 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
 
   /** A loop of the node that has these producers. */
   public SessionFixture(WireFormat format, NodeProducers producers, String... settings) {
-    this(format, producers, CrowdLimits.DEFAULT, settings);
+    this(format, new FakeBroker(), new NodeFeeds(), producers, CrowdLimits.DEFAULT, settings);
   }
 
   /** A loop on which a few readers are a crowd. */
   public static SessionFixture crowded(WireFormat format) {
     return new SessionFixture(
-        format, new NodeProducers(BrokerSettings.of(Map.of())), new CrowdLimits(2, 2, 3));
+        format,
+        new FakeBroker(),
+        new NodeFeeds(),
+        new NodeProducers(BrokerSettings.of(Map.of())),
+        FEW);
+  }
+
+  /** A crowded loop of the node that has these feeds. */
+  SessionFixture(FakeBroker broker, NodeFeeds feeds) {
+    this(WireFormat.AVRO, broker, feeds, new NodeProducers(BrokerSettings.of(Map.of())), FEW);
   }
 
   private SessionFixture(
-      WireFormat format, NodeProducers producers, CrowdLimits crowd, String... settings) {
+      WireFormat format,
+      FakeBroker broker,
+      NodeFeeds feeds,
+      NodeProducers producers,
+      CrowdLimits crowd,
+      String... settings) {
+    this.broker = broker;
+    this.feeds = feeds;
     this.format = format;
     SettingValues given = BrokerSettings.of(SettingPairs.of(settings));
     this.transport = new FakeTransport(format);
@@ -174,7 +194,7 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
   }
 
   private MessageHandlers handlers(SessionLoop own, NodeProducers node) {
-    reads = new SharedReads(own, tableMemory);
+    reads = new SharedReads(own, tableMemory, feeds);
     producers = new EndpointProducers(own, node);
     return new MessageHandlers(
         reads,
@@ -358,13 +378,23 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
   /** Ends the session and checks that nothing is held any more. */
   @Override
   public void close() {
-    session.onClosed();
-    loop.close();
+    stop();
     tasks.runAll();
     broker.answerProduces();
+    requireNothingHeld();
+  }
+
+  public void stop() {
+    session.onClosed();
+    loop.close();
+  }
+
+  void requireNothingHeld() {
+    assertThat(feeds.size()).as("feeds").isZero();
+    assertThat(feeds.isUnused()).as("the feeds of all topics are released").isTrue();
     assertThat(broker.heldSlices).as("slices held").hasValue(0);
     assertThat(broker.waiting()).as("fetches that wait").isZero();
-    assertThat(reads.tailerCount()).as("tailers").isZero();
+    assertThat(reads.tailCount()).as("tails").isZero();
     assertThat(producers.waitingBytes()).as("bytes that wait").isZero();
     assertThat(tableMemory.usedBytes()).as("bytes of tables").isZero();
     assertThat(loop.services().socketMemory().usedBytes()).as("bytes of sockets").isZero();

@@ -97,7 +97,8 @@ public final class StreamSubscription implements OpenStream {
           Query resolved = query.readingAs(schemaVersion);
           if (isTable || !resolved.isEverything()) {
             Object source = sourceOf(message, session.isolation());
-            resolved = stream.filterBy(resolved, source, access, asked != null || hasVersion);
+            resolved =
+                stream.filterBy(resolved, source, access, asked != null || hasVersion, isTable);
           }
           table = isTable ? new TableStart(session, reads, message, topics, resolved) : null;
         };
@@ -160,6 +161,7 @@ public final class StreamSubscription implements OpenStream {
   }
 
   private Future<Map<PartitionId, StartResolver.StartPosition>> findStart() {
+    stream.announce();
     return table == null
         ? new StartResolver(stream).resolve(start, cursors.all())
         : table.resolve(start, cursors.all());
@@ -207,7 +209,7 @@ public final class StreamSubscription implements OpenStream {
     } else {
       addNew();
     }
-    cursors.all().stream().filter(c -> c.fenced).forEach(stream::toUnfenced);
+    cursors.unfolded().stream().filter(c -> c.fenced).forEach(stream::toUnfenced);
     if (group == null && cursors.isOver()) {
       stream.end("its topics are deleted");
     } else {
@@ -310,7 +312,7 @@ public final class StreamSubscription implements OpenStream {
         + topics.heapBytes()
         + start.heapBytes()
         + (table == null ? 0 : TableStart.heapBytes(cursors.all()))
-        + (group == null ? 0 : group.heapBytes(cursors.all().size()));
+        + (group == null ? 0 : group.heapBytes(cursors.size()));
   }
 
   @Override

@@ -28,19 +28,19 @@ final class CaughtUpNotifier {
    * Notifies the client if the stream has caught up; a member without partitions is not notified.
    */
   void check() {
-    if (!behind || cursors.all().isEmpty() || !isAtEnd()) {
+    if (!behind || cursors.size() == 0 || !isAtEnd()) {
       return;
     }
     behind = false;
-    // Cursors that a tailer reads for have no lag: new records are delivered to them at once.
+    // Cursors at the end of the log have no lag: new records are delivered to them at once.
     List<StreamCursor> others =
-        cursors.all().stream().filter(c -> c.state != StreamCursor.State.TAILING).toList();
+        cursors.unfolded().stream().filter(c -> c.state != StreamCursor.State.TAILING).toList();
     int mine = ++timesAtEnd;
     Lag.measure(stream.session(), others, lag -> tell(mine, lag));
   }
 
   private boolean isAtEnd() {
-    return cursors.all().stream().allMatch(c -> c.isAtEnd() || isLeftOut(c));
+    return cursors.unfolded().stream().allMatch(c -> c.isAtEnd() || isLeftOut(c));
   }
 
   /** A table is complete only with all its partitions. */
@@ -56,6 +56,7 @@ final class CaughtUpNotifier {
       stream
           .session()
           .send(new CaughtUp(stream.id(), stream.tokens().take(), lag.records(), lag.ms()));
+      stream.foldLater();
     }
   }
 }

@@ -21,14 +21,13 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The records of one subscription on their way to the client, within its credit. Records that wait
  * for credit stay in the log, not in memory. A cursor that has nothing left to read shares the
- * partition's {@link Tailer} with all others; a cursor that is behind is read by this stream's
- * {@link StreamReader}.
+ * partition's {@link Broadcast} or {@link SharedScan} with all others; a cursor that is behind is
+ * read by this stream's {@link StreamReader}.
  *
  * <p>Cursors, credit and reads are in classes of their own; here is what joins them.
  *
@@ -41,6 +40,7 @@ public final class RecordStream {
   private static final int STREAM_BYTES = 1_200;
   private static final int FILTER_BYTES = 300;
   private static final int CURSOR_BYTES = 280;
+  private static final int INTEREST_BYTES = 120;
 
   private final StreamSession session;
   private final SharedReads shared;
@@ -51,6 +51,7 @@ public final class RecordStream {
   private final StreamReader reader;
   private final CaughtUpNotifier caughtUpNotifier;
   private final UrlTokens tokens;
+  private final StreamInterests interests = new StreamInterests(this);
   private final Map<StreamCursor, Long> truncations = new LinkedHashMap<>();
   private final Map<StreamCursor, Gap> incompleteStarts = new LinkedHashMap<>();
   private @Nullable StreamMember member;
@@ -87,10 +88,12 @@ public final class RecordStream {
    * @param source see {@link SharedFilters#acquire}
    * @return the equal query that the loop's streams share
    */
-  public Query filterBy(Query query, Object source, ClientAccess access, boolean tellsProgress) {
+  public Query filterBy(
+      Query query, Object source, ClientAccess access, boolean tellsProgress, boolean isTable) {
     SharedFilters.Filter acquired = shared.filters.acquire(query, source);
     releaseFilter();
-    filter = new StreamFilter(this, cursors, acquired, access, tellsProgress);
+    interests.keepOnly(List.of());
+    filter = new StreamFilter(this, cursors, acquired, access, tellsProgress, isTable);
     return acquired.searched;
   }
 
@@ -102,6 +105,35 @@ public final class RecordStream {
 
   SharedReads shared() {
     return shared;
+  }
+
+  StreamInterests interests() {
+    return interests;
+  }
+
+  /**
+   * Tells the node's feeds which records the stream needs of the topics that it has cursors for.
+   */
+  public void announce() {
+    if (!closed) {
+      cursors.unfolded().forEach(interests::of);
+    }
+  }
+
+  /** A group keeps its members' cursors. */
+  boolean canFold() {
+    return isOpen() && member == null && !isInBatch();
+  }
+
+  /** Folds the cursors of a key reader after the present task, which may still use them. */
+  void foldLater() {
+    if (filter != null && filter.readsKeys()) {
+      session.loop().tasks().later(filter::fold);
+    }
+  }
+
+  void onFolded() {
+    reader.trim();
   }
 
   @Nullable StreamFilter filter() {
@@ -167,6 +199,7 @@ public final class RecordStream {
   public void assign(
       List<StreamCursor> added, Map<PartitionId, StartResolver.StartPosition> positions) {
     cursors.add(added);
+    announce();
     place(positions);
   }
 
@@ -256,8 +289,7 @@ public final class RecordStream {
 
   public Map<PartitionId, Position> positionsByPartition() {
     settle();
-    return cursors.all().stream()
-        .collect(Collectors.toMap(cursor -> cursor.partition, StreamCursor::toMessage));
+    return cursors.positionsByPartition();
   }
 
   public ResumeToken resumeToken() {
@@ -274,7 +306,7 @@ public final class RecordStream {
   /** Tells the client of the records that its filter has skipped. */
   void tellProgress() {
     if (filter != null) {
-      filter.settle();
+      filter.settleAll();
       filter.tellProgress();
     }
   }
@@ -401,8 +433,8 @@ public final class RecordStream {
   }
 
   /**
-   * Writes what the tailer read if this cursor can take it; false if the stream must read for it
-   * instead. Moving past records that the client does not see needs no credit.
+   * Writes shared records if this cursor can take it; false if the stream must read for it instead.
+   * Moving past records that the client does not see needs no credit.
    */
   boolean offer(StreamCursor cursor, TailBatch batch, boolean isPaced) {
     boolean fits = isReady() && credit.covers(batch.records(), batch.sizeBytes());
@@ -458,10 +490,14 @@ public final class RecordStream {
   public void onDeleted(StreamCursor cursor) {
     tellGap(cursor, -1, "deleted");
     drop(cursor);
+    if (cursors.all().stream().noneMatch(other -> other.topicIdText.equals(cursor.topicIdText))) {
+      interests.keepOnly(cursors.all());
+    }
   }
 
-  /** Lets the partition's tailer read for this cursor. */
+  /** Lets a broadcast or a shared scan read for this cursor. */
   void toTailing(StreamCursor cursor) {
+    var unused = interests.of(cursor);
     cursor.state = StreamCursor.State.TAILING;
     cursor.seenEndOffset = cursor.position;
     cursor.slow = false;
@@ -493,14 +529,14 @@ public final class RecordStream {
     }
   }
 
-  /** Takes the cursor back from its tailer, if it has one. */
+  /** Takes the cursor back from its broadcast or shared scan, if it has one. */
   void leaveTail(StreamCursor cursor) {
     if (cursor.state != StreamCursor.State.TAILING) {
       return;
-    } else if (cursor.tailer != null) {
-      cursor.tailer.remove(cursor);
+    } else if (cursor.scan != null) {
+      cursor.scan.remove(cursor);
     } else {
-      shared.tailers.leave(this, cursor);
+      shared.broadcasts.leave(this, cursor);
     }
     toBehind(cursor);
   }
@@ -508,6 +544,7 @@ public final class RecordStream {
   /** Stops reading partitions that the group takes away. */
   public void revoke(List<StreamCursor> revoked) {
     revoked.forEach(this::drop);
+    interests.keepOnly(cursors.all());
     checkCaughtUp();
     pump();
   }
@@ -555,15 +592,19 @@ public final class RecordStream {
       leaveTail(cursor);
       toEnded(cursor);
     }
+    interests.keepOnly(List.of());
   }
 
   /** See {@link OpenStream#countHeap}. */
   public long countHeap() {
-    int partitions = cursors.all().size();
+    int partitions = cursors.size();
+    int topics = Math.max(1, interests.size());
     if (filter != null && !closed) {
-      filter.shared.count(partitions);
+      filter.shared.count(filter.readsKeys() ? topics : partitions, topics);
     }
-    return STREAM_BYTES + (filter == null ? 0 : FILTER_BYTES) + (long) partitions * CURSOR_BYTES;
+    // Folded cursors count too: all are unfolded at once if the node loses its cluster.
+    long ofCursors = (long) partitions * CURSOR_BYTES + (long) topics * INTEREST_BYTES;
+    return STREAM_BYTES + (filter == null ? 0 : FILTER_BYTES) + ofCursors;
   }
 
   public int id() {

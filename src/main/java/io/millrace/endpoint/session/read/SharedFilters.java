@@ -10,13 +10,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The filters of one event loop's streams. Streams with equal queries on the same partitions have
- * one parsed query, and one entry in the index of each partition. So they count once toward the
- * {@link SocketMemory}.
+ * one parsed query, and one entry in the index of each partition, or of each topic. So they count
+ * once toward the {@link SocketMemory}.
  *
  * <p>Threading: its loop's event loop.
  */
 final class SharedFilters {
   private static final int FILTER_BYTES = 200;
+
+  /** The heap of a query in the feeds of a topic, without its entry in their index. */
+  private static final int FEED_BYTES = 250;
 
   private final SocketMemory memory;
   private final Map<Key, Filter> filters = new HashMap<>();
@@ -30,7 +33,7 @@ final class SharedFilters {
   /**
    * The filter for a stream, which has to release it.
    *
-   * @param source equal only for streams that follow the same tailers in the same way
+   * @param source equal only for streams that follow the same partitions in the same way
    */
   Filter acquire(Query query, Object source) {
     Filter filter = filters.computeIfAbsent(new Key(query, source), Filter::new);
@@ -67,15 +70,22 @@ final class SharedFilters {
       this.size = QuerySize.of(searched, keys);
     }
 
-    /** Notes an entry that the index of a partition has for it. */
+    /** Notes an entry that an index has for it. */
     void onFiled(int terms) {
       filedTerms = Math.max(filedTerms, terms);
     }
 
-    /** Counts its heap again, for streams with so many partitions. */
-    void count(int partitions) {
+    /**
+     * Counts its heap again, for streams whose query is in so many of the loop's indexes, and in
+     * the feeds of so many topics.
+     */
+    void count(int indexes, int topics) {
       long entryBytes = QuerySize.entryBytes(filedTerms < 0 ? size.maxTerms() : filedTerms);
-      setCounted(FILTER_BYTES + size.ownBytes() + partitions * entryBytes);
+      setCounted(
+          FILTER_BYTES
+              + size.ownBytes()
+              + indexes * entryBytes
+              + topics * (FEED_BYTES + entryBytes));
     }
 
     void release() {

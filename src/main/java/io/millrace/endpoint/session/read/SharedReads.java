@@ -3,26 +3,31 @@ package io.millrace.endpoint.session.read;
 import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.endpoint.session.Rounds;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.feed.FeedClient;
+import io.millrace.endpoint.session.feed.NodeFeeds;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The parts that all record streams of one event loop share: tailers, filters, live views and the
- * rounds of progress reports.
+ * The parts that all record streams of one event loop share: the access to the feeds, broadcasts,
+ * scans, filters, live views and the rounds of progress reports.
  *
  * <p>Threading: its loop's event loop.
  */
 public final class SharedReads {
   static final int PROGRESS_MS = 5_000;
 
-  final Tailers tailers;
-  final FilteredTailers filteredTailers;
+  final SessionLoop loop;
+  final FeedClient feeds;
+  final Broadcasts broadcasts;
+  final SharedScans scans;
+  final KeyReaders keyReaders = new KeyReaders();
   final SharedFilters filters;
   final LiveViews liveViews;
   final Rounds<RecordStream> progressRounds;
   final RecentReads recent;
 
-  /** The retries of tailers that wait for a new leader. */
+  /** The retries of tails that wait for a new leader. */
   private final List<Runnable> leaderRetries = new ArrayList<>();
 
   /** The filtered streams that are reading or scanning for themselves. */
@@ -31,30 +36,36 @@ public final class SharedReads {
   /**
    * @param tableMemory shared by all loops of the node
    */
-  public SharedReads(SessionLoop loop, TableMemory tableMemory) {
+  public SharedReads(SessionLoop loop, TableMemory tableMemory, NodeFeeds feeds) {
+    this.loop = loop;
+    this.feeds = new FeedClient(loop, feeds);
     this.progressRounds =
         new Rounds<>(loop, Priority.BACKLOG, PROGRESS_MS, PROGRESS_MS, RecordStream::onRound);
     this.filters = new SharedFilters(loop.services().socketMemory());
     this.recent = new RecentReads(loop);
-    this.tailers = new Tailers(loop, leaderRetries::add);
+    this.broadcasts = new Broadcasts(this);
     this.liveViews = new LiveViews(tableMemory);
-    this.filteredTailers = new FilteredTailers(loop, liveViews, leaderRetries::add);
+    this.scans = new SharedScans(this);
   }
 
-  /** The number of tailers, filtered or not. */
-  public int tailerCount() {
-    return tailers.size() + filteredTailers.size();
+  /** The number of broadcasts and shared scans. */
+  public int tailCount() {
+    return broadcasts.size() + scans.size();
   }
 
   public void tick() {
     retryLeaders();
-    filteredTailers.tick();
+    scans.tick();
     recent.tick();
     progressRounds.tick();
   }
 
+  void retryWithNextImage(Runnable retry) {
+    leaderRetries.add(retry);
+  }
+
   /**
-   * Lets the tailers that wait for a new leader try again, as each tick does. Call it for a new
+   * Lets the tails that wait for a new leader try again, as each tick does. Call it for a new
    * image.
    */
   public void retryLeaders() {
@@ -64,6 +75,7 @@ public final class SharedReads {
   }
 
   public void close() {
-    tailers.close();
+    broadcasts.close();
+    feeds.close();
   }
 }

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records that a tailer offers to several streams, encoded once for each form in which they are
- * wanted. Close it when all have had them.
+ * Records that a broadcast or a shared scan offers to several streams, encoded once for each form
+ * in which they are wanted. Close it when all have had them.
  *
  * <p>Threading: its loop's event loop.
  */

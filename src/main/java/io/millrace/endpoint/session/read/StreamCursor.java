@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.read;
 
+import io.millrace.endpoint.session.feed.ReplicaReads;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -44,7 +45,7 @@ public final class StreamCursor {
   State state = State.BEHIND;
   boolean paused;
 
-  /** Whether the tailer stopped reading for it because its client did not keep up. */
+  /** Whether a shared reader stopped reading for it because its client did not keep up. */
   boolean slow;
 
   /**
@@ -73,13 +74,13 @@ public final class StreamCursor {
   /** Whether the client has heard of those failures. */
   boolean isFailureTold;
 
-  /** The tailer of a filtered cursor, whose position counts if it is larger than this one. */
-  @Nullable FilteredTailer tailer;
+  /** The scan of a filtered cursor, whose position counts if it is larger than this one. */
+  @Nullable SharedScan scan;
 
   /** The last stable offset at the last read of a filtered cursor. */
   long endOffset;
 
-  /** Whether a filtered cursor must get past a block before a tailer reads for it again. */
+  /** Whether a filtered cursor must get past a block before it shares a scan again. */
   boolean scansAlone;
 
   @Nullable TableCursor table;
@@ -106,6 +107,19 @@ public final class StreamCursor {
 
   boolean isOfOtherLeader(int epoch) {
     return leaderEpoch >= 0 && epoch != leaderEpoch;
+  }
+
+  /**
+   * Whether this node's replica may serve its next read. The leader serves a table, whose rows its
+   * key index names, and a cursor that skips to its end. It also gives a filtered cursor the end at
+   * which that has caught up.
+   */
+  boolean mayReadReplica(RecordStream stream) {
+    return !asksLeader
+        && table == null
+        && !stream.skips(this)
+        && (stream.filter() == null || position < endOffset)
+        && ReplicaReads.areAllowed(stream.session().loop(), partition);
   }
 
   /** Whether new records are delivered to it at once. */

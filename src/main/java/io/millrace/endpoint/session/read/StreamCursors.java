@@ -12,10 +12,13 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cursors of one stream, one for each partition that it reads.
+ * The cursors of one stream, one for each partition that it reads. Those of a key reader may be
+ * {@link FoldedCursors folded}; asking for a cursor unfolds it.
  *
  * <p>Threading: its session's.
  */
@@ -23,7 +26,10 @@ public final class StreamCursors {
   private final int streamId;
   private final SubscribedTopics topics;
   private final int maxPartitions;
-  private final Map<PartitionId, StreamCursor> byPartition = new LinkedHashMap<>(2);
+  private Map<PartitionId, StreamCursor> byPartition = new LinkedHashMap<>(2);
+
+  /** If present, it has all partitions. A cursor in the map takes the place of its slot. */
+  private @Nullable FoldedCursors folded;
 
   public StreamCursors(int streamId, SubscribedTopics topics, int maxPartitions) {
     this.streamId = streamId;
@@ -32,19 +38,97 @@ public final class StreamCursors {
   }
 
   public Collection<StreamCursor> all() {
+    unfoldAll();
     return byPartition.values();
   }
 
+  /** The cursors that are not folded. The others have caught up, and are not paused. */
+  public Collection<StreamCursor> unfolded() {
+    return byPartition.values();
+  }
+
+  public int size() {
+    return folded == null ? byPartition.size() : folded.size();
+  }
+
   @Nullable StreamCursor find(PartitionId partition) {
-    return byPartition.get(partition);
+    StreamCursor cursor = byPartition.get(partition);
+    FoldedCursors.Slot slot = cursor == null ? slotOf(partition) : null;
+    if (slot != null && folded != null) {
+      cursor = folded.unfold(slot);
+      byPartition.put(partition, cursor);
+    }
+    return cursor;
+  }
+
+  private FoldedCursors.@Nullable Slot slotOf(PartitionId partition) {
+    return folded == null ? null : folded.find(partition);
+  }
+
+  private List<FoldedCursors.Slot> slots() {
+    return folded == null ? List.of() : folded.slots();
+  }
+
+  /** The scan that reads a partition for the stream; null if none does. */
+  @Nullable SharedScan scanOf(PartitionId partition) {
+    StreamCursor cursor = byPartition.get(partition);
+    FoldedCursors.Slot slot = cursor == null ? slotOf(partition) : null;
+    return cursor != null ? cursor.scan : slot == null ? null : slot.scan();
+  }
+
+  /** Folds all cursors; false if there is nothing to fold, or one of them has not caught up. */
+  boolean fold(StreamFilter filter) {
+    if (byPartition.isEmpty()
+        || !byPartition.values().stream().allMatch(c -> c.scan != null && c.scan.canFold(c))) {
+      return false;
+    }
+    folded = new FoldedCursors(filter, all());
+    byPartition = new LinkedHashMap<>(2);
+    return true;
+  }
+
+  /** Unfolds the cursors whose scans have skipped records since. */
+  void unfoldMoved() {
+    for (FoldedCursors.Slot slot : slots()) {
+      if (slot.hasMoved()) {
+        var unused = find(slot.partition());
+      }
+    }
+  }
+
+  private void unfoldAll() {
+    if (folded != null) {
+      Map<PartitionId, StreamCursor> ordered = new LinkedHashMap<>();
+      slots()
+          .forEach(
+              slot ->
+                  ordered.put(slot.partition(), Objects.requireNonNull(find(slot.partition()))));
+      byPartition = ordered;
+      folded = null;
+    }
+  }
+
+  /** All cursors, or copies of the folded ones at their present positions. */
+  private Collection<StreamCursor> views() {
+    return folded == null
+        ? byPartition.values()
+        : slots().stream()
+            .map(
+                slot ->
+                    Objects.requireNonNullElseGet(byPartition.get(slot.partition()), slot::view))
+            .toList();
   }
 
   void remove(StreamCursor cursor) {
+    unfoldAll();
     byPartition.remove(cursor.partition, cursor);
   }
 
   /** The cursors of topics that the client cannot read any more. */
   public List<StreamCursor> unreadable() {
+    if (slots().stream().anyMatch(slot -> !topics.isReadable(slot.partition().topicId()))) {
+      unfoldAll();
+    }
     return byPartition.values().stream()
         .filter(cursor -> !topics.isReadable(cursor.partition.topicId()))
         .toList();
@@ -52,7 +136,7 @@ public final class StreamCursors {
 
   /** Whether no cursor is left and none can be added. */
   public boolean isOver() {
-    return byPartition.isEmpty() && topics.endsWithItsTopics();
+    return size() == 0 && topics.endsWithItsTopics();
   }
 
   /**
@@ -66,7 +150,7 @@ public final class StreamCursors {
       topics
           .partitions(topic)
           .mapToObj(topic::partitionId)
-          .filter(partition -> !byPartition.containsKey(partition))
+          .filter(partition -> !byPartition.containsKey(partition) && slotOf(partition) == null)
           .map(partition -> new StreamCursor(partition, topic.name(), 0))
           .forEach(added::add);
     }
@@ -80,7 +164,10 @@ public final class StreamCursors {
    * @throws StreamException LIMIT_EXCEEDED if they are too many; none is added then
    */
   void add(List<StreamCursor> cursors) {
-    requireRoom(byPartition.size() + cursors.size());
+    requireRoom(size() + cursors.size());
+    if (!cursors.isEmpty()) {
+      unfoldAll();
+    }
     cursors.forEach(cursor -> byPartition.put(cursor.partition, cursor));
   }
 
@@ -100,7 +187,7 @@ public final class StreamCursors {
   }
 
   private StreamCursor named(StreamPartition name) {
-    return byPartition.values().stream()
+    return all().stream()
         .filter(cursor -> cursor.is(name))
         .findFirst()
         .orElseThrow(
@@ -117,23 +204,28 @@ public final class StreamCursors {
   /** The cursors that a seek moves: those for which it has an offset. */
   public List<StreamCursor> movedBy(StartSpec start) {
     if (start instanceof StartSpec.Offsets offsets) {
-      return byPartition.values().stream()
+      return all().stream()
           .filter(c -> offsets.find(c.topic.value(), c.partition.partition()) != null)
           .toList();
     }
-    return List.copyOf(byPartition.values());
+    return List.copyOf(all());
   }
 
   List<Position> positions() {
-    return byPartition.values().stream().map(StreamCursor::toMessage).toList();
+    return views().stream().map(StreamCursor::toMessage).toList();
+  }
+
+  Map<PartitionId, Position> positionsByPartition() {
+    return views().stream()
+        .collect(Collectors.toMap(cursor -> cursor.partition, StreamCursor::toMessage));
   }
 
   /**
    * @param withSnapshots whether it also has the ends of a table's unfinished first passes
    */
   ResumeToken resumeToken(String clusterId, boolean withSnapshots) {
-    List<ResumeToken.Position> positions = new ArrayList<>(byPartition.size());
-    for (StreamCursor cursor : byPartition.values()) {
+    List<ResumeToken.Position> positions = new ArrayList<>(size());
+    for (StreamCursor cursor : views()) {
       positions.add(
           new ResumeToken.Position(cursor.partition, cursor.position, cursor.leaderEpoch));
       if (withSnapshots && cursor.table != null && cursor.isInFirstPass()) {

@@ -7,6 +7,7 @@ import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.UnparsedSchemaException;
+import io.millrace.endpoint.session.feed.Interest;
 import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
 import io.millrace.model.StreamException;
@@ -18,10 +19,11 @@ import io.vertx.core.Future;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The filter of one stream. A cursor that is behind is scanned on a worker, one block at a time;
- * near the end, or if many are behind, it follows a {@link FilteredTailer}. Skipped records use no
+ * near the end, or if many are behind, it follows a {@link SharedScan}. Skipped records use no
  * credit, and the client hears of them every few seconds.
  *
  * <p>Threading: its session's.
@@ -39,10 +41,11 @@ final class StreamFilter {
   private final Query query;
   private final ClientAccess access;
   private final boolean tellsProgress;
+  private final boolean isTable;
   private final KeyHints hints;
 
   /** The position at which each cursor began to skip records that the client has not heard of. */
-  private final Map<StreamCursor, Long> untold = new LinkedHashMap<>(2);
+  private Map<StreamCursor, Long> untold = new LinkedHashMap<>(2);
 
   private long undecodable;
   private long toldUndecodable;
@@ -55,7 +58,8 @@ final class StreamFilter {
       StreamCursors cursors,
       SharedFilters.Filter shared,
       ClientAccess access,
-      boolean tellsProgress) {
+      boolean tellsProgress,
+      boolean isTable) {
     this.stream = stream;
     this.cursors = cursors;
     this.session = stream.session();
@@ -65,10 +69,34 @@ final class StreamFilter {
     this.access = access;
     this.hints = new KeyHints(loop, access, shared.keys);
     this.tellsProgress = tellsProgress;
+    this.isTable = isTable;
   }
 
   Query query() {
     return query;
+  }
+
+  /** Whether it is among the {@link KeyReaders}. */
+  boolean readsKeys() {
+    return shared.keys != null && !isTable;
+  }
+
+  boolean isLiveView() {
+    return isTable && !query.testsOnlyKeys();
+  }
+
+  Interest interestIn(StreamCursor cursor) {
+    return stream.interests().of(cursor);
+  }
+
+  /** Whether a scan reads for one of its cursors. */
+  boolean follows(SharedScan scan) {
+    return cursors.scanOf(scan.key().partition()) == scan;
+  }
+
+  /** The cursor that a scan reads for; null if there is none. */
+  @Nullable StreamCursor cursorAt(SharedScan scan) {
+    return follows(scan) ? cursors.find(scan.key().partition()) : null;
   }
 
   /** A search for the records that the stream would get. */
@@ -95,7 +123,8 @@ final class StreamFilter {
   }
 
   /**
-   * Whether a tailer, which uses no index, had better read these records than the stream itself.
+   * Whether a shared scan, which uses no index, had better read these records than the stream
+   * itself.
    */
   boolean shouldShare(
       StreamCursor cursor, ReadResult result, RecordSlice slice, boolean isCrowded) {
@@ -109,7 +138,7 @@ final class StreamFilter {
         && (isCrowded || isNearEnd);
   }
 
-  /** Whether a tailer can read for the cursor without a look at its next records. */
+  /** Whether a shared scan can read for the cursor without a look at its next records. */
   boolean canShare(StreamCursor cursor) {
     return !cursor.scansAlone
         && !cursor.isInFirstPass()
@@ -117,12 +146,15 @@ final class StreamFilter {
         && !stream.skips(cursor);
   }
 
-  /** Lets a tailer read for the cursor. */
+  /** Lets a shared scan read for the cursor. */
   void share(StreamCursor cursor) {
     stream.toTailing(cursor);
     cursor.scansAlone = false;
     cursor.failures = 0;
-    stream.shared().filteredTailers.join(this, cursor, session.isolation());
+    if (readsKeys()) {
+      stream.interests().joinKeyReaders(this, cursor);
+    }
+    stream.shared().scans.join(this, cursor, session.isolation());
   }
 
   /** Filters a block as far as the credit goes, and releases it. */
@@ -204,16 +236,18 @@ final class StreamFilter {
     untold.remove(cursor);
   }
 
-  /** Counts what a tailer has done for the stream. */
+  /** Counts what a shared scan has done for the stream. */
   void onWorked(long undecodableRecords, long nanos) {
     undecodable += undecodableRecords;
     access.quotas().useTime(nanos);
   }
 
-  /** Writes a tailer's matches; false if the stream must read for itself instead. */
-  boolean offer(StreamCursor cursor, SharedRecords records) {
+  /** Writes a shared scan's matches; false if the stream must read for itself instead. */
+  boolean offer(StreamCursor cursor, SharedRecords records, long undecodableRecords) {
     try {
-      return records.offer(stream, cursor);
+      boolean isTaken = records.offer(stream, cursor);
+      undecodable += isTaken ? undecodableRecords : 0;
+      return isTaken;
     } catch (UnparsedSchemaException e) {
       return false;
     }
@@ -223,22 +257,21 @@ final class StreamFilter {
   boolean offerChanges(StreamCursor cursor, Filtered changes, int leaderEpoch) {
     try (SharedRecords records =
         new SharedRecords(loop, changes.slice(), changes.fromOffset(), leaderEpoch, 1)) {
-      if (!offer(cursor, records)) {
+      if (!offer(cursor, records, changes.undecodable())) {
         return false;
       }
     }
-    undecodable += changes.undecodable();
     updateRows(cursor, changes, changes.nextOffset());
     return true;
   }
 
-  /** Whether the client may see the schemas by which a tailer has decoded. */
+  /** Whether the client may see the schemas by which a shared scan has decoded. */
   boolean maySee(RecordSchemas.View used) {
     return loop.schemas().view(access).covers(used);
   }
 
   /**
-   * Takes a cursor back from its tailer.
+   * Takes a cursor back from its shared scan.
    *
    * @param scansAlone whether it must get past the next records before it shares again
    */
@@ -253,23 +286,38 @@ final class StreamFilter {
     stream.pump();
   }
 
-  /** Called when a tailer has reached the end for one of the cursors. */
+  /** Called when a shared scan has reached the end for one of the cursors. */
   void onArrived() {
     stream.checkCaughtUp();
   }
 
-  /** Brings the positions of all cursors up to date. */
+  /** Brings the positions of the cursors that are not folded up to date. */
   void settle() {
-    for (StreamCursor cursor : cursors.all()) {
-      if (cursor.tailer != null) {
-        cursor.tailer.settle(cursor);
+    for (StreamCursor cursor : cursors.unfolded()) {
+      if (cursor.scan != null) {
+        cursor.scan.settle(cursor);
       }
     }
   }
 
-  /** Reports the progress, and leaves the tailers if the client has used up a quota. */
-  void onRound() {
+  /** Takes note of all skipped records, and of the work for them. */
+  void settleAll() {
+    cursors.unfoldMoved();
     settle();
+    stream.interests().settle(this);
+  }
+
+  /** Folds the cursors of a key reader, if all have caught up and its client knows that. */
+  void fold() {
+    if (readsKeys() && untold.isEmpty() && stream.canFold() && cursors.fold(this)) {
+      untold = new LinkedHashMap<>(2);
+      stream.onFolded();
+    }
+  }
+
+  /** Reports the progress, and leaves the shared scans if the client has used up a quota. */
+  void onRound() {
+    settleAll();
     if (session.isWritable()) {
       tellProgress();
     }
@@ -277,6 +325,7 @@ final class StreamFilter {
     if (!session.throttle().isReceiving()) {
       cursors.all().forEach(stream::leaveTail);
     }
+    fold();
   }
 
   /** Tells the client of skipped and undecodable records, if there are new ones. */

@@ -12,6 +12,7 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SharedOffsets;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.UnparsedSchemaException;
+import io.millrace.endpoint.session.feed.ReplicaReads;
 import io.millrace.filter.Filtered;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
@@ -51,7 +52,7 @@ final class StreamReader {
   private final SessionLoop loop;
   private final CursorRetries retries;
   private final Pump pump = new Pump(this::step);
-  private final Set<StreamCursor> wanting = new LinkedHashSet<>(2);
+  private Set<StreamCursor> wanting = new LinkedHashSet<>(2);
   private boolean isQueued;
 
   /** Its turn among the loop's reads, until the records are delivered or dropped. */
@@ -125,6 +126,11 @@ final class StreamReader {
     }
   }
 
+  /** Frees the queue's memory, if that is empty. */
+  void trim() {
+    wanting = wanting.isEmpty() ? new LinkedHashSet<>(2) : wanting;
+  }
+
   boolean isInBatch() {
     return unfinished != null;
   }
@@ -181,8 +187,8 @@ final class StreamReader {
   }
 
   /**
-   * Leaves cursors to tailers after a lookup that the crowd shares. Even the smallest fetch would
-   * read a whole batch.
+   * Leaves cursors to shared scans after a lookup that the crowd shares. Even the smallest fetch
+   * would read a whole batch.
    */
   private void share(Call begun, StreamFilter filter) {
     List<StreamCursor> cursors = takeTurn(filter::canShare);
@@ -233,7 +239,7 @@ final class StreamReader {
       if (cursor.state == StreamCursor.State.BEHIND
           && cursor.position >= cursor.seenEndOffset
           && stream.mayRead()) {
-        stream.shared().tailers.joinIfLevel(stream, cursor);
+        stream.shared().broadcasts.joinIfLevel(stream, cursor);
       }
       if (cursor.state == StreamCursor.State.BEHIND && cursor.position == before) {
         break;
@@ -276,13 +282,13 @@ final class StreamReader {
               cursor.position,
               loop.leaderEpoch(cursor.partition),
               cursor.table == null ? maxBytes : cursor.table.readBytes(cursor.position, maxBytes),
-              hint.isEmpty() && ReplicaReads.mayServe(stream, cursor),
+              hint.isEmpty() && cursor.mayReadReplica(stream),
               isolation,
               hint));
     }
     long deadline = loop.requestDeadline();
     FetchRequest request = new FetchRequest(entries, 0, maxBytes, loop.image().version(), deadline);
-    // A live reader that waited for the scheduler would find its tailer gone ahead again.
+    // A live reader that waited for the scheduler would find its feed gone ahead again.
     Executor delivery =
         priority == Priority.LIVE ? Runnable::run : task -> loop.schedule(Priority.BACKLOG, task);
     begun.waiting =
@@ -399,7 +405,7 @@ final class StreamReader {
       }
     } else if (cursor.position >= result.lastStableOffset() && !cursor.isInFirstPass()) {
       if (filter == null) {
-        stream.shared().tailers.join(stream, cursor, result.lastStableOffset());
+        stream.shared().broadcasts.join(stream, cursor, result.lastStableOffset());
       } else {
         filter.share(cursor);
       }
@@ -414,9 +420,9 @@ final class StreamReader {
    * its next read would never be empty. It would then keep encoding the records for itself.
    */
   private void onEndRead(StreamCursor cursor, boolean fromFollower) {
-    Tailers tailers = stream.shared().tailers;
+    Broadcasts broadcasts = stream.shared().broadcasts;
     cursor.seenEndOffset = fromFollower ? cursor.seenEndOffset : cursor.position;
-    if (!tailers.hasTailer(stream, cursor) && loop.queues().reads(priority).waiting() == 0) {
+    if (!broadcasts.has(stream, cursor) && loop.queues().reads(priority).waiting() == 0) {
       return;
     }
     if (cursor.position < cursor.seenEndOffset) {
@@ -424,7 +430,7 @@ final class StreamReader {
     } else if (cursor.state == StreamCursor.State.BEHIND
         && unfinished == null
         && stream.mayRead()) {
-      tailers.join(stream, cursor, cursor.position);
+      broadcasts.join(stream, cursor, cursor.position);
     }
   }
 

@@ -6,7 +6,6 @@ import io.millrace.model.KeyOffsets;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.TopicImage;
-import io.millrace.record.BatchHeaderIterator;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.millrace.record.StoredRecords;
@@ -193,21 +192,6 @@ final class TableCursor {
     if (result.indexed().isPresent()) {
       return !areAllKept && read.nextOffset() > endOffset && result.indexed().get().isCompacted();
     }
-    return !areAllKept && lacksRecords(read, Math.max(position, endOffset));
-  }
-
-  /** Whether compaction may have removed records of a read, from this offset on. */
-  static boolean lacksRecords(RecordSlice read, long fromOffset) throws IOException {
-    long expected = fromOffset;
-    for (BatchHeaderIterator batch = new BatchHeaderIterator(read); batch.advance(); ) {
-      if (batch.nextOffset() > fromOffset) {
-        if (batch.recordCount() < batch.offsetCount()
-            || batch.nextOffset() - batch.offsetCount() > expected) {
-          return true;
-        }
-        expected = batch.nextOffset();
-      }
-    }
-    return false;
+    return !areAllKept && result.isCompactedFrom(Math.max(position, endOffset));
   }
 }

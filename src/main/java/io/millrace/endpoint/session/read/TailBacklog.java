@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The reads of a tailer that some followers still lack, oldest first. Owns one reference of each
+ * The reads of a broadcast that some followers still lack, oldest first. Owns one reference of each
  * slice. It is full at the size of one message; further records wait in the log.
  *
  * <p>Threading: its loop's event loop.

@@ -18,9 +18,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one read by a tailer, encoded once in one format: the bodies of one or more
- * records messages, which all subscribers share. Each subscriber gets a short header of its own
- * before them.
+ * The records of one shared read, encoded once in one format: the bodies of one or more records
+ * messages, which all subscribers share. Each subscriber gets a short header of its own before
+ * them.
  *
  * <p>Owns one reference of every body until it is released.
  *

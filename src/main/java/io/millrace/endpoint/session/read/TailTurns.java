@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The queue of an event loop's sessions for which tailers with many followers have records. A turn
- * serves some sessions, each for all its partitions, so that each socket is written once. Between
- * turns the loop reads, so later sessions get newer records in that same write.
+ * The queue of an event loop's sessions for which broadcasts with many followers have records. A
+ * turn serves some sessions, each for all its partitions, so that each socket is written once.
+ * Between turns the loop reads, so later sessions get newer records in that same write.
  *
  * <p>A write costs about the same for one small record as for ten. If records come so often that
  * the queue never empties, writing would therefore take all of the loop's time, however few they
  * are. From the third round on, a pause after each turn leaves a third of that time free, unless it
- * would hold up a tailer, or the loop is busy anyway.
+ * would hold up a broadcast.
  *
  * <p>Threading: its loop's event loop.
  */
@@ -36,14 +36,14 @@ final class TailTurns {
   /** The greatest length of the queue in that time. */
   private int roundSessions;
 
-  private record Due(Tailer.Follower follower, TailBacklog.Read first) {}
+  private record Due(Broadcast.Follower follower, TailBacklog.Read first) {}
 
   TailTurns(SessionLoop loop) {
     this.loop = loop;
   }
 
   /** Queues a follower that lacks this read and all later ones. */
-  void add(Tailer.Follower follower, TailBacklog.Read first) {
+  void add(Broadcast.Follower follower, TailBacklog.Read first) {
     queue
         .computeIfAbsent(follower.stream.session(), session -> new ArrayList<>(1))
         .add(new Due(follower, first));
@@ -55,13 +55,12 @@ final class TailTurns {
 
   private void turn() {
     long beganNanos = loop.nowNanos();
-    Map<TailBacklog.Read, List<Tailer.Follower>> due = takeTurn();
+    Map<TailBacklog.Read, List<Broadcast.Follower>> due = takeTurn();
     boolean pauses =
         served > 2L * roundSessions
-            && !loop.scheduler().isLate()
-            && due.values().stream().noneMatch(some -> some.get(0).tailer.isHeldUp());
+            && due.values().stream().noneMatch(some -> some.get(0).broadcast.isHeldUp());
     try {
-      due.forEach((first, some) -> some.get(0).tailer.serve(some, first));
+      due.forEach((first, some) -> some.get(0).broadcast.serve(some, first));
     } finally {
       // Behind the flushes, which take most of a turn's time.
       loop.tasks().later(() -> next(pauses ? (loop.nowNanos() - beganNanos) / 2 : 0));
@@ -69,9 +68,9 @@ final class TailTurns {
   }
 
   /** The followers of the sessions that have waited longest, by the first read that they lack. */
-  private Map<TailBacklog.Read, List<Tailer.Follower>> takeTurn() {
+  private Map<TailBacklog.Read, List<Broadcast.Follower>> takeTurn() {
     roundSessions = Math.max(roundSessions, queue.size());
-    Map<TailBacklog.Read, List<Tailer.Follower>> byRead = new LinkedHashMap<>();
+    Map<TailBacklog.Read, List<Broadcast.Follower>> byRead = new LinkedHashMap<>();
     Iterator<List<Due>> sessions = queue.values().iterator();
     for (int i = 0; i < loop.services().crowdLimits().readersPerStep() && sessions.hasNext(); i++) {
       for (Due due : sessions.next()) {

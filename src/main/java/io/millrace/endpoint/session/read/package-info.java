@@ -1,5 +1,5 @@
 /**
- * The reading of records for sessions: streams with their cursors, the tailers that they share,
+ * The reading of records for sessions: streams with their cursors, the reads that they share,
  * filters, tables and lookups by key.
  *
  * <p>Threading: the event loop of the session; all loops share {@code TableMemory}.

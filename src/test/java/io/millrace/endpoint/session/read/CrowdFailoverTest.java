@@ -78,10 +78,10 @@ final class CrowdFailoverTest {
     fixture.broker.endWaits();
 
     // when
-    LongStream.range(0, TailFailover.PATIENCE_MS / SessionLoop.TICK_MS).forEach(retry -> tick());
+    LongStream.range(0, Tail.PATIENCE_MS / SessionLoop.TICK_MS).forEach(retry -> tick());
 
     // then
-    assertThat(fixture.reads.filteredTailers.size()).isZero();
+    assertThat(fixture.reads.scans.size()).isZero();
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.millrace.protocol.stream.WireFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,10 +39,10 @@ final class FilteredCrowdTest {
     assertThat(readers).allMatch(FilteredCrowdTest::isTold);
   }
 
-  @ParameterizedTest
-  @CsvSource({"1, false", "10, true"})
-  void shouldLetRecordsWaitOnlyAtAHighRate(int recordsPerMs, boolean waits) {
+  @Test
+  void shouldLetNoRecordWaitAtAHighRate() {
     // given
+    int recordsPerMs = 10;
     FilteredReader one = reader();
     fixture.tasks.runAll();
 
@@ -55,7 +56,7 @@ final class FilteredCrowdTest {
     }
 
     // then
-    assertThat(fixture.tasks.delayedNanos > 0).isEqualTo(waits);
+    assertThat(fixture.tasks.delayedNanos).isZero();
     assertThat(one.all()).hasSize(300 * recordsPerMs);
   }
 

@@ -125,7 +125,7 @@ final class FilteredStreamTest {
 
     // then
     assertThat(fixture.tasks.onWorkers).isLessThan(30);
-    assertThat(fixture.reads.filteredTailers.size()).isOne();
+    assertThat(fixture.reads.scans.size()).isOne();
     assertThat(crowd)
         .allMatch(one -> one.all().size() == 1 && one.told(CaughtUp.class).size() == 1);
   }

@@ -127,20 +127,6 @@ final class TailTurnsTest {
     assertThat(pausesNanos).isZero();
   }
 
-  @Test
-  void shouldTakeTurnsInARowAfterTheLoopWasBusy() {
-    // given
-    broker.append(topic, 0, "a");
-    turn();
-    fixture.pass(50);
-
-    // when
-    turn();
-
-    // then
-    assertThat(values(last())).containsExactly("a");
-  }
-
   static LongStream seeds() {
     return LongStream.rangeClosed(1, Seeds.sample(1, 3));
   }

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -37,20 +38,21 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: its loop's event loop, in tasks of its scheduler.
  */
-final class FilteredTailer {
-  private static final Logger LOG = LoggerFactory.getLogger(FilteredTailer.class);
+final class SharedScan {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedScan.class);
 
   /** A cursor may wait for so many offsets more than it has to read itself. */
   private static final long NEAR_OFFSETS = 4_096;
 
   private static final int RETRY_MS = 100;
 
+  final KeyReaders.Topic keyReaders;
+
   private final SessionLoop loop;
-  private final FilteredTailers tailers;
-  private final FilteredTailers.Key key;
-  private final TailFailover fetch;
-  private final ReadSpacing spacing;
-  private final Audiences audiences;
+  private final SharedScans scans;
+  private final SharedScans.Key key;
+  private final Tail tail;
+  private final ScanFollowers followers;
 
   /** The followers that have not reached the end as it was when they joined. */
   private final Set<StreamCursor> arriving = new LinkedHashSet<>();
@@ -72,7 +74,8 @@ final class FilteredTailer {
   private int joinedEpoch = -1;
 
   private @Nullable Block block;
-  private long scanNanos;
+  private FoldedCursors.@Nullable Slot lastSlot;
+  private boolean isDismissing;
 
   /** Its turn among the passes, which lasts for one block. */
   private @Nullable Promise<Void> turn;
@@ -95,22 +98,15 @@ final class FilteredTailer {
     }
   }
 
-  FilteredTailer(
-      SessionLoop loop,
-      FilteredTailers tailers,
-      LiveViews liveViews,
-      FilteredTailers.Key key,
-      StreamCursor first) {
-    this.loop = loop;
-    this.tailers = tailers;
+  SharedScan(SharedReads shared, SharedScans.Key key, StreamCursor first) {
+    this.loop = shared.loop;
+    this.scans = shared.scans;
     this.key = key;
-    this.audiences = new Audiences(row -> liveViews.holdersOf(key.partition(), row));
-    this.fetch =
-        new TailFailover(
-            loop, key.partition(), key.isolation(), tailers.leaderRetries, this::preceding);
+    this.keyReaders = shared.keyReaders.acquire(key.partition().topicId(), key.isolation());
+    this.followers = new ScanFollowers(this, shared.liveViews, keyReaders.index);
+    this.tail = new Tail(shared, first, key.isolation(), true, this::preceding);
     this.position = Math.min(first.position, first.endOffset);
     this.scanned = position;
-    this.spacing = new ReadSpacing(loop.nowNanos());
     this.isAtEnd = position == first.endOffset;
     this.lowestStart = position - backlog(first) - NEAR_OFFSETS;
   }
@@ -124,8 +120,8 @@ final class FilteredTailer {
    *
    * @param isGathering whether it waits for others, so that even a few offsets take long
    */
-  boolean suits(StreamCursor cursor, boolean isGathering) {
-    return hasLogOf(cursor)
+  boolean suits(StreamFilter filter, StreamCursor cursor, boolean isGathering) {
+    return hasLogOf(filter, cursor)
         && cursor.position >= Math.min(scanned, lowestStart)
         && Math.min(cursor.position, cursor.endOffset) - position
             <= backlog(cursor) + (isGathering ? 0 : NEAR_OFFSETS);
@@ -133,10 +129,12 @@ final class FilteredTailer {
 
   /**
    * Whether the cursor has missed no comparison of logs, and the block in hand is not of a leader
-   * before its own.
+   * before its own, nor sieved without its keys.
    */
-  private boolean hasLogOf(StreamCursor cursor) {
-    return !cursor.precedes(readEpoch) && (block == null || cursor.leaderEpoch <= readEpoch);
+  private boolean hasLogOf(StreamFilter filter, StreamCursor cursor) {
+    return !cursor.precedes(readEpoch)
+        && (block == null || cursor.leaderEpoch <= readEpoch)
+        && tail.feed.hasTakenFor(filter.interestIn(cursor), cursor.position);
   }
 
   void add(StreamFilter filter, StreamCursor cursor) {
@@ -149,33 +147,60 @@ final class FilteredTailer {
       scanned = position;
       isAtEnd = false;
     }
-    audiences.add(filter, cursor);
-    cursor.tailer = this;
+    followers.add(filter, cursor);
+    tail.feed.require(filter.interestIn(cursor), cursor.position);
+    cursor.scan = this;
     joinedEpoch = Math.max(joinedEpoch, cursor.leaderEpoch);
     if (cursor.position < cursor.endOffset) {
       arriving.add(cursor);
+      // The feed tells of skipped offsets only after a while.
+      loop.tasks().later(tail.feed::stopWaiting);
     }
   }
 
   /** Brings a cursor's position up to date, and tells its stream of the work for it. */
   void settle(StreamCursor cursor) {
-    Audiences.Follower follower = audiences.get(cursor);
+    ScanFollowers.Follower follower = followers.get(cursor);
     if (cursor.position < position) {
-      follower.filter.onSkipped(cursor, position, leaderEpoch);
+      follower.filter().onSkipped(cursor, position, leaderEpoch);
     }
     if (cursor.table != null && isAtEnd && cursor.position >= cursor.endOffset) {
       cursor.table.onAtEnd(loop.nowNanos());
     }
-    double nanos = follower.takeEvaluations() * scanNanos / Math.max(1, audiences.steps());
-    follower.filter.onWorked(follower.takeUndecodable(), (long) nanos);
+    if (follower.member() != null) {
+      follower.member().settle();
+    }
+  }
+
+  /** Whether a key reader's cursor has caught up, and will stay with this scan. */
+  boolean canFold(StreamCursor cursor) {
+    return !isDismissing
+        && !arriving.contains(cursor)
+        && cursor.isAtEnd()
+        && scans.largest(key) == this;
+  }
+
+  /** Goes on reading for a cursor without the object. */
+  FoldedCursors.Slot fold(StreamCursor cursor) {
+    followers.fold(cursor);
+    cursor.scan = null;
+    FoldedCursors.Slot slot =
+        new FoldedCursors.Slot(this, cursor.position, cursor.leaderEpoch, cursor.proven);
+    lastSlot = slot.equals(lastSlot) ? lastSlot : slot;
+    return Objects.requireNonNull(lastSlot);
+  }
+
+  void unfold(StreamFilter filter, StreamCursor cursor) {
+    followers.unfold(filter, cursor);
+    cursor.scan = this;
   }
 
   void remove(StreamCursor cursor) {
     settle(cursor);
-    audiences.remove(cursor);
+    followers.remove(cursor);
     arriving.remove(cursor);
-    cursor.tailer = null;
-    if (audiences.size() == 0) {
+    cursor.scan = null;
+    if (followers.size() == 0) {
       close();
     }
   }
@@ -192,7 +217,8 @@ final class FilteredTailer {
 
   /** Returns false if it has to wait. */
   private boolean step() {
-    if (audiences.handOutNext(loop.services().crowdLimits().readersPerStep(), this::deliver)) {
+    if (followers.matches.handOutNext(
+        loop.services().crowdLimits().readersPerStep(), this::deliver)) {
       return true;
     }
     position = scanned;
@@ -208,7 +234,7 @@ final class FilteredTailer {
       block = null;
       isAtEnd = position >= current.read.lastStableOffset();
       tellArrived();
-      tailers.merge(key);
+      scans.merge(key);
     }
     return true;
   }
@@ -217,7 +243,6 @@ final class FilteredTailer {
   void readNext() {
     endTurn();
     isLive |= isAtEnd;
-    long pauseNanos = isAtEnd ? spacing.nextPauseNanos(loop.nowNanos()) : 0;
     if (!isLive) {
       loop.queues()
           .passes
@@ -226,8 +251,6 @@ final class FilteredTailer {
                 turn = own;
                 read();
               });
-    } else if (pauseNanos > 0) {
-      loop.tasks().afterReading(pauseNanos, this::read);
     } else {
       read();
     }
@@ -238,7 +261,7 @@ final class FilteredTailer {
     if (closed) {
       endTurn();
     } else {
-      fetch.read(position, Scan.BLOCK_BYTES, this::onResult);
+      tail.read(position, Scan.BLOCK_BYTES, isLive && arriving.isEmpty(), this::onResult);
     }
   }
 
@@ -255,7 +278,7 @@ final class FilteredTailer {
       dismiss(follower -> true, !result.error().retriable());
     } else if (epoch != leaderEpoch || epoch < joinedEpoch) {
       joinedEpoch = epoch;
-      dismiss(follower -> follower.cursor.isOfOtherLeader(epoch), false);
+      dismiss(follower -> follower.cursor().isOfOtherLeader(epoch), false);
     }
     result.slice().ifPresent(slice -> take(result, slice));
     goOn();
@@ -264,10 +287,10 @@ final class FilteredTailer {
   /** The settled cursors whose positions the leader of this epoch may lack. */
   private List<StreamCursor> preceding(int epoch) {
     List<StreamCursor> cursors = new ArrayList<>();
-    for (Audiences.Follower follower : audiences.all()) {
-      if (follower.cursor.tailer == this && follower.cursor.precedes(epoch)) {
-        settle(follower.cursor);
-        cursors.add(follower.cursor);
+    for (ScanFollowers.Follower follower : followers.all()) {
+      if (follower.cursor().scan == this && follower.cursor().precedes(epoch)) {
+        settle(follower.cursor());
+        cursors.add(follower.cursor());
       }
     }
     return cursors;
@@ -275,9 +298,9 @@ final class FilteredTailer {
 
   private void take(ReadResult result, RecordSlice slice) {
     try {
-      if (audiences.hasTables() && TableCursor.lacksRecords(slice, position)) {
+      if (followers.hasTables() && result.isCompactedFrom(position)) {
         isAtEnd = false;
-        dismiss(follower -> follower.cursor.table != null, true);
+        dismiss(follower -> follower.cursor().table != null, true);
       }
       RecordSlice visible = loop.visible(key.isolation(), result, slice);
       block =
@@ -303,27 +326,29 @@ final class FilteredTailer {
     StoredRecords records = current.records;
     RecordSchemas.View schemas = loop.schemas().sharedView();
     ContentDecoder decoder = schemas.forFilter(key.topic(), current.schemasAreCurrent);
-    long beganNanos = loop.nowNanos();
     RuntimeException obstacle = null;
     try {
-      for (boolean hasTime = true; hasTime && isInRound(records); records.skip()) {
-        audiences.match(records.current(), decoder);
-        hasTime = loop.scheduler().hasTime();
-      }
+      followers.timed(loop::nowNanos, () -> match(records, decoder));
     } catch (UnparsedSchemaException | UnknownSchemaException | StreamException e) {
       obstacle = e;
     }
-    scanNanos += loop.nowNanos() - beganNanos;
     boolean hasNext = records.hasMore() && !records.isDamaged();
     scanned = hasNext ? records.current().offset() : records.nextOffset();
     leaderEpoch = current.read.leaderEpoch();
     if (!loop.schemas().viewOf(key.topic()).covers(schemas)) {
-      dismiss(follower -> !follower.filter.maySee(schemas), true);
+      dismiss(follower -> !follower.filter().maySee(schemas), true);
     }
     if (obstacle != null) {
       awaitSchemas(current, obstacle);
     }
     return obstacle == null;
+  }
+
+  private void match(StoredRecords records, ContentDecoder decoder) {
+    for (boolean hasTime = true; hasTime && isInRound(records); records.skip()) {
+      followers.match(records.current(), decoder);
+      hasTime = loop.scheduler().hasTime();
+    }
   }
 
   /** Whether there is another record, near enough to the first for one batch. */
@@ -352,60 +377,57 @@ final class FilteredTailer {
     }
   }
 
-  private void deliver(Audiences.Audience audience, List<Audiences.Follower> members) {
-    if (isLive) {
-      spacing.onDelivery();
-    }
-    if (audience.isOfViews) {
-      deliverChanges(audience, members);
-      return;
-    }
-    Map<Long, SharedRecords> byStart = new HashMap<>(2);
-
+  private void deliver(RoundMatches.Matches matches, List<QueryIndex.Member> members) {
+    Map<Long, Filtered> byStart = new HashMap<>(2);
+    Map<Long, SharedRecords> encoded = new HashMap<>(2);
     try {
-      for (Audiences.Follower follower : members) {
-        StreamCursor cursor = follower.cursor;
-        if (cursor.tailer == this && cursor.position <= audience.lastMatch()) {
+      for (QueryIndex.Member member : members) {
+        StreamFilter filter = member.filter;
+        StreamCursor cursor = filter.cursorAt(this);
+        if (cursor == null || cursor.position >= scanned) {
+          continue;
+        }
+        if (matches.undecodable() > 0) {
+          filter.onWorked(matches.undecodable(), 0);
+        }
+        if (cursor.position <= matches.lastOffset()) {
           settle(cursor);
-          SharedRecords records =
-              byStart.computeIfAbsent(
-                  cursor.position,
-                  from ->
-                      new SharedRecords(
-                          loop,
-                          audience.matches(from, scanned),
-                          from,
-                          leaderEpoch,
-                          audience.size()));
-          if (!follower.filter.offer(cursor, records)) {
-            follower.filter.dismiss(cursor, true);
+          if (!offer(filter, cursor, matches, byStart, encoded)) {
+            filter.dismiss(cursor, true);
           }
         }
       }
     } finally {
-      byStart.values().forEach(SharedRecords::close);
+      encoded.values().forEach(SharedRecords::close);
     }
   }
 
   /** Live views with one query may have different rows, so each gets a batch of its own. */
-  private void deliverChanges(Audiences.Audience audience, List<Audiences.Follower> members) {
-    for (Audiences.Follower follower : members) {
-      StreamCursor cursor = follower.cursor;
-      if (cursor.tailer == this && cursor.position <= audience.lastMatch()) {
-        settle(cursor);
-        Filtered changes = audience.changes(cursor, scanned);
-        if (changes.records() > 0 && !follower.filter.offerChanges(cursor, changes, leaderEpoch)) {
-          follower.filter.dismiss(cursor, true);
-        }
-      }
+  private boolean offer(
+      StreamFilter filter,
+      StreamCursor cursor,
+      RoundMatches.Matches matches,
+      Map<Long, Filtered> byStart,
+      Map<Long, SharedRecords> encoded) {
+    if (matches.audience.isOfViews) {
+      Filtered changes = matches.changes(cursor, scanned);
+      return changes.records() == 0 || filter.offerChanges(cursor, changes, leaderEpoch);
     }
+    Filtered records =
+        byStart.computeIfAbsent(cursor.position, from -> matches.within(from, scanned));
+    int readers = matches.audience.members().size();
+    SharedRecords shared =
+        encoded.computeIfAbsent(
+            cursor.position,
+            from -> new SharedRecords(loop, records.slice(), from, leaderEpoch, readers));
+    return filter.offer(cursor, shared, records.undecodable());
   }
 
   private void tellArrived() {
     for (StreamCursor cursor : List.copyOf(arriving)) {
       if (cursor.endOffset <= position && arriving.remove(cursor)) {
         settle(cursor);
-        loop.schedule(Priority.BACKLOG, audiences.get(cursor).filter::onArrived);
+        loop.schedule(Priority.BACKLOG, followers.get(cursor).filter()::onArrived);
       }
     }
   }
@@ -413,33 +435,40 @@ final class FilteredTailer {
   /**
    * @param scansAlone whether they must get past these records before they share again
    */
-  private void dismiss(Predicate<Audiences.Follower> which, boolean scansAlone) {
-    List<Audiences.Follower> leaving = audiences.all().stream().filter(which).toList();
-    if (leaving.size() == audiences.size()) {
+  private void dismiss(Predicate<ScanFollowers.Follower> which, boolean scansAlone) {
+    List<ScanFollowers.Follower> leaving = followers.all().stream().filter(which).toList();
+    if (leaving.size() == followers.size()) {
       close(); // First, or they might join it again at once.
     }
-    for (Audiences.Follower follower : leaving) {
-      if (follower.cursor.tailer == this) {
-        follower.filter.dismiss(follower.cursor, scansAlone);
+    boolean wasDismissing = isDismissing;
+    isDismissing = true;
+    try {
+      for (ScanFollowers.Follower follower : leaving) {
+        if (follower.cursor().scan == this) {
+          follower.filter().dismiss(follower.cursor(), scansAlone);
+        }
       }
+    } finally {
+      isDismissing = wasDismissing;
     }
   }
 
-  /** Hands its followers to a tailer that has reached the end and is not ahead of it. */
-  void mergeInto(FilteredTailer other) {
+  /** Hands its followers to a scan that has reached the end and is not ahead of it. */
+  void mergeInto(SharedScan other) {
     if (other.isAtEnd
         && position == scanned
         && position >= other.scanned
-        && audiences.all().stream().allMatch(follower -> other.hasLogOf(follower.cursor))) {
+        && followers.all().stream()
+            .allMatch(follower -> other.hasLogOf(follower.filter(), follower.cursor()))) {
       tellArrived();
-      for (Audiences.Follower follower : audiences.all()) {
-        remove(follower.cursor);
-        other.add(follower.filter, follower.cursor);
+      for (ScanFollowers.Follower follower : followers.all()) {
+        remove(follower.cursor());
+        other.add(follower.filter(), follower.cursor());
       }
     }
   }
 
-  FilteredTailers.Key key() {
+  SharedScans.Key key() {
     return key;
   }
 
@@ -447,14 +476,23 @@ final class FilteredTailer {
     return position;
   }
 
+  /** The epoch of the leader in whose log its position is. */
+  int leaderEpoch() {
+    return leaderEpoch;
+  }
+
   int size() {
-    return audiences.size();
+    return followers.size();
   }
 
   private void close() {
+    if (closed) {
+      return;
+    }
     closed = true;
-    tailers.remove(this);
-    fetch.close();
+    scans.remove(this);
+    tail.close();
+    keyReaders.release();
     endTurn();
     if (block != null) {
       block.records.close();

@@ -6,6 +6,7 @@ import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
+import io.millrace.record.CommittedSlice;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.io.IOException;
@@ -18,24 +19,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shared reader at the end of one partition, for all unfiltered cursors on this event loop that
- * have caught up: one waiting fetch, whose records are encoded once per form. A cursor that cannot
- * take a delivery, because it has no credit or its socket is full, leaves and is then read by its
- * own stream.
+ * The delivery of one partition's new records to all unfiltered cursors on this event loop that
+ * have caught up. The records are encoded once per form. A cursor that cannot take a delivery,
+ * because it has no credit or its socket is full, leaves and is then read by its own stream.
  *
  * <p>Few followers get each read at once. Many get theirs in {@link TailTurns}, encoded once per
- * turn, while the tailer reads on into its {@link TailBacklog}.
+ * turn, while the broadcast reads on into its {@link TailBacklog}.
  *
  * <p>Invariant: no follower's position is below {@code position}, except while a delivery is being
  * handed out or the follower waits for its turn.
  *
  * <p>Threading: its loop's event loop.
  */
-final class Tailer {
-  private static final Logger LOG = LoggerFactory.getLogger(Tailer.class);
+final class Broadcast {
+  private static final Logger LOG = LoggerFactory.getLogger(Broadcast.class);
 
   private final SessionLoop loop;
-  private final Tailers tailers;
+  private final Broadcasts broadcasts;
   private final PartitionId partition;
   private final Isolation isolation;
   private final Map<StreamCursor, Follower> followers = new LinkedHashMap<>();
@@ -45,7 +45,7 @@ final class Tailer {
 
   private final TailBacklog backlog;
   private final Pump pump = new Pump(this::step);
-  private final TailFailover fetch;
+  private final Tail tail;
   private long position;
   private int leaderEpoch = -1;
   private boolean fetching;
@@ -53,30 +53,24 @@ final class Tailer {
 
   /** A cursor from when it joins until it leaves; if it joins again, it is another follower. */
   static final class Follower {
-    final Tailer tailer;
+    final Broadcast broadcast;
     final RecordStream stream;
     private final StreamCursor cursor;
     private boolean hasLeft;
 
-    private Follower(Tailer tailer, RecordStream stream, StreamCursor cursor) {
-      this.tailer = tailer;
+    private Follower(Broadcast broadcast, RecordStream stream, StreamCursor cursor) {
+      this.broadcast = broadcast;
       this.stream = stream;
       this.cursor = cursor;
     }
   }
 
-  Tailer(
-      SessionLoop loop,
-      Tailers tailers,
-      PartitionId partition,
-      Isolation isolation,
-      long position) {
-    this.loop = loop;
-    this.tailers = tailers;
-    this.partition = partition;
+  Broadcast(SharedReads shared, StreamCursor first, Isolation isolation, long position) {
+    this.loop = shared.loop;
+    this.broadcasts = shared.broadcasts;
+    this.partition = first.partition;
     this.isolation = isolation;
-    this.fetch =
-        new TailFailover(loop, partition, isolation, tailers.leaderRetries, this::preceding);
+    this.tail = new Tail(shared, first, isolation, false, this::preceding);
     this.backlog = new TailBacklog(loop.limits().messageMaxBytes());
     this.position = position;
   }
@@ -102,7 +96,7 @@ final class Tailer {
     Follower follower = new Follower(this, stream, cursor);
     followers.put(cursor, follower);
     upToDate.add(follower);
-    // First, because the fetch may deliver records at once.
+    // First, because the tail may deliver records at once.
     stream.toTailing(cursor);
     pump.run();
   }
@@ -127,7 +121,7 @@ final class Tailer {
       return;
     }
     fetching = true;
-    fetch.read(position, loop.limits().messageMaxBytes(), this::onResult);
+    tail.read(position, loop.limits().messageMaxBytes(), true, this::onResult);
   }
 
   private void onResult(ReadResult result) {
@@ -159,7 +153,7 @@ final class Tailer {
   private void onRecords(ReadResult result, RecordSlice read) {
     RecordSlice slice;
     try {
-      slice = loop.visible(isolation, result, read);
+      slice = CommittedSlice.from(loop.visible(isolation, result, read), position);
     } catch (IOException e) {
       LOG.debug("cannot read the batches of {} from offset {}", partition, position, e);
       read.release();
@@ -172,7 +166,7 @@ final class Tailer {
       TailBacklog.Read kept =
           new TailBacklog.Read(slice, from, result.leaderEpoch(), read.sizeBytes());
       backlog.add(kept, upToDate.size());
-      upToDate.forEach(follower -> tailers.turns.add(follower, kept));
+      upToDate.forEach(follower -> broadcasts.turns.add(follower, kept));
       upToDate.clear();
       return;
     }
@@ -200,10 +194,10 @@ final class Tailer {
     try {
       backlog.readFrom(first, (slice, from, epoch) -> handOut(some, slice, from, epoch));
     } catch (UnparsedSchemaException e) {
-      e.whenParsed(() -> some.forEach(follower -> tailers.turns.add(follower, first)));
+      e.whenParsed(() -> some.forEach(follower -> broadcasts.turns.add(follower, first)));
       return;
     } catch (IOException | RuntimeException e) {
-      // Not thrown on, because the followers of other tailers would lose their turn.
+      // Not thrown on, because the followers of other broadcasts would lose their turn.
       LOG.warn("cannot share the records of {}; each stream reads them itself", partition, e);
       close();
       return;
@@ -255,14 +249,14 @@ final class Tailer {
     upToDate.remove(follower);
   }
 
-  /** Stops the fetch; the remaining cursors are read by their own streams. */
+  /** Stops reading; the remaining cursors are read by their own streams. */
   void close() {
     if (closed) {
       return;
     }
     closed = true;
-    tailers.remove(this);
-    fetch.close();
+    broadcasts.remove(this);
+    tail.close();
     backlog.clear();
     dismissAll();
   }

@@ -1,4 +1,4 @@
-package io.millrace.endpoint.session.read;
+package io.millrace.endpoint.session.feed;
 
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.FetchReply;
@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fetch of a tailer, which waits for the next records of its partition.
+ * A fetch of one partition's next records, from this node's replica or from the leader.
  *
  * <p>Threading: its loop's event loop.
  */
-final class TailFetch {
-  private static final int WAIT_MS = 30_000;
+public final class LogFetch {
+  static final int WAIT_MS = 30_000;
 
   private final SessionLoop loop;
   private final PartitionId partition;
@@ -26,7 +26,7 @@ final class TailFetch {
   private PartitionClient.@Nullable Waiting fetch;
   private boolean isWaiting;
 
-  TailFetch(SessionLoop loop, PartitionId partition, Isolation isolation) {
+  public LogFetch(SessionLoop loop, PartitionId partition, Isolation isolation) {
     this.loop = loop;
     this.partition = partition;
     this.isolation = isolation;
@@ -35,13 +35,17 @@ final class TailFetch {
   /**
    * Fetches from an offset.
    *
+   * @param leaderEpoch the fetch fails if the partition has another, so it never waits in a log
+   *     that has not been compared
    * @param minBytes 1 to wait for records, or 0
    * @param onResult called once, possibly before this returns; a result with an error has no
    *     records
    */
-  void begin(long offset, int minBytes, int maxBytes, Consumer<ReadResult> onResult) {
+  public void begin(
+      long offset, int leaderEpoch, int minBytes, int maxBytes, Consumer<ReadResult> onResult) {
     begin(
         offset,
+        leaderEpoch,
         minBytes,
         maxBytes,
         minBytes > 0 && ReplicaReads.areAllowed(loop, partition),
@@ -50,14 +54,14 @@ final class TailFetch {
 
   private void begin(
       long offset,
+      int leaderEpoch,
       int minBytes,
       int maxBytes,
       boolean fromFollower,
       Consumer<ReadResult> onResult) {
     Isolation readAs = loop.readIsolation(isolation);
     FetchRequest.Entry entry =
-        new FetchRequest.Entry(
-            partition, offset, loop.leaderEpoch(partition), maxBytes, fromFollower, readAs);
+        new FetchRequest.Entry(partition, offset, leaderEpoch, maxBytes, fromFollower, readAs);
     FetchRequest request =
         new FetchRequest(
             List.of(entry), minBytes, maxBytes, loop.image().version(), loop.inMs(WAIT_MS));
@@ -70,7 +74,7 @@ final class TailFetch {
                   ReadResult result = usable(reply, readAs);
                   if (fromFollower && ReplicaReads.isRejected(loop, entry, result)) {
                     result.releaseRecords();
-                    begin(offset, minBytes, maxBytes, false, onResult);
+                    begin(offset, leaderEpoch, minBytes, maxBytes, false, onResult);
                   } else {
                     onResult.accept(result);
                   }
@@ -90,7 +94,7 @@ final class TailFetch {
     return isUsable ? result : result.releaseRecords();
   }
 
-  void cancel() {
+  public void cancel() {
     PartitionClient.Waiting waiting = fetch;
     fetch = null;
     if (waiting != null) {

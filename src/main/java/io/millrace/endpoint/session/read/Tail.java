@@ -2,6 +2,8 @@ package io.millrace.endpoint.session.read;
 
 import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.feed.FeedBuffer;
+import io.millrace.endpoint.session.feed.LogFetch;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
@@ -15,13 +17,17 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * The reads of a tailer through a change of leader, once for all its cursors. It waits for the new
- * leader, and asks whether that has the records before the cursors (KIP-320). A cursor that is not
- * confirmed keeps its epoch, so the tailer leaves it to its stream, which reports the truncation.
+ * The next records of one partition, for the cursors of a {@link Broadcast} or a {@link
+ * SharedScan}. At the end of the log they come from the node's feed. Records that the feed has
+ * passed or left out come from the log.
+ *
+ * <p>It takes its cursors through a change of leader together. It waits for the new leader, and
+ * asks whether that has the records before the cursors (KIP-320). A cursor that is not confirmed
+ * keeps its epoch, and so is left to its stream, which reports the truncation.
  *
  * <p>Threading: its loop's event loop. Results arrive in tasks of the scheduler.
  */
-final class TailFailover {
+final class Tail {
   /**
    * The wait for a leader, which outlasts the failover of a controller. Then each stream retries
    * alone, and tells its client.
@@ -30,7 +36,8 @@ final class TailFailover {
 
   private final SessionLoop loop;
   private final PartitionId partition;
-  private final TailFetch fetch;
+  final FeedBuffer feed;
+  private final LogFetch fetch;
   private final Executor retries;
   private final IntFunction<List<StreamCursor>> preceding;
   private OptionalLong deadlineNanos = OptionalLong.empty();
@@ -38,35 +45,45 @@ final class TailFailover {
   private boolean isClosed;
 
   /**
-   * @param retries runs a task at the next image or tick
-   * @param preceding returns the tailer's cursors from before an epoch, with their present
-   *     positions
+   * @param first any of its cursors
+   * @param preceding returns its cursors from before an epoch, with their present positions
    */
-  TailFailover(
-      SessionLoop loop,
-      PartitionId partition,
+  Tail(
+      SharedReads shared,
+      StreamCursor first,
       Isolation isolation,
-      Executor retries,
+      boolean isFiltered,
       IntFunction<List<StreamCursor>> preceding) {
-    this.loop = loop;
-    this.partition = partition;
-    this.fetch = new TailFetch(loop, partition, isolation);
-    this.retries = retries;
+    this.loop = shared.loop;
+    this.partition = first.partition;
+    this.fetch = new LogFetch(loop, partition, isolation);
+    this.feed = shared.feeds.open(partition, first.topic, isolation, isFiltered);
+    this.retries = shared::retryWithNextImage;
     this.preceding = preceding;
   }
 
-  /** Fetches as {@link TailFetch#begin} does. */
-  void read(long offset, int maxBytes, Consumer<ReadResult> onResult) {
-    if (!isClosed) {
-      Runnable again = () -> read(offset, maxBytes, onResult);
-      // A truncation must not stay unnoticed until the next record comes.
-      int epoch = loop.leaderEpoch(partition);
-      boolean waits = epoch <= comparedEpoch || preceding.apply(epoch).isEmpty();
-      fetch.begin(
-          offset,
-          waits ? 1 : 0,
-          maxBytes,
-          result -> loop.schedule(Priority.LIVE, () -> take(result, again, onResult)));
+  /**
+   * Waits for the records from an offset on. The first batch may begin before it.
+   *
+   * @param isAtEnd whether the cursors have caught up, so that the feed can serve them
+   * @param onResult called once, possibly before this returns; a result with an error has no
+   *     records
+   */
+  void read(long offset, int maxBytes, boolean isAtEnd, Consumer<ReadResult> onResult) {
+    if (isClosed) {
+      return;
+    }
+    Runnable again = () -> read(offset, maxBytes, isAtEnd, onResult);
+    Consumer<ReadResult> onRead =
+        result -> loop.schedule(Priority.LIVE, () -> take(result, again, onResult));
+    // A truncation must not stay unnoticed until the next record comes.
+    int epoch = loop.leaderEpoch(partition);
+    boolean waits = epoch <= comparedEpoch || preceding.apply(epoch).isEmpty();
+    Runnable readLog = () -> fetch.begin(offset, epoch, waits ? 1 : 0, maxBytes, onRead);
+    if (waits && isAtEnd) {
+      feed.next(offset, pushed -> pushed.ifPresentOrElse(onRead, readLog));
+    } else {
+      readLog.run();
     }
   }
 
@@ -119,5 +136,6 @@ final class TailFailover {
   void close() {
     isClosed = true;
     fetch.cancel();
+    feed.close();
   }
 }

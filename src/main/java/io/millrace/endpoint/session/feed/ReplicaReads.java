@@ -1,4 +1,4 @@
-package io.millrace.endpoint.session.read;
+package io.millrace.endpoint.session.feed;
 
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.endpoint.session.SessionLoop;
@@ -16,7 +16,7 @@ import io.millrace.record.RecordSlice;
  * else it answers, the leader is asked: only the leader knows the log's end, its gaps and its
  * start.
  */
-final class ReplicaReads {
+public final class ReplicaReads {
   private ReplicaReads() {}
 
   /**
@@ -24,7 +24,7 @@ final class ReplicaReads {
    * committed, and would show the erased records until then. So erasable topics read the leader,
    * and so do mirrors, which copy their source's erasures.
    */
-  static boolean areAllowed(SessionLoop loop, PartitionId partition) {
+  public static boolean areAllowed(SessionLoop loop, PartitionId partition) {
     ClusterImage image = loop.image();
     NodeId self = new NodeId(loop.services().nodeId().getAsInt());
     return image.partition(partition).filter(known -> known.isInSyncFollower(self)).isPresent()
@@ -33,20 +33,8 @@ final class ReplicaReads {
         && !image.mayGetErasures(partition.topicId());
   }
 
-  /**
-   * The leader serves a table, whose rows its key index names, and a cursor that skips to its end.
-   * It also gives a filtered cursor the end at which that has caught up.
-   */
-  static boolean mayServe(RecordStream stream, StreamCursor cursor) {
-    return !cursor.asksLeader
-        && cursor.table == null
-        && !stream.skips(cursor)
-        && (stream.filter() == null || cursor.position < cursor.endOffset)
-        && areAllowed(stream.session().loop(), cursor.partition);
-  }
-
   /** Whether a follower has answered with neither usable records nor a full fetch. */
-  static boolean needsLeader(
+  public static boolean needsLeader(
       SessionLoop loop, FetchRequest.Entry entry, ReadResult result, boolean anySlice) {
     boolean hasRecords =
         result.slice().isPresent() || (anySlice && result.isOmitted(entry.offset()));
