@@ -358,6 +358,10 @@ public final class StreamSubscription implements OpenStream {
     return stream.isOpen() ? stream.positionsByPartition() : Map.of();
   }
 
+  public StreamCursors cursors() {
+    return cursors;
+  }
+
   public RecordStream stream() {
     return stream;
   }

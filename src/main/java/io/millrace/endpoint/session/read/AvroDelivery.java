@@ -4,10 +4,12 @@ import io.millrace.endpoint.session.SessionTransport;
 import io.millrace.protocol.stream.RecordsEncoder;
 import io.millrace.protocol.stream.RecordsRange;
 import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.Records;
 import io.millrace.record.BatchHeaderIterator;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /**
  * The delivery of one slice's batches as they are stored, in messages of at most {@code
@@ -135,5 +137,24 @@ final class AvroDelivery {
       released = true;
       slice.release();
     }
+  }
+
+  /** Sends a message without records for the offsets from {@code before} to the cursor. */
+  static void deliverNone(RecordStream stream, StreamCursor cursor, long before) {
+    stream
+        .session()
+        .send(
+            new Records(
+                stream.id(),
+                cursor.topic.value(),
+                cursor.topicIdText,
+                cursor.partition.partition(),
+                before,
+                cursor.position,
+                cursor.leaderEpoch,
+                0L,
+                0L,
+                false,
+                ByteBuffer.allocate(0)));
   }
 }

@@ -14,11 +14,8 @@ import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Position;
-import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.StreamPartition;
 import io.millrace.protocol.stream.message.Throttle;
-import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +49,7 @@ public final class RecordStream {
   private final CaughtUpNotifier caughtUpNotifier;
   private final UrlTokens tokens;
   private final StreamInterests interests = new StreamInterests(this);
-  private final Map<StreamCursor, Long> truncations = new LinkedHashMap<>();
-  private final Map<StreamCursor, Gap> incompleteStarts = new LinkedHashMap<>();
+  private final StartNotices notices = new StartNotices(this);
   private @Nullable StreamMember member;
   private @Nullable StreamFilter filter;
   private boolean opened;
@@ -221,19 +217,7 @@ public final class RecordStream {
     cursor.proven = to.proven();
     cursor.seenEndOffset = to.endOffset();
     forgetUntold(cursor);
-    if (to.isTruncated()) {
-      truncations.put(cursor, to.commonEndOffset());
-    } else if (to.unsearchedOffset() < to.offset()) {
-      incompleteStarts.put(
-          cursor,
-          new Gap(
-              id,
-              cursor.topic.value(),
-              cursor.partition.partition(),
-              to.unsearchedOffset(),
-              to.offset(),
-              "incomplete"));
-    }
+    notices.add(cursor, to);
   }
 
   /** Continues at other positions, as the client asked. */
@@ -319,26 +303,9 @@ public final class RecordStream {
   /** Continues reading if there is something to read and credit and socket allow it. */
   public void pump() {
     if (isOpen()) {
-      tellIncompleteStarts();
-      tellTruncations();
+      notices.tell(reader::updateQueue);
       reader.pump();
     }
-  }
-
-  private void tellIncompleteStarts() {
-    if (!incompleteStarts.isEmpty()) {
-      List<Gap> gaps = List.copyOf(incompleteStarts.values());
-      incompleteStarts.clear();
-      gaps.forEach(session::send);
-    }
-  }
-
-  /** Held back until the client knows the positions that it asked for. */
-  private void tellTruncations() {
-    Map<StreamCursor, Long> told = Map.copyOf(truncations);
-    truncations.clear();
-    told.forEach((cursor, end) -> new ReadFailureHandler(this, cursor).truncated(end));
-    told.keySet().forEach(reader::updateQueue);
   }
 
   /** Whether records may be sent now. */
@@ -411,25 +378,11 @@ public final class RecordStream {
 
   /** Sends a message without records for the offsets from {@code before} on, if that is wanted. */
   void tellOfHidden(StreamCursor cursor, long before) {
-    if (!tellsOfHidden()) {
-      return;
-    } else if (session.format() == WireFormat.JSON) {
+    if (tellsOfHidden() && session.format() == WireFormat.JSON) {
       JsonDelivery.deliverNone(this, cursor);
-      return;
+    } else if (tellsOfHidden()) {
+      AvroDelivery.deliverNone(this, cursor, before);
     }
-    session.send(
-        new Records(
-            id,
-            cursor.topic.value(),
-            cursor.topicIdText,
-            cursor.partition.partition(),
-            before,
-            cursor.position,
-            cursor.leaderEpoch,
-            0L,
-            0L,
-            false,
-            ByteBuffer.allocate(0)));
   }
 
   /**
@@ -558,8 +511,7 @@ public final class RecordStream {
   }
 
   private void forgetUntold(StreamCursor cursor) {
-    truncations.remove(cursor);
-    incompleteStarts.remove(cursor);
+    notices.remove(cursor);
     if (filter != null) {
       filter.onTold(cursor);
     }

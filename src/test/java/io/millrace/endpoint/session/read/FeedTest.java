@@ -7,6 +7,7 @@ import io.millrace.endpoint.session.FakeBroker;
 import io.millrace.endpoint.session.FakeNodes;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.group.StreamSubscription;
 import io.millrace.model.Feature;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
@@ -235,6 +236,31 @@ final class FeedTest {
     assertThat(broker.heldSlices()).isLessThan(11);
     nodes.settle();
     assertThat(stalled.all()).hasSize(20);
+  }
+
+  @Test
+  void shouldKeepACursorOnlyForAPartitionWithNewRecords() {
+    // given
+    TopicImage wide = broker.topic("wide", 48);
+    FilteredReader reader = open(0, subscription("latest", "key = 'a'").setTopics(List.of("wide")));
+    StreamCursors cursors =
+        ((StreamSubscription) reader.client.session.streams().find(1)).cursors();
+    int whenCaughtUp = cursors.unfolded().size();
+
+    // when
+    broker.appendKeyed(wide, 7, "a=1");
+    broker.appendKeyed(wide, 8, "x=2");
+    nodes.settle();
+    broker.topic("unrelated", 1);
+    pass(SievedReads.PROGRESS_MS);
+    int afterRecords = cursors.unfolded().size();
+    pass(SharedReads.PROGRESS_MS);
+
+    // then
+    assertThat(List.of(whenCaughtUp, afterRecords, cursors.unfolded().size()))
+        .containsExactly(0, 2, 0);
+    assertThat(reader.all()).containsExactly("a=1");
+    assertThat(reader.positions).hasSize(48).containsEntry(7, 1L).containsEntry(8, 1L);
   }
 
   @Test
