@@ -2,6 +2,7 @@ package io.millrace.endpoint;
 
 import io.millrace.model.TimeSource;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +16,9 @@ import org.slf4j.LoggerFactory;
 public final class CertificateExpiry {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiry.class);
 
+  /** The warning comes in the last tenth of a lifetime. Tools that renew do so earlier. */
+  private static final int LATE_PARTS = 10;
+
   private final String setting;
   private final TimeSource time;
   private String logged = "";
@@ -27,17 +31,21 @@ public final class CertificateExpiry {
     this.time = time;
   }
 
-  /** Warns if the certificate is not valid now, once for each problem. */
+  /** Warns if the certificate is not valid now or expires soon, once for each problem. */
   public void check(X509Certificate certificate) {
     Instant now = Instant.ofEpochMilli(time.wallClockMs());
     Instant from = certificate.getNotBefore().toInstant();
     Instant until = certificate.getNotAfter().toInstant();
-    String problem =
-        now.isAfter(until)
-            ? "expired at " + until
-            : now.isBefore(from) ? "is not valid before " + from : "";
+    String problem = "";
+    if (now.isAfter(until)) {
+      problem = "expired at " + until + ", so peers refuse it";
+    } else if (now.isBefore(from)) {
+      problem = "is not valid before " + from + ", so peers refuse it";
+    } else if (now.isAfter(until.minus(Duration.between(from, until).dividedBy(LATE_PARTS)))) {
+      problem = "expires at " + until;
+    }
     if (!problem.isEmpty() && !problem.equals(logged)) {
-      LOG.warn("the certificate in {} {}, so peers refuse it; replace the file", setting, problem);
+      LOG.warn("the certificate in {} {}; replace the file", setting, problem);
     }
     logged = problem;
   }

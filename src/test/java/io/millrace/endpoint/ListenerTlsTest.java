@@ -78,26 +78,31 @@ class ListenerTlsTest {
   }
 
   @Test
-  void shouldWarnOnceWhenTheCertificateHasExpired() {
+  void shouldWarnOnceBeforeAndOnceAfterTheCertificateHasExpired() {
     // given
     X509Certificate certificate =
         ListenerTls.keyPair(settings("server", "server", "key"), ListenerSettings.HTTP_TLS_ENABLE)
             .certificate("");
     ManualTime time = new ManualTime();
-    time.advanceMs(certificate.getNotAfter().getTime() - time.wallClockMs());
+    long endMs = certificate.getNotAfter().getTime();
+    long tenthMs = (endMs - certificate.getNotBefore().getTime()) / 10;
+    time.advanceMs(endMs - tenthMs - 1 - time.wallClockMs());
     CertificateExpiry expiry = new CertificateExpiry("tls.certificate.file", time);
     try (LogLines lines = new LogLines(CertificateExpiry.class)) {
+      expiry.check(certificate);
+      assertThat(lines.all()).isEmpty();
+
       // when
-      for (int i = 0; i < 3; i++) {
+      for (long stepMs : new long[] {2, tenthMs - 1, 1, 1}) {
+        time.advanceMs(stepMs);
         expiry.check(certificate);
-        time.advanceMs(1);
       }
 
       // then
       assertThat(lines.all())
-          .singleElement()
-          .asString()
-          .contains("tls.certificate.file expired at");
+          .satisfiesExactly(
+              early -> assertThat(early).contains("tls.certificate.file expires at"),
+              late -> assertThat(late).contains("tls.certificate.file expired at"));
     }
   }
 }
