@@ -40,7 +40,7 @@ record MissingAclList(List<Acl> acls, List<String> notes) {
     List<String> gaps = new ArrayList<>();
     for (int node : found.missingNodes()) {
       gaps.add(
-          "the list lacks the clients of node %s, which did not respond or runs an earlier release"
+          "the list lacks the clients of node %s; check that it is up, and runs this release with security.mode=report"
               .formatted(node));
     }
     if (found.isTruncated()) {

@@ -71,6 +71,9 @@ final class MissingAclsIT {
   private void assertSufficeWhenEnforced() throws Exception {
     nodes.begin(3, "security.mode", "enforce");
     nodes.awaitReady(3);
+    assertThat(run("acl", "missing").err())
+        .contains("lacks the clients of node 3", "security.mode=report")
+        .hasLineCount(1);
     commit(3, "judge-" + UUID.randomUUID());
     commit(3, "");
     assertThatThrownBy(() -> commit(3, "clerk-" + UUID.randomUUID()))

@@ -16,8 +16,9 @@ import java.util.List;
  * The ACLs that a node's clients lack. Each allows its operation from any host.
  *
  * @param isTruncated whether the node has reached its limit, and has dropped further ones
+ * @param isRecorded false if the node's {@code security.mode} keeps no such list
  */
-public record AclReport(List<Acl> acls, boolean isTruncated) {
+public record AclReport(List<Acl> acls, boolean isTruncated, boolean isRecorded) {
   public static final String NAME = "missingAcls";
   private static final long WAIT_MS = 3_000;
 
@@ -30,11 +31,18 @@ public record AclReport(List<Acl> acls, boolean isTruncated) {
         json ->
             new AclReport(
                 ReportJson.list(json.getJsonArray("acls"), AclReport::acl),
-                json.getBoolean("truncated")));
+                json.getBoolean("truncated"),
+                json.getBoolean("recorded")));
   }
 
   public JsonObject toJson() {
-    return JsonObject.of("acls", ReportJson.array(acls, AclReport::json), "truncated", isTruncated);
+    return JsonObject.of(
+        "acls",
+        ReportJson.array(acls, AclReport::json),
+        "truncated",
+        isTruncated,
+        "recorded",
+        isRecorded);
   }
 
   private static JsonObject json(Acl acl) {

@@ -8,6 +8,7 @@ import static io.millrace.model.access.ResourceType.CLUSTER;
 
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.report.AclReport;
+import io.millrace.bus.report.Reports;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
@@ -28,8 +29,10 @@ import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaImage;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A client's access to users, ACLs and quotas. Each method throws CLUSTER_AUTHORIZATION_FAILED if
@@ -76,8 +79,17 @@ public final class AccessAdministration {
                         .flatMap(report -> report.acls().stream())
                         .distinct()
                         .toList(),
-                    all.missing().stream().map(NodeId::value).sorted().toList(),
+                    withoutList(all),
                     all.byNode().values().stream().anyMatch(AclReport::isTruncated)));
+  }
+
+  /** The nodes that did not answer, and those whose empty list only means that they keep none. */
+  private static List<Integer> withoutList(Reports<AclReport> all) {
+    Stream<NodeId> inOtherModes =
+        all.byNode().entrySet().stream()
+            .filter(report -> !report.getValue().isRecorded())
+            .map(Map.Entry::getKey);
+    return Stream.concat(all.missing().stream(), inOtherModes).map(NodeId::value).sorted().toList();
   }
 
   /**

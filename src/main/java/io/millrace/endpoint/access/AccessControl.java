@@ -97,7 +97,9 @@ public final class AccessControl {
   /** The ACLs that clients of this node would have needed, and still do not have. */
   public AclReport missingAcls() {
     return new AclReport(
-        journal.missing().stream().filter(acl -> !isAllowed(acl)).toList(), journal.isFull());
+        journal.missing().stream().filter(acl -> !isAllowed(acl)).toList(),
+        journal.isFull(),
+        mode == SecurityMode.REPORT);
   }
 
   /** A prefix counts as a name, which only an ACL for all such names allows. */
