@@ -11,6 +11,8 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.node.NodeDisk;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,8 +90,7 @@ final class ClusterSetupCommand extends Subcommand implements Callable<Integer> 
     }
     Map<String, String> given = reader.read(Optional.ofNullable(config), settings);
     Optional<Adopted> old = Optional.ofNullable(adopted).map(ClusterSetupCommand::identify);
-    new ClusterSetup(directory, Instant.ofEpochMilli(TimeSource.SYSTEM.wallClockMs()), this::show)
-        .run(new SetupRequest(hosts, given, old, renew));
+    run(new SetupRequest(hosts, given, old, renew));
     if (!decided(given).isEmpty()) {
       warn(
           "the setup decides these settings, and took none of them from "
@@ -103,6 +104,23 @@ final class ClusterSetupCommand extends Subcommand implements Callable<Integer> 
               + " retention deletes records; if it has any, set up a new directory with them");
     }
     return ExitCode.OK;
+  }
+
+  private void run(SetupRequest request) throws IOException, InterruptedException {
+    try {
+      new ClusterSetup(directory, Instant.ofEpochMilli(TimeSource.SYSTEM.wallClockMs()), this::show)
+          .run(request);
+    } catch (FileSystemException e) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          "%s; the setup must be able to read and write all of %s"
+              .formatted(
+                  e instanceof AccessDeniedException
+                      ? "access to " + e.getFile() + " is denied"
+                      : "cannot use " + e.getMessage(),
+                  directory),
+          e);
+    }
   }
 
   private static String decided(Map<String, String> given) {

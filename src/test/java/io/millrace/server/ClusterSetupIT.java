@@ -43,13 +43,15 @@ final class ClusterSetupIT {
   private static final String HOST = "192.0.2.1";
 
   @TempDir private static Path original;
+  private static String firstOutput;
   @TempDir private Path folder;
   private Path out;
 
   @BeforeAll
   static void setUpOneNode() {
-    TerminalRun.run(
-        "cluster", "setup", "--out", original.toString(), "--set", "data.dir=/var/lib/x", HOST);
+    firstOutput =
+        TerminalRun.run(
+            "cluster", "setup", "--out", original.toString(), "--set", "data.dir=/var/lib/x", HOST);
   }
 
   @BeforeEach
@@ -83,7 +85,9 @@ final class ClusterSetupIT {
 
     // then
     assertThat(first.err()).contains("took none of them from " + former + ": tcp.host");
-    assertThat(first.out()).contains("Discovery has no TLS", "localhost:" + ports.get(3));
+    assertThat(first.out())
+        .contains("Discovery has no TLS", "localhost:" + ports.get(3))
+        .doesNotContain("--adopt");
     Path login = out.resolve("admin.properties");
     try (Server adopted = start("node-0");
         Server joined = start("node-1");
@@ -134,9 +138,12 @@ final class ClusterSetupIT {
     Map<String, String> before = contents();
 
     // when
-    setup("192.0.2.2").succeeded();
+    CommandResult result = setup("192.0.2.2");
 
     // then
+    assertThat(result.out())
+        .contains("node-1 for " + HOST, "The setup now has 2 nodes", "misspelled")
+        .doesNotContain("not trusted", "new setup", "profile");
     assertThat(changedSince(before))
         .containsExactly(
             "admin.properties",
@@ -166,6 +173,53 @@ final class ClusterSetupIT {
     // then
     assertThat(result.out()).contains("server.pem is from another authority");
     assertThat(changedSince(before)).containsExactly("node-1/node.key", "node-1/node.pem");
+  }
+
+  @Test
+  void shouldSayThatASetupIsNewAndWhenToRenewIt() {
+    assertThat(firstOutput)
+        .contains("This is a new setup", "--adopt", "expire in 365 days", " --renew")
+        .doesNotContain("misspelled");
+  }
+
+  @Test
+  void shouldSayWhatRemainsAfterRenewingAMovedFolderForClientsWithAnotherAuthority()
+      throws IOException {
+    // given
+    Files.move(out.resolve("node-1"), folder.resolve("moved"));
+    Files.copy(
+        Path.of("src/test/resources/tls/server-test-only.cert.pem"),
+        out.resolve("clients/ca.pem"),
+        StandardCopyOption.REPLACE_EXISTING);
+
+    // when
+    CommandResult result = setup("--renew");
+
+    // then
+    assertThat(result.out())
+        .contains("not trusted: " + out.resolve("node-1/server.pem"), "Copy each folder's new")
+        .doesNotContain("Start each new node");
+  }
+
+  @Test
+  void shouldSayHowToSaveTheProfileAfterAnInterruptedFirstRun() throws IOException {
+    // given
+    Files.delete(out.resolve("node-1/server.yaml"));
+
+    // when
+    CommandResult result = setup(HOST);
+
+    // then
+    assertThat(result.out()).contains("millrace serve", "millrace profile create");
+  }
+
+  @Test
+  void shouldSayThatItCannotWriteToTheDirectory() {
+    // given
+    out = out.resolve("setup.json/below");
+
+    // when // then
+    setup(HOST).assertFailed(1, "the setup must be able to read and write all of " + out);
   }
 
   @Test

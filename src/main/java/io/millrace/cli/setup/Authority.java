@@ -120,6 +120,16 @@ final class Authority {
     return own.certificates();
   }
 
+  /** The lifetime of a certificate that is issued now. */
+  long issuedDays() {
+    return issuedDays;
+  }
+
+  /** True if this PEM file has the authority's own certificate. */
+  boolean isIn(Path file) throws IOException {
+    return read(file).replaceAll("\\s", "").contains(pem().replaceAll("\\s", ""));
+  }
+
   /** True if the certificate in this file names this authority as its issuer. */
   boolean hasIssued(Path file) throws IOException {
     X509Certificate issued = new PemKeyPair(read(file), "").certificate(file.toString());

@@ -20,6 +20,7 @@ import java.util.regex.Matcher;
 final class ClientFiles {
   static final String ADMIN = "admin.properties";
   static final String FOLDER = "clients";
+  static final String AUTHORITY = "ca.pem";
 
   private static final char LAST_ASCII = '~';
 
@@ -28,7 +29,7 @@ final class ClientFiles {
   static void write(Path root, SetupPlan plan, String authority, String password)
       throws IOException {
     Path folder = Files.createDirectories(root.resolve(FOLDER));
-    Path trusted = folder.resolve("ca.pem").toAbsolutePath().normalize();
+    Path trusted = folder.resolve(AUTHORITY).toAbsolutePath().normalize();
     if (Files.notExists(trusted)) {
       SetupFiles.writePublic(trusted, authority);
     }

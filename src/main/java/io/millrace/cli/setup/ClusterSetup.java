@@ -70,18 +70,32 @@ public final class ClusterSetup {
         renew(node, listeners);
         renew(node, nodes);
       } else {
-        report.accept("unchanged: " + folder(node));
+        report.accept("unchanged: %s for %s".formatted(folder(node), node.host().name()));
       }
     }
+    reportUntrusted(plan, listeners);
     if (created.size() < plan.nodes().size() && !plan.settings().equals(before.settings())) {
       report.accept("The new settings apply only to folders that are created from now on.");
     }
-    if (!created.isEmpty()) {
-      advise(plan, created, isNew);
-    } else if (request.renews()) {
+    if (isNew) {
+      report.accept("This is a new setup. Its nodes cannot join those of another directory.");
+      if (request.adopted().isEmpty()) {
+        report.accept("They start empty, unless data.dir or --adopt names existing data.");
+      }
+    } else if (plan.nodes().size() > before.nodes().size()) {
+      report.accept(
+          "The setup now has %s nodes, since a run removes none. If a host is misspelled and no node has started, set up a new directory."
+              .formatted(plan.nodes().size()));
+    }
+    if (request.renews() && !isNew) {
       report.accept(
           "Copy each folder's new .pem and .key files to its node, which reloads them within 10 s.");
-    } else {
+      // The folder of a running node is written again if it was moved there.
+      created.removeAll(before.nodes());
+    }
+    if (!created.isEmpty()) {
+      advise(plan, created, listeners);
+    } else if (!request.renews()) {
       report.accept(
           "No node was added. To add one on the same host, name that host once for each of its nodes.");
     }
@@ -155,13 +169,29 @@ public final class ClusterSetup {
     }
   }
 
-  private void advise(SetupPlan plan, List<PlannedNode> created, boolean isNew) {
+  /** Names the generated certificates that clients refuse since the user has replaced their CA. */
+  private void reportUntrusted(SetupPlan plan, Authority listeners) throws IOException {
+    Path trusted = root.resolve(ClientFiles.FOLDER).resolve(ClientFiles.AUTHORITY);
+    if (listeners.isIn(trusted)) {
+      return;
+    }
+    for (PlannedNode node : plan.nodes()) {
+      Path file = folder(node).resolve(listeners.kind().certificateFile);
+      if (Files.exists(file) && listeners.hasIssued(file)) {
+        report.accept(
+            "not trusted: %s is from the setup's CA, which %s lacks; replace it and its key with your own"
+                .formatted(file, trusted));
+      }
+    }
+  }
+
+  private void advise(SetupPlan plan, List<PlannedNode> created, Authority listeners) {
     report.accept("");
     report.accept("Start each new node on its host, with a copy of its folder:");
     for (PlannedNode node : created) {
       report.accept("  millrace serve --config " + quoted(folder(node).resolve(NodeSettings.FILE)));
     }
-    if (isNew) {
+    if (created.stream().anyMatch(PlannedNode::isFounder)) {
       report.accept("Save the administrator's settings as a profile:");
       report.accept(
           "  millrace profile create secure -b %s --login %s"
@@ -172,6 +202,10 @@ public final class ClusterSetup {
     report.accept(
         "Give applications the files in %s, which list all nodes."
             .formatted(root.resolve(ClientFiles.FOLDER)));
+    report.accept(
+        "The new certificates expire in %s days. Renew them before that:"
+            .formatted(listeners.issuedDays()));
+    report.accept("  millrace cluster setup --out " + quoted(root) + " --renew");
     report.accept("");
     report.accept("Not protected:");
     report.accept(
