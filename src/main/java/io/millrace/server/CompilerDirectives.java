@@ -14,12 +14,16 @@ import org.slf4j.LoggerFactory;
  * HotSpot's quick compiler. That code is hot only during the start, when optimizing it takes
  * processor time from the start itself.
  *
- * <p>A broker adds it first of all, even before it has a logger. Parsing the command line already
+ * <p>A second directive keeps streams, futures and Netty's pipeline from being inlined. A connection
+ * is set up by long chains of them. Inlined, they keep the optimizing compiler busy for as long as a
+ * crowd arrives, and the code for its records waits behind them.
+ *
+ * <p>A broker adds them first of all, even before it has a logger. Parsing the command line already
  * makes the JDK's bytecode generator hot, and that is the costliest code to optimize.
  */
 public final class CompilerDirectives {
   /** The rest of java.lang.invoke must stay out: requests use its handles. */
-  private static final String CLASS_LOADING =
+  private static final String DIRECTIVES =
       """
       [{match: [
         "java/lang/ClassLoader.*", "jdk/internal/loader/*.*", "java/security/SecureClassLoader.*",
@@ -39,17 +43,21 @@ public final class CompilerDirectives {
         "java/util/zip/InflaterInputStream.*", "java/security/CodeSource.*",
         "java/lang/invoke/MethodHandle.<init>", "java/lang/Class.descriptorString",
         "jdk/internal/reflect/*Assembler.*"],
-        c2: {Exclude: true}}]
+        c2: {Exclude: true}},
+       {match: "*.*", c2: {inline: [
+        "-java/util/stream/*.*", "-io/vertx/core/impl/future/*.*",
+        "-io/netty/channel/AbstractChannelHandlerContext.*",
+        "-io/netty/util/concurrent/DefaultPromise.*"]}}]
       """;
 
   private CompilerDirectives() {}
 
-  /** Adds the directive to this process, if its JVM and its temporary directory allow that. */
+  /** Adds the directives to this process, if its JVM and its temporary directory allow that. */
   public static void add() {
     try {
       Path file = Files.createTempFile("millrace-", ".json");
       try {
-        Files.writeString(file, CLASS_LOADING);
+        Files.writeString(file, DIRECTIVES);
         String answer = command("compilerDirectivesAdd", "\"" + file + "\"");
         LoggerFactory.getLogger(CompilerDirectives.class)
             .debug("compiler directives: {}", answer.strip());

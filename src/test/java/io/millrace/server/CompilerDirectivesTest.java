@@ -11,9 +11,9 @@ class CompilerDirectivesTest {
     // when
     CompilerDirectives.add();
     String directives = CompilerDirectives.command("compilerDirectivesPrint");
-    CompilerDirectives.command("compilerDirectivesRemove");
+    CompilerDirectives.command("compilerDirectivesClear");
 
     // then
-    assertThat(directives).contains("jdk/internal/loader/", "Exclude:true");
+    assertThat(directives).contains("jdk/internal/loader/", "Exclude:true", "-java/util/stream/");
   }
 }
