@@ -54,7 +54,7 @@ final class FoldedCursors {
     }
   }
 
-  /** Folds cursors, each of which {@link SharedScan#canFold}. They must not be used afterwards. */
+  /** Makes slots for cursors, each of which {@link SharedScan#canFold}. Only the busy ones may be used afterwards. */
   FoldedCursors(StreamFilter filter, Collection<StreamCursor> cursors) {
     this.filter = filter;
     this.size = cursors.size();
@@ -66,8 +66,11 @@ final class FoldedCursors {
       while (slots.size() <= cursor.partition.partition()) {
         slots.add(null);
       }
-      slots.set(cursor.partition.partition(), scan.fold(cursor));
-      cursor.state = StreamCursor.State.ENDED;
+      slots.set(cursor.partition.partition(), scan.slotOf(cursor));
+      if (!cursor.isBusy) {
+        scan.fold(cursor);
+        cursor.state = StreamCursor.State.ENDED;
+      }
     }
     List<List<@Nullable Slot>> shared = new ArrayList<>();
     byTopic.forEach((topic, slots) -> shared.add(topic.share(slots)));

@@ -181,9 +181,12 @@ final class SharedScan {
   }
 
   /** Goes on reading for a cursor without the object. */
-  FoldedCursors.Slot fold(StreamCursor cursor) {
+  void fold(StreamCursor cursor) {
     followers.fold(cursor);
     cursor.scan = null;
+  }
+
+  FoldedCursors.Slot slotOf(StreamCursor cursor) {
     FoldedCursors.Slot slot =
         new FoldedCursors.Slot(this, cursor.position, cursor.leaderEpoch, cursor.proven);
     lastSlot = slot.equals(lastSlot) ? lastSlot : slot;

@@ -83,6 +83,9 @@ public final class StreamCursor {
   /** Whether a filtered cursor must get past a block before it shares a scan again. */
   boolean scansAlone;
 
+  /** Whether a filtered cursor has delivered records since its stream's last progress round. */
+  boolean isBusy;
+
   @Nullable TableCursor table;
 
   /** The rows that the client has, if its table is filtered by value. */

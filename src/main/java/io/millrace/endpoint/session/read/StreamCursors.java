@@ -76,14 +76,20 @@ public final class StreamCursors {
     return cursor != null ? cursor.scan : slot == null ? null : slot.scan();
   }
 
-  /** Folds all cursors; false if there is nothing to fold, or one of them has not caught up. */
+  /**
+   * Folds the quiet cursors; false if there is nothing to gain, or one has not caught up. A busy one
+   * stays, since a new cursor for each round would fill the old generation.
+   */
   boolean fold(StreamFilter filter) {
-    if (byPartition.isEmpty()
+    if (size() == 1
+        || byPartition.values().stream().allMatch(c -> c.isBusy)
         || !byPartition.values().stream().allMatch(c -> c.scan != null && c.scan.canFold(c))) {
       return false;
     }
-    folded = new FoldedCursors(filter, all());
+    Collection<StreamCursor> all = all();
+    folded = new FoldedCursors(filter, all);
     byPartition = new LinkedHashMap<>(2);
+    all.stream().filter(c -> c.isBusy).forEach(c -> byPartition.put(c.partition, c));
     return true;
   }
 

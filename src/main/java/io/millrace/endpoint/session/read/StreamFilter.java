@@ -246,6 +246,7 @@ final class StreamFilter {
   boolean offer(StreamCursor cursor, SharedRecords records, long undecodableRecords) {
     try {
       boolean isTaken = records.offer(stream, cursor);
+      cursor.isBusy = true;
       undecodable += isTaken ? undecodableRecords : 0;
       return isTaken;
     } catch (UnparsedSchemaException e) {
@@ -307,7 +308,7 @@ final class StreamFilter {
     stream.interests().settle(this);
   }
 
-  /** Folds the cursors of a key reader, if all have caught up and its client knows that. */
+  /** Folds the quiet cursors of a key reader, if all have caught up and its client knows that. */
   void fold() {
     if (readsKeys() && untold.isEmpty() && stream.canFold() && cursors.fold(this)) {
       untold = new LinkedHashMap<>(2);
@@ -326,6 +327,7 @@ final class StreamFilter {
       cursors.all().forEach(stream::leaveTail);
     }
     fold();
+    cursors.unfolded().forEach(cursor -> cursor.isBusy = false);
   }
 
   /** Tells the client of skipped and undecodable records, if there are new ones. */

@@ -255,10 +255,12 @@ final class FeedTest {
     pass(SievedReads.PROGRESS_MS);
     int afterRecords = cursors.unfolded().size();
     pass(SharedReads.PROGRESS_MS);
+    int afterRound = cursors.unfolded().size();
+    pass(SharedReads.PROGRESS_MS);
 
     // then
-    assertThat(List.of(whenCaughtUp, afterRecords, cursors.unfolded().size()))
-        .containsExactly(0, 2, 0);
+    assertThat(List.of(whenCaughtUp, afterRecords, afterRound, cursors.unfolded().size()))
+        .containsExactly(0, 2, 1, 0);
     assertThat(reader.all()).containsExactly("a=1");
     assertThat(reader.positions).hasSize(48).containsEntry(7, 1L).containsEntry(8, 1L);
   }
