@@ -1,6 +1,6 @@
 package io.millrace.client;
 
-import io.millrace.model.access.Disconnects;
+import io.millrace.model.image.Disconnects;
 import io.millrace.protocol.stream.message.IssueTicket;
 import java.util.List;
 import java.util.Objects;

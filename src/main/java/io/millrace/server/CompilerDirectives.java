@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
  * HotSpot's quick compiler. That code is hot only during the start, when optimizing it takes
  * processor time from the start itself.
  *
- * <p>A second directive keeps streams, futures and Netty's pipeline from being inlined. A connection
- * is set up by long chains of them. Inlined, they keep the optimizing compiler busy for as long as a
- * crowd arrives, and the code for its records waits behind them.
+ * <p>A second directive keeps streams, futures and Netty's pipeline from being inlined. A
+ * connection is set up by long chains of them. Inlined, they keep the optimizing compiler busy for
+ * as long as a crowd arrives, and the code for its records waits behind them.
  *
  * <p>A broker adds them first of all, even before it has a logger. Parsing the command line already
  * makes the JDK's bytecode generator hot, and that is the costliest code to optimize.

@@ -2,10 +2,10 @@ package io.millrace.access.login;
 
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessImage;
-import io.millrace.model.access.Disconnects;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.User;
+import io.millrace.model.image.Disconnects;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;

@@ -153,7 +153,7 @@ public sealed interface ControllerCommand<R extends ControllerResult> {
   /** Changes users, ACLs or quotas. */
   record ChangeAccess(AccessChange change) implements ControllerCommand<Done> {}
 
-  /** Stores a {@link io.millrace.model.access.Disconnects.Disconnect}. */
+  /** Stores a {@link io.millrace.model.image.Disconnects.Disconnect}. */
   record StoreDisconnect(String issuer, String subject, long timeMs)
       implements ControllerCommand<Done> {}
 

@@ -9,7 +9,6 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessImage;
-import io.millrace.model.access.Disconnects;
 import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.link.LinkImage;

@@ -3,7 +3,6 @@ package io.millrace.access.login;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.TimeSource;
-import io.millrace.model.access.Disconnects;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
@@ -11,6 +10,7 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.Scope;
 import io.millrace.model.access.TicketHolder;
 import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.image.Disconnects;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

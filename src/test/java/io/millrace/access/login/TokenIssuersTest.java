@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.TimeSource;
-import io.millrace.model.access.Disconnects;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.Disconnects;
 import io.millrace.testing.SettingPairs;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

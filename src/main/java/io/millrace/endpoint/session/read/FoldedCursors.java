@@ -54,7 +54,10 @@ final class FoldedCursors {
     }
   }
 
-  /** Makes slots for cursors, each of which {@link SharedScan#canFold}. Only the busy ones may be used afterwards. */
+  /**
+   * Makes slots for cursors, each of which {@link SharedScan#canFold}. Only the busy ones may be
+   * used afterwards.
+   */
   FoldedCursors(StreamFilter filter, Collection<StreamCursor> cursors) {
     this.filter = filter;
     this.size = cursors.size();

@@ -77,8 +77,8 @@ public final class StreamCursors {
   }
 
   /**
-   * Folds the quiet cursors; false if there is nothing to gain, or one has not caught up. A busy one
-   * stays, since a new cursor for each round would fill the old generation.
+   * Folds the quiet cursors; false if there is nothing to gain, or one has not caught up. A busy
+   * one stays, since a new cursor for each round would fill the old generation.
    */
   boolean fold(StreamFilter filter) {
     if (size() == 1

@@ -1,8 +1,8 @@
-package io.millrace.model.access;
+package io.millrace.model.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.model.access.Disconnects.Disconnect;
+import io.millrace.model.image.Disconnects.Disconnect;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
