@@ -25,6 +25,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -47,6 +48,15 @@ final class SocketHeapRun {
   private static final double MIN_RATIO = 0.9;
 
   private static final double MAX_RATIO = 1.5;
+
+  /**
+   * The heap of the cursors in the wide topic. A key reader folds them once it has caught up, but
+   * needs them all again if its node loses the cluster. The kind "partitions" checks this figure.
+   */
+  private static final int WIDE_CURSORS_BYTES = 24 * 280;
+
+  private static final Set<String> FOLDING_KINDS =
+      Set.of("same-keys", "own-keys", "ticket-filter", "one-of-rooms");
 
   private static final String WIDE = "'topics':['wide']";
   private static final String CREDIT = "'streamId':1,'creditRecords':1000,'creditBytes':1000000";
@@ -174,8 +184,11 @@ final class SocketHeapRun {
     long[] after = measure();
     long real = (after[0] - before[0]) / SOCKETS;
     long estimate = (after[1] - before[1]) / SOCKETS;
-    double ratio = (double) estimate / real;
-    System.out.printf("%-14s estimate %7d  real %7d  ratio %.2f%n", name, estimate, real, ratio);
+    long folded = FOLDING_KINDS.contains(name) ? WIDE_CURSORS_BYTES : 0;
+    double ratio = (double) estimate / (real + folded);
+    System.out.printf(
+        "%-14s estimate %7d  real %7d  folded %4d  ratio %.2f%n",
+        name, estimate, real, folded, ratio);
     for (AutoCloseable socket : sockets) {
       socket.close();
     }

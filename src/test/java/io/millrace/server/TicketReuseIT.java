@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.endpoint.Listener;
 import io.millrace.testing.Await;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.Released;
 import io.millrace.testing.TestNodes;
 import io.millrace.testing.Tools;
 import java.io.BufferedReader;
@@ -33,6 +34,8 @@ class TicketReuseIT {
   @Test
   @LongRun
   void shouldReuseNoTicketBeforeTheClusterStoresDisconnects() throws Exception {
+    // A new cluster begins with the newest version, so this one is upgraded.
+    Released.unpack("abc47a7", "undo/", folder.resolve("node-1"));
     run("olderVersion", 1, Map.of("security.mode", "enforce", "metadata.version.max", "12"));
   }
 
