@@ -163,12 +163,12 @@ final class Feed {
   private void onMatched(Function<FeedClient, FeedBlock> blockOfLoop) {
     FeedBlock block = unmatched.remove();
     unmatchedBytes -= block.heapBytes();
+    isMatching = false; // First, since a push may close the feed.
     push(
         outletsThat(true),
         outlet -> blockOfLoop.apply(outlet.buffer.client),
         !block.read().isSkipped());
     block.release();
-    isMatching = false;
     pump.run();
   }
 
