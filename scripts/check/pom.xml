@@ -59,6 +59,12 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.20.5</version></dependency>
+    <dependency>
+      <groupId>com.squareup.okhttp3</groupId><artifactId>okhttp-jvm</artifactId><version>5.5.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.json</groupId><artifactId>json</artifactId><version>20250517</version>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

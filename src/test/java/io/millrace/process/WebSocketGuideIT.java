@@ -8,6 +8,7 @@ import io.millrace.endpoint.Listener;
 import io.millrace.testing.Await;
 import io.millrace.testing.BrowserPage;
 import io.millrace.testing.Http;
+import io.millrace.testing.LongRun;
 import io.millrace.testing.TestNodes;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonObject;
@@ -158,6 +159,7 @@ final class WebSocketGuideIT {
   }
 
   @Test
+  @LongRun
   @EnabledIfSystemProperty(named = "millrace.websocket.libraries", matches = ".+")
   void shouldRenewTheTicketAndResumeWithOkHttp() throws Exception {
     List<String> example =
