@@ -46,7 +46,7 @@ interface ClientLogin {
         .toList();
   }
 
-  /** A refused log-in with the settings that are at fault; another refusal as it is. */
+  /** An authentication failure with the settings that caused it; any other error as it is. */
   static StreamException withAdvice(StreamException refusal, SettingValues settings) {
     if (refusal.code() != ErrorCode.AUTHENTICATION_FAILED) {
       return refusal;

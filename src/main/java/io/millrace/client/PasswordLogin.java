@@ -23,8 +23,8 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log-in of one connection, with the user name and password in {@code sasl.username} and {@code
- * sasl.password}, or in {@code sasl.jaas.config}.
+ * The authentication of one connection, with the user name and password in {@code sasl.username}
+ * and {@code sasl.password}, or in {@code sasl.jaas.config}.
  *
  * <p>Threading: the loop; hashing the password takes it some milliseconds.
  */

@@ -386,8 +386,8 @@ public final class RecordStream {
   }
 
   /**
-   * Writes shared records if this cursor can take it; false if the stream must read for it instead.
-   * Moving past records that the client does not see needs no credit.
+   * Writes shared records if this cursor can take them; false if the stream must read for it
+   * instead. Moving past records that the client does not see needs no credit.
    */
   boolean offer(StreamCursor cursor, TailBatch batch, boolean isPaced) {
     boolean fits = isReady() && credit.covers(batch.records(), batch.sizeBytes());
