@@ -49,6 +49,7 @@ final class Connection {
 
   private final ClientMetrics metrics = new ClientMetrics();
   private final RepeatedGoaways goaways = new RepeatedGoaways();
+  private boolean knowsSplits;
   private long nextRequestId = 1;
   private boolean leaving; // The broker has asked to leave: answers may come, nothing is sent.
   private long leaveByNanos;
@@ -277,7 +278,13 @@ final class Connection {
    * @param reply null for acks=0, which is not answered
    * @return the request's id
    */
-  long produce(String topic, int partition, int acks, ByteBuffer batch, @Nullable Reply reply) {
+  long produce(
+      String topic,
+      int partition,
+      int partitionCount,
+      int acks,
+      ByteBuffer batch,
+      @Nullable Reply reply) {
     Wire wire = readyWire();
     if (wire == null) {
       throw new IllegalStateException("a batch needs a connection that is ready");
@@ -287,7 +294,8 @@ final class Connection {
       long deadlineNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(requestTimeoutMs);
       pending.add(new Pending(id, null, deadlineNanos, true, reply));
     }
-    wire.writeProduce(id, topic, partition, acks, requestTimeoutMs, batch);
+    wire.writeProduce(
+        id, topic, partition, knowsSplits ? partitionCount : 0, acks, requestTimeoutMs, batch);
     return id;
   }
 
@@ -384,6 +392,7 @@ final class Connection {
 
   /** The handshake of a new channel is complete. */
   void onUp(Welcome welcome) {
+    knowsSplits = welcome.getFeatures().contains(Features.SPLITS);
     metrics.isConnected = true;
     moves.onConnected();
     sendPending();

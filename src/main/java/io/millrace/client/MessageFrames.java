@@ -67,12 +67,13 @@ final class MessageFrames {
       long requestId,
       String topic,
       int partition,
+      int partitionCount,
       int acks,
       int timeoutMs,
       ByteBuffer batch,
       ByteBuf target) {
     MessageCodec.encodeProduceHeader(
-        requestId, topic, partition, acks, timeoutMs, batch.remaining(), target);
+        requestId, topic, partition, partitionCount, acks, timeoutMs, batch.remaining(), target);
     target.writeBytes(batch.duplicate());
   }
 }

@@ -29,6 +29,7 @@ final class PartitionQueue {
   private @Nullable ProduceBatch open;
   private boolean isOpenAwaited;
   private boolean closed;
+  private int partitionCount;
 
   /** The outcome of appending a record. */
   enum Appended {
@@ -36,6 +37,8 @@ final class PartitionQueue {
     /** There is no batch with room for it, and none was to be begun. */
     NO_BATCH,
     NO_MEMORY,
+    /** The partition count has changed since the partition was chosen. */
+    RECOUNTED,
     CLOSED
   }
 
@@ -70,10 +73,12 @@ final class PartitionQueue {
   /**
    * Copies a record into a batch.
    *
+   * @param placingCount the partition count by which this partition was chosen
    * @param sizeBound upper bound of the record's size in bytes
    * @param mayBegin what happens if no batch has room for it
    */
   Appended append(
+      int placingCount,
       ProducerRecord record,
       long sizeBound,
       @Nullable Completable<RecordMetadata> whoWaits,
@@ -87,6 +92,8 @@ final class PartitionQueue {
       ProduceBatch batch = open;
       if (closed) {
         outcome = Appended.CLOSED;
+      } else if (partitionCount != 0 && placingCount != partitionCount) {
+        outcome = Appended.RECOUNTED;
       } else if (batch == null
           || !batch.tryAppend(record, timestampMs, limits.batchBytes(), whoWaits)) {
         filled = batch != null;
@@ -131,7 +138,8 @@ final class PartitionQueue {
       return null;
     }
     byte[] array = usual ? memory.takeArray() : new byte[(int) bytes];
-    return new ProduceBatch(topic, partition, limits.compression(), array, bytes, loop.nanoTime());
+    return new ProduceBatch(
+        topic, partition, partitionCount, limits.compression(), array, bytes, loop.nanoTime());
   }
 
   private void appendFirst(
@@ -196,6 +204,32 @@ final class PartitionQueue {
     for (int i = batches.size() - 1; i >= 0; i--) {
       full.addFirst(batches.get(i));
     }
+  }
+
+  int partition() {
+    return partition;
+  }
+
+  /** Takes only records that were placed by this count from now on, in batches that name it. */
+  synchronized void recount(int count) {
+    if (count != partitionCount) {
+      closeOpen();
+      partitionCount = count;
+    }
+  }
+
+  /** The next batch; it stays. */
+  synchronized @Nullable ProduceBatch peek() {
+    return full.isEmpty() ? open : full.peek();
+  }
+
+  /** Takes out the first batches, as far as they were placed by less than this count. */
+  synchronized List<ProduceBatch> takePlacedBelow(int count) {
+    List<ProduceBatch> taken = new ArrayList<>();
+    while (!full.isEmpty() && full.peek().partitionCount() < count) {
+      taken.add(full.poll());
+    }
+    return taken;
   }
 
   /** Takes out the batches that were begun before. */

@@ -29,7 +29,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the loop.
  */
 final class PartitionSender {
+  /** The interval of attempts during a split, which takes about a tenth of a second. */
+  private static final long SPLIT_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
   private final PartitionQueue queue;
+  private final TopicSenders family;
   private final SendSettings settings;
   private final RecordSender sender;
   private final BufferMemory memory;
@@ -49,12 +53,14 @@ final class PartitionSender {
 
   PartitionSender(
       PartitionQueue queue,
+      TopicSenders family,
       SendSettings settings,
       RecordSender sender,
       BufferMemory memory,
       EventLoop loop,
       JitteredBackoff backoff) {
     this.queue = queue;
+    this.family = family;
     this.settings = settings;
     this.sender = sender;
     this.route = sender.connection();
@@ -108,6 +114,9 @@ final class PartitionSender {
   }
 
   private @Nullable ProduceBatch next(long nowNanos) {
+    if (isStale(inFlight.peek()) && !placeAgain(nowNanos)) {
+      return null;
+    }
     for (ProduceBatch batch : inFlight) {
       if (!batch.isSent()) {
         if (nowNanos - notBeforeNanos < 0) {
@@ -124,6 +133,14 @@ final class PartitionSender {
     if (settings.idempotent() && !sequences.claim()) {
       return null;
     }
+    ProduceBatch first = queue.peek();
+    if (first == null
+        || (!inFlight.isEmpty() && inFlight.getLast().partitionCount() != first.partitionCount())) {
+      return null;
+    } else if (family.awaitsParent(queue.partition())) {
+      checkAgainSoon(nowNanos);
+      return null;
+    }
     ProduceBatch batch =
         queue.take(nowNanos, sender.isHurried() || (inFlight.isEmpty() && queue.sendsWhenIdle()));
     if (batch != null) {
@@ -133,6 +150,55 @@ final class PartitionSender {
       inFlight.add(batch);
     }
     return batch;
+  }
+
+  private static boolean isStale(@Nullable ProduceBatch batch) {
+    StreamException refusal = batch == null ? null : batch.lastFailure();
+    return refusal != null && refusal.code() == ErrorCode.STALE_PARTITION_COUNT;
+  }
+
+  /** Moves the records of a refused batch and of those behind it; false if that has to wait. */
+  private boolean placeAgain(long nowNanos) {
+    Integer count = family.countAfter(inFlight.element().partitionCount());
+    if (count == null) {
+      sender.onTopicInDoubt(queue.topic());
+      checkAgainSoon(nowNanos);
+      return false;
+    } else if (inFlight.stream().anyMatch(ProduceBatch::isSent)) {
+      return false;
+    }
+    startOver(List.copyOf(inFlight));
+    List<ProduceBatch> pieces = new ArrayList<>();
+    for (ProduceBatch refused : queue.takePlacedBelow(count)) {
+      for (ProduceBatch piece : refused.divide(count)) {
+        memory.reserveAnyway(piece.reservedBytes());
+        pieces.add(piece);
+      }
+      releaseMemory(refused);
+    }
+    family.putBack(pieces);
+    return true;
+  }
+
+  /** See {@link TopicSenders#putBack}. */
+  void adopt(List<ProduceBatch> pieces) {
+    List<ProduceBatch> first = queue.takePlacedBelow(pieces.get(0).partitionCount());
+    first.addAll(pieces);
+    queue.putBack(first);
+    sender.pumpAt(this, loop.nanoTime());
+  }
+
+  /** True if its oldest unfinished batch was placed by this count, or a lower one. */
+  boolean hasPlacedBy(int count) {
+    ProduceBatch oldest = inFlight.isEmpty() ? queue.peek() : inFlight.peek();
+    return oldest != null && oldest.partitionCount() <= count;
+  }
+
+  private void checkAgainSoon(long nowNanos) {
+    if (nowNanos - notBeforeNanos >= 0) {
+      notBeforeNanos = nowNanos + SPLIT_RETRY_NANOS;
+    }
+    pumpWhenRetryIsDue();
   }
 
   /** Whether a batch left after that time and is not acknowledged; with acks=0 none ever is. */
@@ -202,6 +268,9 @@ final class PartitionSender {
     if (settings.idempotent() && SendFailures.isSequenceError(code) && inFlight.peek() != batch) {
       // A batch before it was refused: this one follows when that one is sent again.
       batch.onRetry(failure, false);
+    } else if (code == ErrorCode.SPLIT_IN_PROGRESS || code == ErrorCode.STALE_PARTITION_COUNT) {
+      batch.onSplit(failure);
+      checkAgainSoon(loop.nanoTime());
     } else if (code == ErrorCode.UNKNOWN_PRODUCER_ID && !batch.isOutcomeUnknown()) {
       startOver(List.copyOf(inFlight));
     } else if (mayRetry(batch, code)) {

@@ -1,12 +1,22 @@
 package io.millrace.client;
 
+import io.millrace.model.Buffers;
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressionType;
+import io.millrace.record.KeyHash;
 import io.millrace.record.RecordBatchBuilder;
+import io.millrace.record.RecordHeader;
+import io.millrace.record.RecordReader;
 import io.vertx.core.Completable;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +34,8 @@ final class ProduceBatch {
 
   private final String topic;
   private final int partition;
+  private final int partitionCount;
+  private final CompressionType compression;
   private final byte[] memory;
   private final RecordBatchBuilder builder;
   private final long reservedBytes;
@@ -35,6 +47,10 @@ final class ProduceBatch {
   private long[] timestamps = new long[FIRST_CAPACITY];
 
   private @Nullable ByteBuffer bytes;
+
+  /** The records that name their partition; null for none. */
+  private @Nullable BitSet named;
+
   private int baseSequence = BatchHeader.NO_SEQUENCE;
   private int attempts;
   private boolean sent;
@@ -49,12 +65,15 @@ final class ProduceBatch {
   ProduceBatch(
       String topic,
       int partition,
+      int partitionCount,
       CompressionType compression,
       byte[] memory,
       long reservedBytes,
       long createdNanos) {
     this.topic = topic;
     this.partition = partition;
+    this.partitionCount = partitionCount;
+    this.compression = compression;
     this.memory = memory;
     this.builder = RecordBatchBuilder.in(memory, compression);
     this.reservedBytes = reservedBytes;
@@ -79,6 +98,10 @@ final class ProduceBatch {
     }
     waiting[count] = whoWaits == null ? NOBODY : whoWaits;
     timestamps[count] = timestampMs;
+    if (record.partition() != ProducerRecord.ANY_PARTITION) {
+      named = named == null ? new BitSet() : named;
+      named.set(count);
+    }
     return true;
   }
 
@@ -93,6 +116,82 @@ final class ProduceBatch {
 
   int partition() {
     return partition;
+  }
+
+  /**
+   * The partition count by which its keys were placed; 0 if its producer takes no part in splits.
+   */
+  int partitionCount() {
+    return partitionCount;
+  }
+
+  /**
+   * Moves the records into a batch for each of their partitions under another count. This batch is
+   * done when all of those are.
+   */
+  List<ProduceBatch> divide(int count) {
+    List<ProducerRecord> records = readRecords();
+    Map<Integer, List<Integer>> byPartition = new LinkedHashMap<>();
+    for (int i = 0; i < records.size(); i++) {
+      ByteBuffer key = records.get(i).key();
+      boolean stays = key == null || records.get(i).partition() == partition;
+      byPartition
+          .computeIfAbsent(
+              stays ? partition : KeyHash.partitionFor(key, count), first -> new ArrayList<>())
+          .add(i);
+    }
+    List<ProduceBatch> pieces = new ArrayList<>();
+    AtomicInteger open = new AtomicInteger(byPartition.size());
+    byPartition.forEach(
+        (target, indexes) -> {
+          long sizeBytes =
+              OVERHEAD_BYTES
+                  + indexes.stream().map(records::get).mapToLong(ProducerTopics::sizeBound).sum();
+          ProduceBatch piece =
+              new ProduceBatch(
+                  topic,
+                  target,
+                  count,
+                  compression,
+                  new byte[(int) sizeBytes],
+                  sizeBytes,
+                  createdNanos);
+          indexes.forEach(
+              i -> piece.tryAppend(records.get(i), timestamps[i], Integer.MAX_VALUE, waiting[i]));
+          piece.whenDone(
+              () -> {
+                if (open.decrementAndGet() == 0) {
+                  finish();
+                }
+              });
+          pieces.add(piece);
+        });
+    return pieces;
+  }
+
+  /** Copies of the records, since a reader of a compressed batch reuses its buffer. */
+  private List<ProducerRecord> readRecords() {
+    List<ProducerRecord> records = new ArrayList<>();
+    try (RecordReader stored = RecordReader.of(bytes(), 0, Long.MAX_VALUE)) {
+      while (stored.advance()) {
+        boolean isNamed = named != null && named.get(records.size());
+        records.add(
+            new ProducerRecord(
+                topic,
+                isNamed ? partition : ProducerRecord.ANY_PARTITION,
+                stored.timestampMs(),
+                copy(stored.key()),
+                copy(stored.value()),
+                stored.headers().stream()
+                    .map(header -> new RecordHeader(header.key(), copy(header.value())))
+                    .toList()));
+      }
+    }
+    return records;
+  }
+
+  private static @Nullable ByteBuffer copy(@Nullable ByteBuffer view) {
+    return view == null ? null : ByteBuffer.wrap(Buffers.toArray(view));
   }
 
   long reservedBytes() {
@@ -146,6 +245,12 @@ final class ProduceBatch {
     sent = false;
     outcomeUnknown |= isOutcomeUnknown;
     lastFailure = failure;
+  }
+
+  /** A refusal for a split is no failed attempt. */
+  void onSplit(StreamException refusal) {
+    attempts--;
+    onRetry(refusal, false);
   }
 
   /** Whether an answer is awaited. */

@@ -1,12 +1,12 @@
 package io.millrace.client;
 
+import io.millrace.model.Acks;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.LeaderHint;
 import io.millrace.record.RecordBatchBuilder;
 import io.vertx.core.Completable;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +38,13 @@ final class ProducerTopics {
   private volatile boolean closed;
 
   /** The id and the partitions of a topic that is known. */
-  private record Known(String topicId, List<PartitionSender> partitions, boolean needsKeyLookup) {
+  private record Known(String topicId, TopicSenders senders, boolean needsKeyLookup) {
+    List<PartitionSender> partitions() {
+      return senders.partitions();
+    }
+
     List<PartitionQueue> queues() {
-      return partitions.stream().map(PartitionSender::queue).toList();
+      return partitions().stream().map(PartitionSender::queue).toList();
     }
   }
 
@@ -93,7 +97,7 @@ final class ProducerTopics {
     return queues == null ? queuesOf(name) : queues;
   }
 
-  private static long sizeBound(ProducerRecord record) {
+  static long sizeBound(ProducerRecord record) {
     return RecordBatchBuilder.recordSizeUpperBoundBytes(
         record.key(), record.value(), record.headers());
   }
@@ -133,16 +137,21 @@ final class ProducerTopics {
       return;
     }
     Known before = known.get(topic);
-    List<PartitionSender> senders =
-        new ArrayList<>(before == null ? List.of() : before.partitions());
+    if (before != null
+        && before.topicId().equals(topicId)
+        && before.senders().countAfter(partitions) != null) {
+      return; // The answer is from a node with older metadata.
+    }
+    TopicSenders family = before == null ? new TopicSenders() : before.senders();
+    List<PartitionSender> senders = family.partitions();
     if (before != null && !before.topicId().equals(topicId)) {
       senders.forEach(PartitionSender::onTopicRecreated);
     }
     for (int partition = senders.size(); partition < partitions; partition++) {
-      senders.add(newSender(topic, partition));
+      senders.add(newSender(topic, partition, family));
     }
     senders.subList(0, partitions).forEach(PartitionSender::onPartitionFound);
-    Known now = new Known(topicId, senders, hasKeyIndex && partitions > 1);
+    Known now = new Known(topicId, family, hasKeyIndex && partitions > 1);
     known.put(topic, now);
     if (now.needsKeyLookup() && partitioner != Partitioners.BY_KEY) {
       if (before == null || !before.needsKeyLookup()) {
@@ -162,6 +171,10 @@ final class ProducerTopics {
               settings.get(ClientSettings.REQUEST_TIMEOUT_MS),
               onChange));
     }
+    if (partitioner == Partitioners.BY_KEY && SendSettings.of(settings).acks() != Acks.NONE) {
+      family.onCount(partitions);
+      queues.recount(now.queues().subList(0, partitions));
+    }
     queues.resolve(now.queues().subList(0, partitions));
     onChange.run();
   }
@@ -173,10 +186,11 @@ final class ProducerTopics {
     }
   }
 
-  private PartitionSender newSender(String topic, int partition) {
+  private PartitionSender newSender(String topic, int partition, TopicSenders family) {
     PartitionQueue queue = new PartitionQueue(topic, partition, limits, memory, loop, sender);
     PartitionSender created =
-        new PartitionSender(queue, SendSettings.of(settings), sender, memory, loop, retryBackoff);
+        new PartitionSender(
+            queue, family, SendSettings.of(settings), sender, memory, loop, retryBackoff);
     sender.add(created);
     return created;
   }

@@ -234,7 +234,12 @@ final class RecordSender implements Connection.Listener {
   long send(Connection route, PartitionSender from, ProduceBatch batch) {
     Reply reply = settings.acks() == Acks.NONE ? null : new BatchReply(from, batch);
     return route.produce(
-        from.queue().topic(), batch.partition(), settings.acks().wireValue(), batch.bytes(), reply);
+        from.queue().topic(),
+        batch.partition(),
+        batch.partitionCount(),
+        settings.acks().wireValue(),
+        batch.bytes(),
+        reply);
   }
 
   /**

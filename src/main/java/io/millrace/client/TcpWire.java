@@ -71,11 +71,18 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
 
   @Override
   public void writeProduce(
-      long requestId, String topic, int partition, int acks, int timeoutMs, ByteBuffer batch) {
+      long requestId,
+      String topic,
+      int partition,
+      int partitionCount,
+      int acks,
+      int timeoutMs,
+      ByteBuffer batch) {
     int bound = Integer.BYTES + MessageFrames.produceSizeBound(topic, batch);
     ByteBuf frame = vertxHandler.alloc().buffer(bound);
     frame.writeInt(0);
-    frames.encodeProduce(requestId, topic, partition, acks, timeoutMs, batch, frame);
+    frames.encodeProduce(
+        requestId, topic, partition, partitionCount, acks, timeoutMs, batch, frame);
     frame.setInt(0, frame.readableBytes() - Integer.BYTES);
     write(frame);
   }

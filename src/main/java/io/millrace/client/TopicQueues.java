@@ -117,9 +117,16 @@ final class TopicQueues {
       @Nullable Completable<RecordMetadata> whoWaits,
       Begin mayBegin) {
     int chosen = choose(record, known.size());
-    return chosen == ProducerRecord.ANY_PARTITION
-        ? appendAnywhere(known, record, sizeBound, whoWaits, mayBegin)
-        : outcome(known.get(chosen).append(record, sizeBound, whoWaits, mayBegin));
+    Appended appended =
+        chosen == ProducerRecord.ANY_PARTITION
+            ? appendAnywhere(known, record, sizeBound, whoWaits, mayBegin)
+            : known.get(chosen).append(known.size(), record, sizeBound, whoWaits, mayBegin);
+    if (appended != Appended.RECOUNTED) {
+      return outcome(appended);
+    }
+    synchronized (parked) {
+      return append(Objects.requireNonNull(queues), record, sizeBound, whoWaits, mayBegin);
+    }
   }
 
   /** The partition of a record of this topic, which must be known; may be ANY_PARTITION. */
@@ -151,7 +158,7 @@ final class TopicQueues {
    * Batches without a chosen partition go around: one is filled until it is full or has left, then
    * the next partition's turn begins. So they are as large as can be, and even.
    */
-  private boolean appendAnywhere(
+  private Appended appendAnywhere(
       List<PartitionQueue> known,
       ProducerRecord record,
       long sizeBound,
@@ -159,15 +166,15 @@ final class TopicQueues {
       Begin mayBegin) {
     int at = filling;
     if (at >= 0 && at < known.size()) {
-      Appended appended = known.get(at).append(record, sizeBound, whoWaits, Begin.NO);
+      Appended appended = known.get(at).append(known.size(), record, sizeBound, whoWaits, Begin.NO);
       if (appended != Appended.NO_BATCH) {
-        return outcome(appended);
+        return appended;
       }
     }
     int first = at < 0 ? ThreadLocalRandom.current().nextInt(known.size()) : at + 1;
     int next = first % known.size();
     filling = next;
-    return outcome(known.get(next).append(record, sizeBound, whoWaits, mayBegin));
+    return known.get(next).append(known.size(), record, sizeBound, whoWaits, mayBegin);
   }
 
   private static boolean outcome(Appended appended) {
@@ -203,6 +210,16 @@ final class TopicQueues {
       queues = List.copyOf(known);
     }
     failures.forEach(Runnable::run);
+  }
+
+  /** Has all further batches name the partition count; {@link #resolve} follows. */
+  void recount(List<PartitionQueue> known) {
+    synchronized (parked) {
+      known.forEach(queue -> queue.recount(known.size()));
+      if (queues != null) {
+        queues = List.copyOf(known);
+      }
+    }
   }
 
   /** Makes all further records wait for a locator; {@link #resolve} follows. */

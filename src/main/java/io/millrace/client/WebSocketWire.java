@@ -47,9 +47,16 @@ final class WebSocketWire implements Wire {
 
   @Override
   public void writeProduce(
-      long requestId, String topic, int partition, int acks, int timeoutMs, ByteBuffer batch) {
+      long requestId,
+      String topic,
+      int partition,
+      int partitionCount,
+      int acks,
+      int timeoutMs,
+      ByteBuffer batch) {
     ByteBuf frame = Unpooled.buffer(MessageFrames.produceSizeBound(topic, batch));
-    frames.encodeProduce(requestId, topic, partition, acks, timeoutMs, batch, frame);
+    frames.encodeProduce(
+        requestId, topic, partition, partitionCount, acks, timeoutMs, batch, frame);
     write(frame);
   }
 

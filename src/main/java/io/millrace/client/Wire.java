@@ -21,7 +21,13 @@ interface Wire {
    * before this returns, and its position stays.
    */
   void writeProduce(
-      long requestId, String topic, int partition, int acks, int timeoutMs, ByteBuffer batch);
+      long requestId,
+      String topic,
+      int partition,
+      int partitionCount,
+      int acks,
+      int timeoutMs,
+      ByteBuffer batch);
 
   /** Sends everything that was written. */
   void flush();

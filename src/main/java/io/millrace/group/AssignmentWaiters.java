@@ -20,13 +20,15 @@ final class AssignmentWaiters {
 
   private final ConsumerGroupState state;
   private final GroupContext context;
+  private final SplitAnchors anchors;
 
   /** Member ids by request. */
   private final Map<Long, String> waiting = new LinkedHashMap<>();
 
   private boolean isCheckDue;
 
-  AssignmentWaiters(ConsumerGroupState state, GroupContext context) {
+  AssignmentWaiters(ConsumerGroupState state, SplitAnchors anchors, GroupContext context) {
+    this.anchors = anchors;
     this.state = state;
     this.context = context;
   }
@@ -100,7 +102,8 @@ final class AssignmentWaiters {
           return owner == null || owner.equals(member.memberId());
         };
     MemberProgress now = member.progress();
-    return !new Reconciliation(state.targetEpoch(), state.target(member.memberId()), free, null)
+    return !new Reconciliation(
+            state.targetEpoch(), state.target(member.memberId()), anchors.restrict(free), null)
         .next(now)
         .equals(now);
   }

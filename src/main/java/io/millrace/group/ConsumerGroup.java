@@ -42,15 +42,17 @@ final class ConsumerGroup implements Group, ClassicProtocol, OffsetRules {
     this.assignors = context.assignors();
     this.timers = new MemberTimers(groupId, context.timers(), this::onTimeout);
     this.removal = new MemberRemoval(this, downgrade);
+    SplitAnchors anchors = new SplitAnchors(groupId, context);
     MemberUpdate update =
         new MemberUpdate(
             groupId,
             state,
             subscriptions,
-            new TargetAssignment(groupId, state, subscriptions, context.assignors()));
+            new TargetAssignment(groupId, state, subscriptions, context.assignors(), anchors),
+            anchors);
     this.heartbeats = new ConsumerHeartbeats(this, update, context);
     this.classic = new ClassicMembership(this, update, context);
-    this.news = new AssignmentWaiters(state, context);
+    this.news = new AssignmentWaiters(state, anchors, context);
   }
 
   @Override
@@ -237,6 +239,17 @@ final class ConsumerGroup implements Group, ClassicProtocol, OffsetRules {
   @Override
   public void onImage(GroupBatch batch, ImageChanges changes) {
     // The target assignment is checked at the next heartbeat, whose response tells members of it.
+    // After a split, half of the keys would wait for that.
+    for (ImageChanges.Change change : changes.changed()) {
+      if (change.now().splits().isStale(change.before().partitions().size())
+          && isSubscribedTo(change.now().name())
+          && state.epoch() == state.targetEpoch()) {
+        beginChange(batch);
+        MemberUpdate.appendEpoch(
+            batch, groupId, state.epoch() + 1, RebalanceReasons.topicsChanged());
+        return;
+      }
+    }
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,12 @@ final class GroupAges {
     return topic -> topic.createdVersion() > age.imageVersion() && !dropped.contains(topic.id());
   }
 
+  /** True if a group began before a split of a topic, and has dropped no offsets there. */
+  boolean precedes(String groupId, TopicId topic, TopicSplits.Split split) {
+    GroupAge age = ageOf(groupId, Long.MAX_VALUE);
+    return split.finishedVersion() > age.imageVersion() && !age.droppedTopics().contains(topic);
+  }
+
   /** Without a stored age, a group's oldest offset shows that it existed then. */
   private GroupAge ageOf(String groupId, long latestVersion) {
     GroupAge age = byGroup.get(groupId);
@@ -96,7 +103,12 @@ final class GroupAges {
             .map(PartitionId::topicId)
             .distinct()
             .flatMap(id -> image.topic(id).stream())
-            .filter(newTopicsOf(groupId))
+            .filter(
+                newTopicsOf(groupId)
+                    .or(
+                        topic ->
+                            topic.splits().all().stream()
+                                .anyMatch(split -> precedes(groupId, topic.id(), split))))
             .map(TopicImage::id)
             .toList();
     if (!added.isEmpty()) {

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 final class GroupContext {
   private final GroupDependencies parts;
   private final GroupConfig config;
+  private final Offsets offsets;
   private final ConsumerGroupConfig consumerConfig;
   private final NodeSettings settings;
   private final Assignors assignors;
@@ -22,12 +23,17 @@ final class GroupContext {
   private final List<Consumer<GroupBatch>> inNextBatch = new ArrayList<>();
   private ClusterImage image = ClusterImage.empty();
 
-  GroupContext(GroupDependencies parts) {
+  GroupContext(GroupDependencies parts, Offsets offsets) {
+    this.offsets = offsets;
     this.parts = parts;
     this.config = GroupConfig.of(parts.settings());
     this.consumerConfig = ConsumerGroupConfig.of(parts.settings());
     this.settings = new NodeSettings(parts.settings(), this::image);
     this.assignors = new Assignors(parts.assignors(), consumerConfig.assignorNames());
+  }
+
+  Offsets offsets() {
+    return offsets;
   }
 
   GroupConfig config() {

@@ -51,7 +51,7 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
 
   /** An empty coordinator, without groups or topics. */
   public GroupCoordinator(GroupDependencies parts) {
-    this.context = new GroupContext(parts);
+    this.context = new GroupContext(parts, offsets);
     this.classicRequests = new ClassicRequests(groups, context);
     this.consumerRequests = new ConsumerRequests(groups, ages, context);
     this.streamsRequests = new StreamsRequests(groups, context);

@@ -23,6 +23,7 @@ final class MemberUpdate {
   private final ConsumerGroupState state;
   private final TopicSubscriptions subscriptions;
   private final TargetAssignment targetAssignment;
+  private final SplitAnchors anchors;
 
   /** The image for which the target was last found to cover all topics. */
   private @Nullable ClusterImage checkedImage;
@@ -31,7 +32,9 @@ final class MemberUpdate {
       String groupId,
       ConsumerGroupState state,
       TopicSubscriptions subscriptions,
-      TargetAssignment targetAssignment) {
+      TargetAssignment targetAssignment,
+      SplitAnchors anchors) {
+    this.anchors = anchors;
     this.groupId = groupId;
     this.state = state;
     this.subscriptions = subscriptions;
@@ -117,7 +120,9 @@ final class MemberUpdate {
         return RebalanceReasons.topicsChanged();
       }
     }
-    return null;
+    return state.epoch() == state.targetEpoch() && targetAssignment.isOutdatedByCommits(batch, now)
+        ? RebalanceReasons.crossedSplit()
+        : null;
   }
 
   /** Whether a member is to read a topic that it may not read any more. */
@@ -157,7 +162,8 @@ final class MemberUpdate {
         new Reconciliation(
                 epoch,
                 target,
-                (topicId, partition) -> isFreeFor(request, state.owner(topicId, partition)),
+                anchors.restrict(
+                    (topicId, partition) -> isFreeFor(request, state.owner(topicId, partition))),
                 request.owned())
             .next(before);
     if (request.isNew() || request.predecessor() != null || !after.equals(before)) {

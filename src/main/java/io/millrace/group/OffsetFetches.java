@@ -11,6 +11,7 @@ import io.millrace.model.group.GroupRequest.FetchOffsets;
 import io.millrace.model.group.GroupRequest.FindAddedPartitions;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -80,9 +81,42 @@ final class OffsetFetches {
     }
     List<CommittedOffset> found = new ArrayList<>(wanted.size());
     for (TopicPartition one : wanted) {
-      found.add(find(request, one, OffsetRequests.existing(image, one)));
+      CommittedOffset stored = find(request, one, OffsetRequests.existing(image, one));
+      boolean startsAtZero =
+          stored.offset() == NONE
+              && !stored.error().isError()
+              && isNewChild(image, request.groupId(), one);
+      found.add(startsAtZero ? new CommittedOffset(one, 0, NONE, "", GroupError.NONE) : stored);
     }
     return found;
+  }
+
+  /**
+   * True if a split has created a partition after the group began. Kafka's consumers would start at
+   * its end by default, and skip records. A consumer may know the child before this node does.
+   */
+  private boolean isNewChild(ClusterImage image, String groupId, TopicPartition name) {
+    TopicImage topic = image.topic(name.topic()).orElse(null);
+    if (topic == null) {
+      return false;
+    }
+    int child = name.partition();
+    for (TopicSplits.Split split : topic.splits().all()) {
+      if (child / split.parents() == 1) {
+        Group group = groups.find(groupId);
+        return (group != null
+                && group.hasMembers()
+                && group.isSubscribedTo(topic.name())
+                && ages.precedes(groupId, topic.id(), split))
+            || offsets.of(groupId).entrySet().stream()
+                .anyMatch(
+                    each ->
+                        each.getKey().topicId().equals(topic.id())
+                            && each.getValue().initialPartitionCount() > 0
+                            && each.getValue().initialPartitionCount() <= child);
+      }
+    }
+    return false;
   }
 
   private List<CommittedOffset> all(ClusterImage image, FetchOffsets request) {

@@ -87,6 +87,10 @@ final class RebalanceReasons {
     return shown(memberId, origin) + " was removed: " + what + timeoutMs + " ms";
   }
 
+  static String crossedSplit() {
+    return "the committed offsets crossed the boundary of a split";
+  }
+
   static String topicsChanged() {
     return "topics or partitions that the group subscribes to were created or deleted";
   }

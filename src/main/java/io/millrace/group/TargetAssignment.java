@@ -5,6 +5,7 @@ import io.millrace.group.GroupRecord.ConsumerMemberValue;
 import io.millrace.model.TopicId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The computation of a group's target assignment; appends the records that change it. */
@@ -13,12 +14,15 @@ final class TargetAssignment {
   private final ConsumerGroupState state;
   private final TopicSubscriptions subscriptions;
   private final Assignors assignors;
+  private final SplitAnchors anchors;
 
   TargetAssignment(
       String groupId,
       ConsumerGroupState state,
       TopicSubscriptions subscriptions,
-      Assignors assignors) {
+      Assignors assignors,
+      SplitAnchors anchors) {
+    this.anchors = anchors;
     this.groupId = groupId;
     this.state = state;
     this.subscriptions = subscriptions;
@@ -51,6 +55,34 @@ final class TargetAssignment {
       int epoch,
       Map<String, ConsumerMemberValue> members,
       @Nullable HandOver handOver) {
+    Map<String, AssignedPartitions> targets = assign(batch, members, handOver);
+    for (String memberId : members.keySet()) {
+      AssignedPartitions target = targets.getOrDefault(memberId, AssignedPartitions.EMPTY);
+      if (!target.equals(state.target(memberId))) {
+        batch.append(
+            new GroupRecord.TargetAssignmentStored(groupId, memberId, target.toTopicPartitions()));
+      }
+    }
+    batch.append(new GroupRecord.TargetAssignmentEpoch(groupId, epoch));
+    return targets;
+  }
+
+  /**
+   * True if commits in a member's split topics have freed a child for another member, or bound it
+   * again.
+   */
+  boolean isOutdatedByCommits(GroupBatch batch, ConsumerMemberValue member) {
+    if (!anchors.haveChanged(subscriptions.topicsOf(member, batch.image()))) {
+      return false;
+    }
+    Map<String, ConsumerMemberValue> members = new TreeMap<>();
+    state.members().forEach(each -> members.put(each.memberId(), each.value()));
+    return assign(batch, members, null).entrySet().stream()
+        .anyMatch(each -> !each.getValue().equals(state.target(each.getKey())));
+  }
+
+  private Map<String, AssignedPartitions> assign(
+      GroupBatch batch, Map<String, ConsumerMemberValue> members, @Nullable HandOver handOver) {
     Map<TopicId, Integer> partitionCounts =
         subscriptions.partitionCounts(members.values(), batch.image());
     Map<String, MemberSpec> specs = new HashMap<>();
@@ -62,16 +94,7 @@ final class TargetAssignment {
                     value.instanceId(),
                     subscriptions.topicsOf(value, batch.image()),
                     currentOf(memberId, handOver))));
-    Map<String, AssignedPartitions> targets =
-        assignors.chosenBy(members.values()).assign(new AssignmentSpec(specs, partitionCounts));
-    for (String memberId : members.keySet()) {
-      AssignedPartitions target = targets.getOrDefault(memberId, AssignedPartitions.EMPTY);
-      if (!target.equals(state.target(memberId))) {
-        batch.append(
-            new GroupRecord.TargetAssignmentStored(groupId, memberId, target.toTopicPartitions()));
-      }
-    }
-    batch.append(new GroupRecord.TargetAssignmentEpoch(groupId, epoch));
-    return targets;
+    return anchors.assign(
+        assignors.chosenBy(members.values()), new AssignmentSpec(specs, partitionCounts));
   }
 }

@@ -14,6 +14,7 @@ import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.TierChange;
 import io.millrace.model.control.TierCommit;
 import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.Disconnects.Disconnect;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.NodeSettings;
@@ -333,6 +334,25 @@ public final class Controller {
                 latest.cluster(), topics.addPartitions(latest.cluster(), name, totalPartitions))));
   }
 
+  /** See {@link ControllerCommand.BeginSplit}. */
+  public Decision<TopicImage> beginSplit(ControllerCommand.BeginSplit ask) {
+    RuleResult<TopicImage> plan =
+        withinBudget(topics.splits().plan(latest.cluster(), ask.name(), ask.parents()));
+    if (leading
+        && !ask.validateOnly()
+        && plan instanceof RuleResult.Grant<TopicImage> granted
+        && !granted.records().isEmpty()) {
+      return decide(
+          SplitRules.begin(imageAfter(granted).topic(ask.name()).orElseThrow(), ask.parents()));
+    }
+    return decide(plan, ask.validateOnly());
+  }
+
+  /** See {@link ControllerCommand.FinishSplit}. */
+  public Decision<Integer> finishSplit(ControllerCommand.FinishSplit ask) {
+    return decide(topics.splits().finish(latest.cluster(), ask.id(), ask.boundaries()));
+  }
+
   private <T> Decision<T> decide(RuleResult<T> ruleResult, boolean validateOnly) {
     if (!leading) {
       return new Decision.Refused<>(
@@ -381,8 +401,7 @@ public final class Controller {
       return result;
     }
     countMemory();
-    MetadataSize next =
-        size.of(ImageApplier.apply(latest, latest.index() + 1, propose(granted)).cluster());
+    MetadataSize next = size.of(imageAfter(granted));
     StateMemory.Refusal refusal =
         next.topicBytes() > size.topicBytes()
             ? memory.refuseNew(Kind.TOPICS, next.topicBytes() - size.topicBytes())
@@ -393,5 +412,9 @@ public final class Controller {
   private Proposal propose(RuleResult.Grant<?> granted) {
     return new Proposal(
         latest.controllerTerm(), latest.lastProposal(), latest.writtenVersion(), granted.records());
+  }
+
+  private ClusterImage imageAfter(RuleResult.Grant<?> granted) {
+    return ImageApplier.apply(latest, latest.index() + 1, propose(granted)).cluster();
   }
 }

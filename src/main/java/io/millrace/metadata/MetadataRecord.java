@@ -15,6 +15,7 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TierOwner;
 import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.model.quota.Quota;
@@ -77,6 +78,8 @@ public sealed interface MetadataRecord {
     R on(KeyStored record);
 
     R on(SubjectsDisconnected record);
+
+    R on(TopicSplit record);
 
     R on(QuotasChanged record);
 
@@ -514,6 +517,14 @@ public sealed interface MetadataRecord {
   record SnapshotBegun(
       long controllerTerm, long lastProposal, long nextProducerId, Optional<NodeId> controller)
       implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** A split of a topic has begun or is finished. The children are added before the latter. */
+  record TopicSplit(TopicId topicId, TopicSplits.Split split) implements MetadataRecord {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.on(this);

@@ -49,6 +49,7 @@ import io.millrace.model.image.QuorumImage;
 import io.millrace.model.image.TierImage;
 import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.link.MirrorImage;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -264,7 +265,8 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                 record.replicationFactor(),
                 record.placedByHand(),
                 topic.mirror(),
-                topic.createdVersion()));
+                topic.createdVersion(),
+                topic.splits()));
     return true;
   }
 
@@ -406,6 +408,20 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   }
 
   @Override
+  public Boolean on(MetadataRecord.TopicSplit record) {
+    TopicImage topic = topic(record.topicId());
+    TopicSplits.Split split = record.split();
+    int count = topic.partitions().size();
+    check(
+        split.isFinished()
+            ? split.boundaries().size() == split.parents() && count >= 2 * split.parents()
+            : count == split.parents(),
+        "a split of " + split.parents() + " partitions does not fit topic " + topic.name());
+    cluster = cluster.withTopic(topic.withSplit(split));
+    return true;
+  }
+
+  @Override
   public Boolean on(EpochsSkipped record) {
     check(record.count() > 0, record.count() + " epochs are skipped");
     for (TopicImage topic : cluster.topics()) {
@@ -497,6 +513,7 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                     : TopicImage.mostSettledReplicas(partitions),
                 topic.placedByHand(),
                 topic.mirror(),
-                topic.createdVersion()));
+                topic.createdVersion(),
+                topic.splits()));
   }
 }

@@ -179,6 +179,10 @@ public record MetadataState(
               topic.replicationGrows(),
               topic.placedByHand()));
     }
+    topic
+        .splits()
+        .all()
+        .forEach(split -> records.add(new MetadataRecord.TopicSplit(topic.id(), split)));
     topic.mirror().ifPresent(mirror -> records.add(new MirrorChanged(topic.id(), mirror)));
   }
 }

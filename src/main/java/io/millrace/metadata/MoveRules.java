@@ -95,7 +95,8 @@ final class MoveRules {
         topic.replicationFactor(),
         byHand,
         topic.mirror(),
-        topic.createdVersion());
+        topic.createdVersion(),
+        topic.splits());
   }
 
   private static Grant<Integer> begin(

@@ -70,7 +70,8 @@ public final class SurvivorState {
                   topic.replicationFactor(),
                   topic.placedByHand(),
                   topic.mirror(),
-                  topic.createdVersion()));
+                  topic.createdVersion(),
+                  topic.splits()));
     }
     return new MetadataState(
         image, last.controllerTerm(), last.lastProposal(), last.nextProducerId() + STEP);

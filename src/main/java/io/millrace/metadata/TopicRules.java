@@ -101,7 +101,11 @@ final class TopicRules {
         topicOf(id));
   }
 
-  /** The chooser of brokers, for the partitions that a restore adds. */
+  SplitRules splits() {
+    return new SplitRules(settings, this);
+  }
+
+  /** The chooser of brokers, for the partitions that a restore or a split adds. */
   ReplicaPlacement placement() {
     return placement;
   }
@@ -149,6 +153,10 @@ final class TopicRules {
       return new Deny<>(e.code(), String.valueOf(e.getMessage()));
     }
     SettingValues next = topic.settings().with(changes);
+    if (topic.splits().isInProgress()
+        && SplitRules.obstacle(topic, settings.ofTopic(name, next)).isPresent()) {
+      return SplitRules.inProgress(name);
+    }
     if (next.equals(topic.settings())) {
       return new Grant<>(List.of(), topicOf(topic.id()));
     }
@@ -173,6 +181,9 @@ final class TopicRules {
     }
     TopicImage topic = found.get();
     int present = topic.partitions().size();
+    if (topic.splits().isInProgress()) {
+      return SplitRules.inProgress(name);
+    }
     if (topic.isInternal()) {
       return new Deny<>(
           ErrorCode.INVALID_PARTITIONS,
@@ -222,7 +233,7 @@ final class TopicRules {
         topicOf(topic.id()));
   }
 
-  private static RuleResult<TopicImage> unknown(TopicName name) {
+  static RuleResult<TopicImage> unknown(TopicName name) {
     return new Deny<>(
         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic '" + name + "'; create it first");
   }

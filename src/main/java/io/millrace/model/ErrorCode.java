@@ -167,7 +167,10 @@ public enum ErrorCode {
       107, false, "The batch's compression library failed to load; the batch is not corrupt."),
   KEY_INDEX_INCOMPLETE(
       108, false, "The key's latest record may be in a batch that the key index could not read."),
-  MESSAGE_ID_REUSED(109, false, "The message id was already used for other records.");
+  MESSAGE_ID_REUSED(109, false, "The message id was already used for other records."),
+  SPLIT_IN_PROGRESS(110, true, "The topic is being split; send the same batch again."),
+  STALE_PARTITION_COUNT(
+      111, false, "The topic was split, and the batch is not stored; partition its records again.");
 
   private final int id;
   private final boolean retriable;

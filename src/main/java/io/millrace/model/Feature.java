@@ -130,7 +130,10 @@ public enum Feature {
   /** The metadata log has the disconnected subjects, so a restarted node refuses their tickets. */
   STORED_DISCONNECTS(13),
   /** Leaders send the feeds of other nodes only the keys that their readers want. */
-  SIEVES(13);
+  SIEVES(13),
+
+  /** Topics split, and batches name the partition count by which their keys were placed. */
+  SPLITS(13);
 
   private final int version;
 

@@ -29,4 +29,9 @@ public record PartitionId(TopicId topicId, int partition) {
   public String toString() {
     return topicId + "-" + partition;
   }
+
+  /** Another partition of the same topic. */
+  public PartitionId sibling(int number) {
+    return new PartitionId(topicId, number);
+  }
 }

@@ -17,6 +17,7 @@ import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.replication.LeaderReplica;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,6 +61,7 @@ public final class Partition {
   private final ReplicaRole role;
   private final PartitionMirror mirror;
   private final PartitionTier tier;
+  private final SplitFence fence = new SplitFence(this);
   private SettingValues settings;
   private boolean isWrittenByServer;
   private boolean isClosed;
@@ -124,6 +126,10 @@ public final class Partition {
   /** The partition as a copy of another cluster's. */
   public PartitionMirror mirror() {
     return mirror;
+  }
+
+  public SplitFence fence() {
+    return fence;
   }
 
   public PartitionTier tier() {
@@ -415,18 +421,23 @@ public final class Partition {
       AppendOrigin origin,
       Optional<AppendCondition> condition,
       BatchResult.Listener listener) {
-    return append(batch, acks, origin, condition, null, listener);
+    return append(batch, acks, origin, condition, TopicSplits.NO_COUNT, null, listener);
   }
 
-  /** Appends as above, with the batch's {@link PartitionLog#preparationOf preparation}. */
+  /**
+   * Appends as above, with the batch's {@link PartitionLog#preparationOf preparation} and the
+   * partition count by which its keys were placed.
+   */
   public boolean append(
       ByteBuffer batch,
       Acks acks,
       AppendOrigin origin,
       Optional<AppendCondition> condition,
+      int partitionCount,
       @Nullable Preparation prepared,
       BatchResult.Listener listener) {
-    return appender.append(batch, acks, origin, condition, prepared, listener);
+    return appender.append(
+        batch, acks, origin, condition, fence.checkOf(partitionCount), prepared, listener);
   }
 
   /** Appends a client's batch with acks=all if its condition holds; otherwise as above. */

@@ -64,18 +64,7 @@ final class PartitionAppender {
     return acknowledgements.size() + gate.size();
   }
 
-  /** Appends a batch; false if it would begin a transaction that is not verified. */
-  boolean append(
-      ByteBuffer batch,
-      Acks acks,
-      AppendOrigin origin,
-      Optional<AppendCondition> condition,
-      @Nullable Preparation prepared,
-      BatchResult.Listener listener) {
-    return append(batch, acks, origin, condition, Precondition.NONE, prepared, listener);
-  }
-
-  /** Appends a client's batch with acks=all if its condition holds; returns as above. */
+  /** Appends a client's batch with acks=all if its condition holds; returns as below. */
   boolean append(
       ByteBuffer batch,
       ClientCondition condition,
@@ -86,7 +75,8 @@ final class PartitionAppender {
         batch, Acks.ALL, AppendOrigin.CLIENT, Optional.empty(), check, prepared, listener);
   }
 
-  private boolean append(
+  /** Appends a batch; false if it would begin a transaction that is not verified. */
+  boolean append(
       ByteBuffer batch,
       Acks acks,
       AppendOrigin origin,

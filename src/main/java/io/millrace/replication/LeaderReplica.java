@@ -285,11 +285,25 @@ public final class LeaderReplica {
   }
 
   private boolean advance() {
-    if (!inSync.eligible().isEmpty()) {
+    long lowest = confirmedEndOffset();
+    if (lowest <= highWatermark) {
       return false;
     }
+    highWatermark = lowest;
+    requireOrder();
+    return true;
+  }
+
+  /**
+   * The offset up to which every replica that could lead has confirmed this log in this epoch; -1
+   * if one has not, and so may have records that this leader lacks.
+   */
+  public long confirmedEndOffset() {
+    if (!inSync.eligible().isEmpty()) {
+      return -1;
+    }
     if (!hasEnoughInSync()) {
-      return false;
+      return -1;
     }
     long lowest = Long.MAX_VALUE;
     for (NodeId replica : maximal) {
@@ -298,12 +312,7 @@ public final class LeaderReplica {
     for (NodeId replica : followers.joining()) {
       lowest = Math.min(lowest, countedEndOffset(replica));
     }
-    if (lowest <= highWatermark) {
-      return false;
-    }
-    highWatermark = lowest;
-    requireOrder();
-    return true;
+    return lowest;
   }
 
   private long countedEndOffset(NodeId replica) {

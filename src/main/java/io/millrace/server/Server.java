@@ -228,6 +228,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             access,
             restores,
             new NodeReportStep(loops, metadataLog, () -> reports(shards, restores)),
+            new SplitStep(loops, metadataLog::self, this::clients),
             links,
             backup,
             tcp,

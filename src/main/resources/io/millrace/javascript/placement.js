@@ -56,6 +56,11 @@ export class Placement {
    */
   #knownKeys = new Map();
 
+  /** True once the broker has said that it looks keys up. Such a topic does not split. */
+  get hasKeyIndex() {
+    return this.#partitionCount > 0 && this.#looksUpKeys;
+  }
+
   /**
    * The partition of each record; null if the broker has to choose.
    * @param {PlainRecord[]} records

@@ -75,6 +75,9 @@ export class Sender {
   #placement = new Placement();
   #limits = { batchBytes: 0, recordBytes: 0 };
 
+  /** @type {Map<number, Entry[]>} The records of this round that a split has refused, with all later ones of their partition. */
+  #refused = new Map();
+
   /**
    * @param {import('./requests.js').Requests} requests
    * @param {string} topic
@@ -156,6 +159,12 @@ export class Sender {
     for (const send of round) for (const entry of send.entries) entries.push(entry);
     const partitions = this.#placement.predict(entries.map(recordOf), this.#requests.topicsVersion);
     if (!partitions || !(await this.#writeTogether(round, toBatches(entries, partitions, this.#limits), true))) await this.#sendOnce(round);
+    while (this.#refused.size) {
+      const refused = new Set([...this.#refused.values()].flat());
+      this.#refused.clear();
+      for (const send of round) send.entries = send.entries.filter((entry) => refused.has(entry));
+      await this.#sendOnce(round.filter((send) => send.entries.length));
+    }
   }
 
   /** @param {Send[]} round */
@@ -195,7 +204,7 @@ export class Sender {
     for (const [partition, own] of byPartition) {
       if (own.length > 1 || !this.#producers.prepare(partition)) return false;
       const { producer, sequence } = this.#producers.of(partition);
-      batches.push({ partition, producer, sequence, records: own[0].entries.map(isPredicted ? recordOf : ({ record }) => ({ ...record, partition })) });
+      batches.push({ partition, producer, sequence, records: own[0].entries.map(isPredicted || !this.#placement.hasKeyIndex ? recordOf : ({ record }) => ({ ...record, partition })) });
     }
     const { topicsVersion } = this.#requests;
     let reply;
@@ -244,14 +253,16 @@ export class Sender {
     if (isInDoubt && batch.some(({ send }) => send.error)) return this.#abandon(partition, batch);
     const entries = batch.filter(({ send }) => !send.error);
     if (!entries.length) return;
+    if (this.#refused.has(partition)) return this.#placeLater(partition, entries);
     const sends = [...new Set(entries.map(({ send }) => send))];
-    const records = entries.map(({ record }) => ({ ...record, partition }));
+    const records = entries.map(producersLeft ? recordOf : ({ record }) => ({ ...record, partition }));
     try {
       const { results } = await (producersLeft ? this.#produce(partition, records, sends[0], isInDoubt) : this.#request({ type: 'produceRecords', records }, sends[0]));
       let at = 0;
       for (const { baseOffset, count } of results) noteStored(entries.slice(at, (at += count)), partition, baseOffset);
     } catch (/** @type {any} */ error) {
       this.#producers.forget(partition);
+      if (error.name === 'STALE_PARTITION_COUNT') return this.#placeLater(partition, entries);
       if (producersLeft && error.name === 'PRODUCER_FENCED') return this.#write(partition, entries, producersLeft - 1);
       if (producersLeft && error.name === 'UNSUPPORTED_VERSION') return this.#write(partition, entries, 0);
       for (const send of sends) {
@@ -260,6 +271,14 @@ export class Sender {
         else await this.#write(partition, entries.filter((entry) => entry.send === send));
       }
     }
+  }
+
+  /**
+   * @param {number} partition
+   * @param {Entry[]} entries
+   */
+  #placeLater(partition, entries) {
+    this.#refused.set(partition, (this.#refused.get(partition) ?? []).concat(entries));
   }
 
   /**
@@ -281,7 +300,7 @@ export class Sender {
    * @param {boolean} isInDoubt
    */
   async #produce(partition, records, oldest, isInDoubt) {
-    if (!this.#producers.has(partition)) await this.#place(records.slice(0, 1), oldest);
+    if (!this.#producers.has(partition)) await this.#place([{ ...records[0], partition }], oldest);
     const { producer, sequence } = this.#producers.of(partition);
     const reply = await this.#request({ type: 'produceOnce', partition, producer, sequence, records }, oldest, isInDoubt);
     this.#producers.advance(partition, records.length);

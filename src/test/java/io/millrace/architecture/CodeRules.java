@@ -112,6 +112,7 @@ final class CodeRules {
           "endpoint.session.write.EndpointProducer",
           "endpoint.session.write.EndpointProducers",
           "endpoint.session.write.PlainBatch",
+          "endpoint.session.write.SplitWrites",
           "endpoint.transaction.AbandonedTransactions",
           "endpoint.transaction.TransactionalProducer",
           // What a coordinator has assigned; its topics are looked up with access control.

@@ -138,7 +138,7 @@ class ConnectionTest {
     Connection connection = connection(Map.of("request.timeout.ms", "300"));
     opener.accept();
     opener.wire.says(welcome(1));
-    connection.produce("t", 0, -1, ByteBuffer.allocate(1), reply("batch"));
+    connection.produce("t", 0, 0, -1, ByteBuffer.allocate(1), reply("batch"));
 
     // when
     loop.runUntil(() -> events.contains("lost"), 1_000);
@@ -406,7 +406,13 @@ class ConnectionTest {
 
     @Override
     public void writeProduce(
-        long requestId, String topic, int partition, int acks, int timeoutMs, ByteBuffer batch) {}
+        long requestId,
+        String topic,
+        int partition,
+        int partitionCount,
+        int acks,
+        int timeoutMs,
+        ByteBuffer batch) {}
 
     @Override
     public void flush() {}

@@ -181,7 +181,13 @@ final class ModelBroker implements Wire.Opener {
 
     @Override
     public void writeProduce(
-        long requestId, String topic, int partition, int acks, int timeoutMs, ByteBuffer batch) {
+        long requestId,
+        String topic,
+        int partition,
+        int partitionCount,
+        int acks,
+        int timeoutMs,
+        ByteBuffer batch) {
       ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
       produceRequests++;
       underWay.add(() -> produce(requestId, topic, partition, acks, copy));

@@ -163,7 +163,13 @@ final class ModelCluster implements Wire.Opener {
     /** Forwarding takes time, so that a batch on a direct route could overtake it. */
     @Override
     public void writeProduce(
-        long requestId, String topic, int partition, int acks, int timeoutMs, ByteBuffer batch) {
+        long requestId,
+        String topic,
+        int partition,
+        int partitionCount,
+        int acks,
+        int timeoutMs,
+        ByteBuffer batch) {
       batches++;
       int leader = leaders.getOrDefault(partition, node);
       if (leader != node) {
@@ -173,7 +179,9 @@ final class ModelCluster implements Wire.Opener {
       if (!has(node, Fault.SILENT)) {
         loop.schedule(
             features.contains(Features.ROUTE) ? 0 : 10,
-            () -> inner.writeProduce(requestId, topic, partition, acks, timeoutMs, copy));
+            () ->
+                inner.writeProduce(
+                    requestId, topic, partition, partitionCount, acks, timeoutMs, copy));
       }
     }
 

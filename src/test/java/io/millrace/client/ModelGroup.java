@@ -413,7 +413,13 @@ final class ModelGroup {
 
     @Override
     public void writeProduce(
-        long requestId, String topic, int partition, int acks, int timeoutMs, ByteBuffer batch) {
+        long requestId,
+        String topic,
+        int partition,
+        int partitionCount,
+        int acks,
+        int timeoutMs,
+        ByteBuffer batch) {
       throw new AssertionError("no batches are produced here");
     }
 

@@ -90,7 +90,13 @@ final class ScriptedBroker implements Wire.Opener {
 
     @Override
     public void writeProduce(
-        long requestId, String topic, int partition, int acks, int timeoutMs, ByteBuffer batch) {
+        long requestId,
+        String topic,
+        int partition,
+        int partitionCount,
+        int acks,
+        int timeoutMs,
+        ByteBuffer batch) {
       throw new AssertionError("nothing is produced here");
     }
 

@@ -137,6 +137,7 @@ final class SocketBroker {
             produce.getRequestId(),
             produce.getTopic(),
             produce.getPartition(),
+            0,
             produce.getAcks(),
             produce.getTimeoutMs(),
             produce.getBatch());

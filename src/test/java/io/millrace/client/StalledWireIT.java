@@ -86,7 +86,7 @@ final class StalledWireIT {
     @Override
     public void onOpen(Wire wire) {
       for (int request = 0; request < 400; request++) {
-        wire.writeProduce(request, "t", 0, 1, 1_000, ByteBuffer.allocate(60_000));
+        wire.writeProduce(request, "t", 0, 0, 1, 1_000, ByteBuffer.allocate(60_000));
       }
       wire.flush();
       wasFull = !wire.isWritable();

@@ -47,6 +47,7 @@ class RowsTest {
               Feature.LOG_DOWNLOADS,
               Feature.HIDDEN_MARKERS,
               Feature.ADDED_PARTITIONS,
+              Feature.SPLITS,
               Feature.NEW_TOPICS,
               Feature.STORED_LOCKS,
               Feature.SIEVES,

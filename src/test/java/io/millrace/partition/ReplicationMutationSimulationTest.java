@@ -65,7 +65,7 @@ class ReplicationMutationSimulationTest {
         new Mutant(
             "too few in-sync replicas commit",
             "replication/LeaderReplica",
-            "    if (!hasEnoughInSync()) {\n      return false;\n    }\n    long lowest",
+            "    if (!hasEnoughInSync()) {\n      return -1;\n    }\n    long lowest",
             "    long lowest"),
         new Mutant(
             "readers of committed data read up to the high watermark",

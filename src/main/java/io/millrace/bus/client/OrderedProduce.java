@@ -102,6 +102,7 @@ public final class OrderedProduce {
         entry.condition(),
         entry.origin(),
         entry.transaction(),
-        entry.clientCondition());
+        entry.clientCondition(),
+        entry.partitionCount());
   }
 }

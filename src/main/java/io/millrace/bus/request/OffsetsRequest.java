@@ -39,6 +39,9 @@ public record OffsetsRequest(List<Entry> entries, long imageVersion, long deadli
   /** The leader epoch that marks the request of {@link Entry#downloadToStart}. */
   public static final int DOWNLOAD_TO_START = -5;
 
+  /** The leader epoch that marks the question of {@link Entry#splitBoundary}. */
+  public static final int SPLIT_BOUNDARY = -6;
+
   /**
    * One partition.
    *
@@ -78,6 +81,11 @@ public record OffsetsRequest(List<Entry> entries, long imageVersion, long deadli
     /** Has a leader upload its whole log now, and asks for the end of that log. */
     public static Entry uploadToEnd(PartitionId partition) {
       return new Entry(partition, LATEST, UPLOAD_TO_END);
+    }
+
+    /** Asks a leader for its boundary in the unfinished split of so many partitions. */
+    public static Entry splitBoundary(PartitionId partition, int parents) {
+      return new Entry(partition, parents, SPLIT_BOUNDARY);
     }
 
     /**

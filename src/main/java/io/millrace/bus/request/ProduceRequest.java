@@ -4,7 +4,10 @@ import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.ClientCondition;
+import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.transaction.ProducerTransaction;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +33,7 @@ public record ProduceRequest(
    * @param transaction of a client; without it, a batch that begins a transaction is refused
    * @param clientCondition sent to other nodes, so only once all know {@link
    *     io.millrace.model.Feature#KEY_INDEX}
+   * @param partitionCount by which its keys were placed, or {@link TopicSplits#NO_COUNT}
    */
   public record Entry(
       PartitionId partition,
@@ -37,13 +41,25 @@ public record ProduceRequest(
       Optional<AppendCondition> condition,
       AppendOrigin origin,
       Optional<ProducerTransaction> transaction,
-      Optional<ClientCondition> clientCondition) {
+      Optional<ClientCondition> clientCondition,
+      int partitionCount) {
     public Entry {
       boolean isOfClient = origin == AppendOrigin.CLIENT || origin == AppendOrigin.MESSAGE_IDS;
       if (clientCondition.isPresent()
           && (condition.isPresent() || !isOfClient || transaction.isPresent())) {
         throw new IllegalArgumentException("only a client's plain batch has a client's condition");
       }
+    }
+
+    /** A batch that no split refuses. */
+    public Entry(
+        PartitionId partition,
+        OwnedBuffer batch,
+        Optional<AppendCondition> condition,
+        AppendOrigin origin,
+        Optional<ProducerTransaction> transaction,
+        Optional<ClientCondition> clientCondition) {
+      this(partition, batch, condition, origin, transaction, clientCondition, TopicSplits.NO_COUNT);
     }
 
     /** A batch without a client's condition. */
@@ -89,6 +105,13 @@ public record ProduceRequest(
     /** A client's batch of a transaction, as it is read from other nodes. */
     public Entry(PartitionId partition, OwnedBuffer batch, ProducerTransaction transaction) {
       this(partition, batch, Optional.empty(), AppendOrigin.CLIENT, Optional.of(transaction));
+    }
+
+    /** The same batch with its partition count, if all nodes know splits. */
+    public Entry placedBy(int count, ClusterImage image) {
+      return image.supports(Feature.SPLITS)
+          ? new Entry(partition, batch, condition, origin, transaction, clientCondition, count)
+          : this;
     }
   }
 }

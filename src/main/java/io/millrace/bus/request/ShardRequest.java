@@ -5,6 +5,7 @@ import io.millrace.model.AppendOrigin;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.group.OpaqueBytes;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.keys.RowOffsets;
 import io.millrace.model.share.ShareInspection;
 import java.util.List;
@@ -40,6 +41,11 @@ public sealed interface ShardRequest extends BusMessage {
     /** Whether a client has a condition for one of the batches. */
     public boolean hasClientConditions() {
       return entries.stream().anyMatch(entry -> entry.clientCondition().isPresent());
+    }
+
+    /** True if a batch names the partition count by which its keys were placed. */
+    public boolean hasPartitionCounts() {
+      return entries.stream().anyMatch(entry -> entry.partitionCount() != TopicSplits.NO_COUNT);
     }
 
     /** Whether there is a marker or a batch of a transaction among the batches. */

@@ -122,7 +122,9 @@ final class FrameCodec {
    * not know.
    */
   private static @Nullable WireKind kindOf(Object sent) {
-    if (sent instanceof ShardRequest.Append append && append.hasClientConditions()) {
+    if (sent instanceof ShardRequest.Append append && append.hasPartitionCounts()) {
+      return WireKind.PLACED_APPEND;
+    } else if (sent instanceof ShardRequest.Append append && append.hasClientConditions()) {
       return WireKind.CONDITIONAL_APPEND;
     } else if (sent instanceof ShardRequest.Append append && append.hasTransactions()) {
       return WireKind.APPEND_TO_TRANSACTIONS;

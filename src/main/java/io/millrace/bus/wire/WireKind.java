@@ -123,6 +123,9 @@ enum WireKind {
   SIEVED_READ(108, "SievedReadRequest", ShardRequest.SievedRead.class),
   SIEVED(109, "SievedReadReply", ShardReply.Sieved.class),
 
+  // Batches with a partition count; earlier releases do not know it.
+  PLACED_APPEND(106, "PlacedAppendRequest", ShardRequest.Append.class),
+
   // Detours around dead links; earlier releases have no consumer for it.
   RELAY(124, "RelayEnvelope", RelayEnvelope.class),
 

@@ -216,7 +216,8 @@ public final class KeyPartitions {
     return holding.contains(hashed(key)) ? AS_USUAL : holding.get(0);
   }
 
-  private static boolean goesByKey(PlainRecord record) {
+  /** True if a record has a key, and names no partition. */
+  public static boolean goesByKey(PlainRecord record) {
     return record.getKey() != null && record.getPartition() == null;
   }
 

@@ -55,6 +55,7 @@ public final class SessionRouting {
   private long hintsExpireNanos;
   private boolean isRoute;
   private boolean moves;
+  private boolean wantsAncestors;
   private long askedAtAgeMs;
 
   /** Null unless the session is on the TCP listener. */
@@ -144,7 +145,13 @@ public final class SessionRouting {
   public void onWelcomed(List<String> features) {
     learnsNodes = isTcp() && features.contains(Features.NODES);
     moves = features.contains(Features.MOVES);
+    wantsAncestors = features.contains(Features.SPLITS);
     onImage();
+  }
+
+  /** True if the client orders the partitions of split topics in its own buffers. */
+  public boolean wantsAncestors() {
+    return wantsAncestors;
   }
 
   /** Tells the client of changed topics, and of changed addresses of the nodes. */

@@ -11,6 +11,7 @@ import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceBatches;
 import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceOnce;
+import io.millrace.protocol.stream.message.ProducePlaced;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProduceWithId;
@@ -88,6 +89,7 @@ public final class SessionThrottle {
 
   private static boolean hasRecords(SpecificRecord message) {
     return message instanceof Produce
+        || message instanceof ProducePlaced
         || message instanceof ProduceRecords
         || message instanceof ProduceIf
         || message instanceof ProduceOnce

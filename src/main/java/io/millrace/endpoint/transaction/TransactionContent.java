@@ -4,6 +4,7 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupRequest.CommitOffsets;
+import io.millrace.model.image.TopicSplits;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +22,17 @@ public record TransactionContent(
     List<PartitionBatches> partitions,
     Optional<CommitOffsets> offsets,
     Optional<CommitId> commitId) {
-  /** The batches for one partition, in their order. */
-  public record PartitionBatches(PartitionId id, TopicPartition name, List<Batch> batches) {}
+  /**
+   * The batches for one partition, in their order, with the partition count by which their keys
+   * were placed.
+   */
+  public record PartitionBatches(
+      PartitionId id, TopicPartition name, List<Batch> batches, int partitionCount) {
+    /** Batches that no split refuses. */
+    public PartitionBatches(PartitionId id, TopicPartition name, List<Batch> batches) {
+      this(id, name, batches, TopicSplits.NO_COUNT);
+    }
+  }
 
   /**
    * A batch without a producer.

@@ -51,6 +51,7 @@ final class TransactionalProducer {
           ErrorCode.LEADER_NOT_AVAILABLE,
           ErrorCode.NOT_ENOUGH_REPLICAS,
           ErrorCode.THROTTLED,
+          ErrorCode.SPLIT_IN_PROGRESS,
           ErrorCode.UNKNOWN_OUTCOME,
           ErrorCode.COORDINATOR_NOT_AVAILABLE,
           ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -188,7 +189,8 @@ final class TransactionalProducer {
             new ProducerTransaction(transactionalId, TransactionVersion.V2));
     return services
         .clients()
-        .append(entry, deadlineNanos)
+        .append(
+            entry.placedBy(partition.partitionCount(), services.clients().image()), deadlineNanos)
         .map(
             result -> {
               if (result.error() != ErrorCode.NONE) {

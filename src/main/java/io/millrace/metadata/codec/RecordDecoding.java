@@ -38,6 +38,7 @@ import io.millrace.metadata.record.TopicCreated;
 import io.millrace.metadata.record.TopicDeleted;
 import io.millrace.metadata.record.TopicReplicationChanged;
 import io.millrace.metadata.record.TopicSettingsChanged;
+import io.millrace.metadata.record.TopicSplit;
 import io.millrace.metadata.record.UserDeleted;
 import io.millrace.metadata.record.UserStored;
 import io.millrace.metadata.record.VotersChanged;
@@ -63,6 +64,7 @@ import io.millrace.model.image.Disconnects.Disconnect;
 import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaKey;
@@ -128,6 +130,7 @@ final class RecordDecoding {
                   EpochsSkipped::new,
                   record -> new MetadataRecord.EpochsSkipped(record.getCount())),
               new Kind<>(PartitionsAdded::new, RecordDecoding::partitionsAdded),
+              new Kind<>(TopicSplit::new, RecordDecoding::topicSplit),
               new Kind<>(PartitionsChanged::new, RecordDecoding::partitionsChanged),
               new Kind<>(ProducerIdsAllocated::new, RecordDecoding::producerIdsAllocated),
               new Kind<>(SnapshotBegun::new, RecordDecoding::snapshotBegun))
@@ -340,6 +343,19 @@ final class RecordDecoding {
     return new MetadataRecord.PartitionsAdded(
         TopicId.parse(record.getTopicId()),
         partitions(record.getFirstPartition(), record.getPartitions()));
+  }
+
+  private static MetadataRecord topicSplit(TopicSplit record) {
+    List<TopicSplits.Boundary> boundaries =
+        record.getBoundaries().stream()
+            .map(
+                each ->
+                    new TopicSplits.Boundary(
+                        each.getPartition(), each.getOffset(), each.getLeaderEpoch()))
+            .toList();
+    return new MetadataRecord.TopicSplit(
+        TopicId.parse(record.getTopicId()),
+        new TopicSplits.Split(record.getParents(), boundaries, record.getFinishedVersion()));
   }
 
   private static MetadataRecord partitionsChanged(PartitionsChanged record) {

@@ -31,6 +31,7 @@ import io.millrace.metadata.record.QuotaState;
 import io.millrace.metadata.record.QuotasChanged;
 import io.millrace.metadata.record.RetentionDeclared;
 import io.millrace.metadata.record.SnapshotBegun;
+import io.millrace.metadata.record.SplitBoundary;
 import io.millrace.metadata.record.SubjectsDisconnected;
 import io.millrace.metadata.record.TierFoldersChanged;
 import io.millrace.metadata.record.TierRemoved;
@@ -38,6 +39,7 @@ import io.millrace.metadata.record.TopicCreated;
 import io.millrace.metadata.record.TopicDeleted;
 import io.millrace.metadata.record.TopicReplicationChanged;
 import io.millrace.metadata.record.TopicSettingsChanged;
+import io.millrace.metadata.record.TopicSplit;
 import io.millrace.metadata.record.UserDeleted;
 import io.millrace.metadata.record.UserStored;
 import io.millrace.metadata.record.VerifierState;
@@ -297,6 +299,17 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
   public SpecificRecordBase on(MetadataRecord.PartitionsAdded record) {
     int first = record.partitions().isEmpty() ? 0 : record.partitions().get(0).partition();
     return new PartitionsAdded(record.topicId().toString(), first, states(record.partitions()));
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.TopicSplit record) {
+    return new TopicSplit(
+        record.topicId().toString(),
+        record.split().parents(),
+        record.split().boundaries().stream()
+            .map(each -> new SplitBoundary(each.partition(), each.offset(), each.leaderEpoch()))
+            .toList(),
+        record.split().finishedVersion());
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.millrace.model.control.ControllerResult.ProducerIdsAllocated;
 import io.millrace.model.control.ControllerResult.Registered;
 import io.millrace.model.control.ControllerResult.TopicChanged;
 import io.millrace.model.image.BrokerEndpoint;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.link.LinkChange;
 import java.util.List;
 import java.util.Map;
@@ -268,4 +269,17 @@ public sealed interface ControllerCommand<R extends ControllerResult> {
       partitions = List.copyOf(partitions);
     }
   }
+
+  /**
+   * Begins to double the partitions of a topic, unless a split of that count has begun before. The
+   * result has the partitions as they would be placed now.
+   *
+   * @param parents the partition count that the caller has seen
+   */
+  record BeginSplit(TopicName name, int parents, boolean validateOnly)
+      implements ControllerCommand<ControllerResult.TopicChanged> {}
+
+  /** Stores the boundaries of a split and adds its children, unless that is done. */
+  record FinishSplit(TopicId id, List<TopicSplits.Boundary> boundaries)
+      implements ControllerCommand<Done> {}
 }

@@ -530,4 +530,11 @@ public final class ClusterImage {
         .filter(topic -> topic.settings().get(TopicSettings.KEY_HISTORY_ENABLE))
         .isPresent();
   }
+
+  /** See {@link TopicSplits#ancestorsOf}; none for an unknown partition. */
+  public List<TopicSplits.Boundary> ancestorsOf(PartitionId id) {
+    return topic(id.topicId())
+        .map(topic -> topic.splits().ancestorsOf(id.partition()))
+        .orElse(List.of());
+  }
 }

@@ -36,9 +36,34 @@ public record TopicImage(
     int replicationFactor,
     boolean placedByHand,
     Optional<MirrorImage> mirror,
-    long createdVersion) {
+    long createdVersion,
+    TopicSplits splits) {
   public TopicImage {
     partitions = List.copyOf(partitions);
+  }
+
+  /** A topic that was never split. */
+  public TopicImage(
+      TopicId id,
+      TopicName name,
+      List<PartitionImage> partitions,
+      SettingValues settings,
+      boolean replicationGrows,
+      int replicationFactor,
+      boolean placedByHand,
+      Optional<MirrorImage> mirror,
+      long createdVersion) {
+    this(
+        id,
+        name,
+        partitions,
+        settings,
+        replicationGrows,
+        replicationFactor,
+        placedByHand,
+        mirror,
+        createdVersion,
+        TopicSplits.NONE);
   }
 
   /** A topic whose replication factor is the number of replicas that it has. */
@@ -75,7 +100,22 @@ public record TopicImage(
         replicationFactor,
         placedByHand,
         Optional.of(next),
-        createdVersion);
+        createdVersion,
+        splits);
+  }
+
+  public TopicImage withSplit(TopicSplits.Split next) {
+    return new TopicImage(
+        id,
+        name,
+        partitions,
+        settings,
+        replicationGrows,
+        replicationFactor,
+        placedByHand,
+        mirror,
+        createdVersion,
+        splits.with(next));
   }
 
   /** Its origin, as long as it is a mirror. */

@@ -177,5 +177,8 @@ public final class Features {
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 
+  /** The server knows producePlaced, and the client wants partitionAncestors. */
+  public static final String SPLITS = "splits";
+
   private Features() {}
 }

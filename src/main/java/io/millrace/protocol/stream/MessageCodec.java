@@ -57,20 +57,26 @@ public final class MessageCodec {
   /**
    * Appends a Produce message without its batch, which the caller writes after it.
    *
+   * @param partitionCount above 0 for a ProducePlaced
    * @param batchSizeBytes the size of the batch
    */
   public static void encodeProduceHeader(
       long requestId,
       String topic,
       int partition,
+      int partitionCount,
       int acks,
       int timeoutMs,
       int batchSizeBytes,
       ByteBuf target) {
-    AvroCodec.writeHeader(MessageType.PRODUCE, target);
+    AvroCodec.writeHeader(
+        partitionCount > 0 ? MessageType.PRODUCE_PLACED : MessageType.PRODUCE, target);
     AvroPrimitives.writeLong(target, requestId);
     AvroPrimitives.writeString(target, topic);
     AvroPrimitives.writeLong(target, partition);
+    if (partitionCount > 0) {
+      AvroPrimitives.writeLong(target, partitionCount);
+    }
     AvroPrimitives.writeLong(target, acks);
     AvroPrimitives.writeLong(target, timeoutMs);
     AvroPrimitives.writeLong(target, batchSizeBytes);

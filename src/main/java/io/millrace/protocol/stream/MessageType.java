@@ -122,6 +122,7 @@ import io.millrace.protocol.stream.message.OffsetsFetched;
 import io.millrace.protocol.stream.message.OffsetsListed;
 import io.millrace.protocol.stream.message.OffsetsReset;
 import io.millrace.protocol.stream.message.OutlineDescribed;
+import io.millrace.protocol.stream.message.PartitionAncestors;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
@@ -140,6 +141,7 @@ import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceBatches;
 import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceOnce;
+import io.millrace.protocol.stream.message.ProducePlaced;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProduceWithId;
@@ -228,6 +230,7 @@ public enum MessageType {
   INIT_PRODUCER(InitProducer.class, 0x8ddde28528ae97f5L),
   PRODUCER_INITIALIZED(ProducerInitialized.class, 0x14284031e5c8bab6L),
   PRODUCE(Produce.class, 0x52ba82d33d806b64L),
+  PRODUCE_PLACED(ProducePlaced.class, 0x0e9a2169e4a78deeL),
   PRODUCE_RECORDS(ProduceRecords.class, 0xbad9b48c1853ca8cL),
   PRODUCED(Produced.class, 0x13653febcfb8adf5L),
   PRODUCE_IF(ProduceIf.class, 0xab9d2003448e7910L),
@@ -244,6 +247,7 @@ public enum MessageType {
   REGISTRY_REPLY(RegistryReply.class, 0xcf683382fececb35L),
   USE_SCHEMA_VERSION(UseSchemaVersion.class, 0x7652c94ab9164df4L),
   SCHEMA_VERSION_USED(SchemaVersionUsed.class, 0x42f0a76a5d6ebcd7L),
+  PARTITION_ANCESTORS(PartitionAncestors.class, 0x3a57b9c20627b15fL),
   LATEST_DECODED(LatestDecoded.class, 0x312d4c7c90203103L),
   GET_HISTORY(GetHistory.class, 0x5e0aacfe8befb9a9L),
   GET_HISTORY_BETWEEN(GetHistoryBetween.class, 0x382e4f6c9b6285a2L),

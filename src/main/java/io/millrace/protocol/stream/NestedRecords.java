@@ -3,6 +3,7 @@ package io.millrace.protocol.stream;
 import io.millrace.protocol.stream.message.AcknowledgeItem;
 import io.millrace.protocol.stream.message.AclEntry;
 import io.millrace.protocol.stream.message.AcquiredRange;
+import io.millrace.protocol.stream.message.AncestorBoundary;
 import io.millrace.protocol.stream.message.BlockedPartition;
 import io.millrace.protocol.stream.message.CommitPosition;
 import io.millrace.protocol.stream.message.CommittedPosition;
@@ -100,6 +101,7 @@ final class NestedRecords {
               ProblemDescription::new,
               ProblemEvidence::new,
               ProducedRange::new,
+              AncestorBoundary::new,
               QuotaEntry::new,
               LinkEntry::new,
               ComparisonCount::new,

@@ -148,6 +148,8 @@ final class ControllerService {
     on(
         AlterReplicationFactor.class,
         ask -> done(c -> c.brokers().alterReplicationFactor(ask.name(), ask.replicationFactor())));
+    on(ControllerCommand.BeginSplit.class, ask -> topic(c -> c.beginSplit(ask)));
+    on(ControllerCommand.FinishSplit.class, ask -> counted(c -> c.finishSplit(ask)));
     on(DeleteTopic.class, ask -> done(c -> c.deleteTopic(ask.name())));
     on(AdoptTopic.class, ask -> counted(c -> c.adoptTopic(ask)));
 

@@ -15,6 +15,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionVersion;
@@ -410,6 +411,9 @@ final class AppendHandler {
                   gather.request.acks(),
                   origin,
                   entry.condition(),
+                  gather.request.acks() == Acks.NONE
+                      ? TopicSplits.NO_COUNT
+                      : entry.partitionCount(),
                   write.preparation,
                   listener);
     } catch (RuntimeException e) {

@@ -114,6 +114,8 @@ final class OffsetsHandler {
       return partition.reader().byNewestTimestamp();
     } else if (timestampMs == OffsetsRequest.END_OF_EPOCH) {
       return new OffsetLookup.Found(partition.reader().endOfEpoch(entry.leaderEpoch()));
+    } else if (entry.leaderEpoch() == OffsetsRequest.SPLIT_BOUNDARY) {
+      return new OffsetLookup.Found(partition.fence().boundary((int) timestampMs));
     } else if (entry.leaderEpoch() == OffsetsRequest.TIME_IN_HISTORY) {
       return new OffsetLookup.Found(
           partition.reader().timeInHistory(timestampMs, entry.isolation()));

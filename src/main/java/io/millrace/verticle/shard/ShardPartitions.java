@@ -266,6 +266,7 @@ final class ShardPartitions {
       } else if (hosted != null) {
         environment.logs().onTopic(id, topic);
         hosted.partition().mirror().follow(topic.mirror(), latestImage().metadataVersion());
+        hosted.partition().fence().follow(topic.splits());
         hosted.partition().follow(partition, settings);
         parts.forEach(part -> part.onFollowed(hosted, partition));
       } else if (!offline.follow(id, partition) || offline.hasLostRecords(id)) {
@@ -403,6 +404,7 @@ final class ShardPartitions {
         .mirror()
         .follow(now.topic(id.topicId()).flatMap(TopicImage::mirror), now.metadataVersion());
     opened.tier().follow(latestImage());
+    now.topic(id.topicId()).map(TopicImage::splits).ifPresent(opened.fence()::follow);
     opened.follow(partition, settings);
     HostedPartition hosted =
         new HostedPartition(opened, environment.topicMeters().acquire(name.topic()), tasks);

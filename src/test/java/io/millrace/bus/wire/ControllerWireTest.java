@@ -41,6 +41,7 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
 import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.testing.MonotonicTime;
@@ -129,6 +130,9 @@ class ControllerWireTest {
         new ControllerCommand.ReportDisk(
             new DiskReport(
                 NODE, 5, "sda", 100, 60, Map.of(PARTITION, new DiskReport.Replica(9, true)), 8, 7)),
+        new ControllerCommand.BeginSplit(new TopicName("orders"), 2, true),
+        new ControllerCommand.FinishSplit(
+            PARTITION.topicId(), List.of(new TopicSplits.Boundary(0, 52, 3))),
         new ControllerCommand.StoreDisconnect("shop", "ann", 5),
         new ControllerCommand.PlanMoves(MovePlan.Action.DRAIN, Optional.of(NODE)),
         new ControllerCommand.AllocateProducerIds(NODE));

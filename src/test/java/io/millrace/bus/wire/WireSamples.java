@@ -39,6 +39,7 @@ import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.KeyPage;
 import io.millrace.model.KeyResult;
@@ -58,6 +59,7 @@ import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.OpaqueBytes;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.keys.KeyHint;
 import io.millrace.model.keys.KeyRanges;
 import io.millrace.model.keys.RowBatches;
@@ -394,6 +396,7 @@ final class WireSamples {
 
   private static BusMessage ofOpaqueBytes(WireKind kind) {
     return switch (kind) {
+      case PLACED_APPEND -> placedAppend();
       case RELAY ->
           new RelayEnvelope(
               RelayEnvelope.Kind.MESSAGE,
@@ -489,5 +492,16 @@ final class WireSamples {
     RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 256);
     builder.append(1, (byte[]) null, "flight".getBytes(StandardCharsets.UTF_8), List.of());
     return builder.build();
+  }
+
+  private static BusMessage placedAppend() {
+    ClusterImage image = ClusterImage.empty().withMetadataVersion(Feature.SPLITS.version());
+    return new ShardRequest.Append(
+        1,
+        LOOP,
+        Acks.ALL,
+        List.of(appended().placedBy(4, image), inTransaction().placedBy(2, image)),
+        77,
+        DEADLINE_NANOS);
   }
 }

@@ -26,6 +26,7 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
 import io.millrace.model.image.TierOwner;
 import io.millrace.model.image.TierPointer;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.testing.TestAccess;
@@ -144,6 +145,9 @@ class MetadataRecordCodecTest {
         new MetadataRecord.UserDeleted("ann"),
         new MetadataRecord.AclsAdded(List.of(TestAccess.mayRead("ann", "orders"))),
         new MetadataRecord.AclsDeleted(List.of(TestAccess.mayRead("*", "*"))),
+        new MetadataRecord.TopicSplit(
+            new TopicId(1, 2),
+            new TopicSplits.Split(1, List.of(new TopicSplits.Boundary(0, 52, 3)), 9)),
         new MetadataRecord.SubjectsDisconnected(List.of(new Disconnect("shop", "ann", 5))),
         new MetadataRecord.KeyStored(
             KeyPurpose.TICKETS, new ClusterKey(OpaqueBytes.of(new byte[] {1, 2}), 7)),

@@ -65,7 +65,7 @@ final class MessageCodecTest {
     ByteBuf target = Unpooled.buffer();
 
     // when
-    MessageCodec.encodeProduceHeader(1L, "flights", 2, -1, 30_000, 3, target);
+    MessageCodec.encodeProduceHeader(1L, "flights", 2, 0, -1, 30_000, 3, target);
     target.writeBytes(bytes(1, 2, 3));
 
     // then

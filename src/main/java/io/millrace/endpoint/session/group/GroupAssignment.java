@@ -85,7 +85,10 @@ final class GroupAssignment {
               && !revoked.containsKey(partition);
       // A topic that this node does not know yet arrives with a later image.
       TopicImage topic = access.topic(Operation.READ, partition.topicId());
-      if (isNew && topic != null && topic.hasPartition(partition.partition())) {
+      if (isNew
+          && topic != null
+          && topic.hasPartition(partition.partition())
+          && !awaitsAncestor(partition, added)) {
         StreamCursor cursor = new StreamCursor(partition, topic.name(), 0);
         starting.put(partition, cursor);
         added.add(cursor);
@@ -97,6 +100,17 @@ final class GroupAssignment {
     if (freed) {
       stream.onFreed();
     }
+  }
+
+  /** True if the stream would get a child before its ancestor, and so could not order the two. */
+  private boolean awaitsAncestor(PartitionId child, List<StreamCursor> together) {
+    return loop.image().ancestorsOf(child).stream()
+        .map(each -> child.sibling(each.partition()))
+        .anyMatch(
+            ancestor ->
+                wanted.contains(ancestor)
+                    && !reading.containsKey(ancestor)
+                    && !together.contains(starting.get(ancestor)));
   }
 
   private void find(List<StreamCursor> cursors) {
@@ -130,6 +144,7 @@ final class GroupAssignment {
       reading.put(cursor.partition, cursor);
     }
     stream.begin(cursors, found);
+    reconcile();
   }
 
   private void retry(List<StreamCursor> cursors, StreamException why) {

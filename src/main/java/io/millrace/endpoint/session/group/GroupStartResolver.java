@@ -120,12 +120,25 @@ final class GroupStartResolver {
    */
   private boolean maySkipRecords(TopicPartition partition) {
     return start instanceof StartSpec.Offsets named
-        ? isReconnected
-            || !named
-                .byTopic()
-                .getOrDefault(partition.topic().value(), Map.of())
-                .containsKey(partition.partition())
+        ? isReconnected || !names(named, partition)
         : !(start instanceof StartSpec.Earliest || start instanceof StartSpec.Resume);
+  }
+
+  /**
+   * True if the client knows its position in a child, for which the coordinator assumes offset 0.
+   */
+  private boolean hasOwnStartInChild(StreamCursor cursor) {
+    return !loop.image().ancestorsOf(cursor.partition).isEmpty()
+        && (start instanceof StartSpec.Resume
+            || start instanceof StartSpec.Earliest
+            || (start instanceof StartSpec.Offsets named && names(named, cursor.name())));
+  }
+
+  private static boolean names(StartSpec.Offsets named, TopicPartition partition) {
+    return named
+        .byTopic()
+        .getOrDefault(partition.topic().value(), Map.of())
+        .containsKey(partition.partition());
   }
 
   private Future<Found> resolve(
@@ -142,7 +155,10 @@ final class GroupStartResolver {
         throw new StreamException(found.error().code(), found.error().reason());
       }
       PartitionId partition = cursor.partition;
-      if (found.offset() >= 0) {
+      if (found.offset() == 0 && hasOwnStartInChild(cursor)) {
+        asked.add(cursor);
+        continue;
+      } else if (found.offset() >= 0) {
         committed.put(
             partition, new ResumeToken.Position(partition, found.offset(), found.leaderEpoch()));
       }

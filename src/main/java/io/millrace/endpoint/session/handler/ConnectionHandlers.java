@@ -139,6 +139,7 @@ final class ConnectionHandlers {
                 Features.PREVIEWS,
                 Features.RESTORE_RECORDS,
                 Features.MESSAGE_IDS,
+                Features.SPLITS,
                 Features.TICKET_CHANGES,
                 Features.AUTH));
     if (loop.image().supports(Feature.PERSONAL_TICKETS)) {

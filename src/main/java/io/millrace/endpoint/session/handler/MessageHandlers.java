@@ -122,6 +122,7 @@ import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceBatches;
 import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceOnce;
+import io.millrace.protocol.stream.message.ProducePlaced;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProduceWithId;
@@ -230,6 +231,7 @@ public final class MessageHandlers implements MessageDispatcher {
     add(Ping.class, Needs.NOTHING, ConnectionHandlers::ping);
     add(Pong.class, Needs.NOTHING, ConnectionHandlers::pong);
     add(Produce.class, Needs.to(WRITE, TOPIC), new ProduceHandler());
+    add(ProducePlaced.class, Needs.to(WRITE, TOPIC), ProduceHandler::handlePlaced);
     add(ProduceRecords.class, Needs.to(WRITE, TOPIC), writes::produceRecords);
     add(
         ProduceTransaction.class,

@@ -19,8 +19,10 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Produce;
+import io.millrace.protocol.stream.message.ProducePlaced;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.record.BatchHeader;
@@ -43,6 +45,34 @@ final class ProduceHandler implements MessageHandler<Produce> {
 
   @Override
   public void handle(StreamSession session, Produce message, ByteBuf frame, ClientAccess access) {
+    append(session, message, TopicSplits.NO_COUNT, frame, access);
+  }
+
+  /** Appends a batch that a split can refuse. */
+  static void handlePlaced(
+      StreamSession session, ProducePlaced message, ByteBuf frame, ClientAccess access) {
+    if (message.getAcks() == 0 || message.getPartitionCount() <= message.getPartition()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "producePlaced needs acks of -1 or 1, and a partitionCount above its partition");
+    }
+    Produce plain =
+        new Produce(
+            message.getRequestId(),
+            message.getTopic(),
+            message.getPartition(),
+            message.getAcks(),
+            message.getTimeoutMs(),
+            message.getBatch());
+    append(session, plain, message.getPartitionCount(), frame, access);
+  }
+
+  private static void append(
+      StreamSession session,
+      Produce message,
+      int partitionCount,
+      ByteBuf frame,
+      ClientAccess access) {
     SessionLoop loop = session.loop();
     Acks acks = Acks.ofWire(message.getAcks());
     TopicImage topic = access.requireTopic(Operation.WRITE, message.getTopic());
@@ -66,7 +96,16 @@ final class ProduceHandler implements MessageHandler<Produce> {
       OldRecords.check(session, topic, BatchHeader.claimedNewestMs(header, header.position()));
     }
     boolean isResentHere = producerId < 0 && loop.partitions().isCrowded(partition);
-    new Write(session, message, frame.retain(), partition, acks, deadline, isResentHere, request)
+    new Write(
+            session,
+            message,
+            frame.retain(),
+            partition,
+            partitionCount,
+            acks,
+            deadline,
+            isResentHere,
+            request)
         .send();
   }
 
@@ -80,6 +119,7 @@ final class ProduceHandler implements MessageHandler<Produce> {
       Produce message,
       ByteBuf frame,
       PartitionId partition,
+      int partitionCount,
       Acks acks,
       long deadlineNanos,
       boolean isResentHere,
@@ -91,7 +131,9 @@ final class ProduceHandler implements MessageHandler<Produce> {
           new OwnedBuffer(batch(session.format(), message, frame, message.getBatch().remaining()));
       ProduceRequest produce =
           new ProduceRequest(
-              List.of(new ProduceRequest.Entry(partition, batch)),
+              List.of(
+                  new ProduceRequest.Entry(partition, batch)
+                      .placedBy(partitionCount, loop.image())),
               acks,
               loop.image().version(),
               deadlineNanos);

@@ -45,8 +45,7 @@ final class CaughtUpNotifier {
 
   /** A table is complete only with all its partitions. */
   private boolean isLeftOut(StreamCursor cursor) {
-    return cursor.table == null
-        && (stream.isPaused(cursor) || cursor.state == StreamCursor.State.ENDED);
+    return cursor.table == null && (cursor.paused || cursor.state == StreamCursor.State.ENDED);
   }
 
   /** Notifies the client unless the stream fell behind while its lag was measured. */

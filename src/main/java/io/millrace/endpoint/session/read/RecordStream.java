@@ -15,7 +15,6 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.StreamPartition;
-import io.millrace.protocol.stream.message.Throttle;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its session's.
  */
 public final class RecordStream {
-  /** A client may grant its first credit after subscribed, so the hint waits for that. */
-  private static final long CREDIT_HINT_MS = 2_000;
 
   private static final int STREAM_BYTES = 1_200;
   private static final int FILTER_BYTES = 300;
@@ -52,6 +49,10 @@ public final class RecordStream {
   private final StartNotices notices = new StartNotices(this);
   private @Nullable StreamMember member;
   private @Nullable StreamFilter filter;
+
+  /** Null until the stream reads a partition that a split has created. */
+  private @Nullable SplitOrder order;
+
   private boolean opened;
   private boolean closed;
   private boolean paused;
@@ -144,20 +145,7 @@ public final class RecordStream {
     }
     tokens.sendSubscribed();
     if (!hadCredit && session.format() == WireFormat.JSON) {
-      session.loop().after(CREDIT_HINT_MS, this::explainMissingCredit);
-    }
-  }
-
-  /** It uses throttle, which every client knows and may ignore: an error would end its stream. */
-  private void explainMissingCredit() {
-    if (!hadCredit && isOpen()) {
-      session.send(
-          new Throttle(
-              0,
-              "stream "
-                  + id
-                  + " gets no records until it has credit: set both creditRecords and"
-                  + " creditBytes in subscribe, or send credit"));
+      CreditHint.sendUnless(() -> hadCredit, this);
     }
   }
 
@@ -208,6 +196,9 @@ public final class RecordStream {
             place(cursor, to);
           }
         });
+    if (order != null) {
+      order.onMoved();
+    }
   }
 
   private void place(StreamCursor cursor, StartResolver.StartPosition to) {
@@ -339,8 +330,21 @@ public final class RecordStream {
     return cursor.slow && options.skipWhenSlow();
   }
 
+  /** True if its client or the order of a split topic holds a cursor. */
   boolean isPaused(StreamCursor cursor) {
-    return paused || cursor.paused;
+    return paused || cursor.paused || cursor.awaitsAncestor;
+  }
+
+  /**
+   * Decides whether a cursor that is behind may be read now, or is paused or waits for its
+   * ancestors.
+   */
+  boolean admit(StreamCursor cursor) {
+    if (isOpen() && !SplitOrder.ancestorsOf(this, cursor).isEmpty()) {
+      order = order == null ? new SplitOrder(this, cursors, reader) : order;
+      order.update(cursor);
+    }
+    return !isPaused(cursor);
   }
 
   /** Called when records were written to the client. */
@@ -519,6 +523,9 @@ public final class RecordStream {
 
   /** Tells the client once when nothing is left to read. */
   public void checkCaughtUp() {
+    if (order != null) {
+      order.release();
+    }
     if (isOpen() && !paused) {
       caughtUpNotifier.check();
     }

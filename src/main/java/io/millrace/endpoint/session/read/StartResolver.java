@@ -144,7 +144,8 @@ public final class StartResolver {
   private OffsetsRequest.Entry question(StartSpec start, StreamCursor cursor) {
     PartitionId partition = cursor.partition;
     if (start instanceof StartSpec.Earliest
-        || (start instanceof StartSpec.Offsets offsets && offsets.goesOn())) {
+        || (start instanceof StartSpec.Offsets offsets
+            && (offsets.goesOn() || namesAncestor(offsets, cursor)))) {
       return new OffsetsRequest.Entry(partition, OffsetsRequest.EARLIEST);
     } else if (start instanceof StartSpec.Timestamp timestamp) {
       return new OffsetsRequest.Entry(partition, timestamp.timestampMs(), -1, isolation);
@@ -158,6 +159,14 @@ public final class StartResolver {
               partition, OffsetsRequest.END_OF_EPOCH, position.leaderEpoch());
     }
     return loop.sharedOffsets().endOf(partition, isolation);
+  }
+
+  /**
+   * True if the offsets may have been saved before a split, so that the child has unread records.
+   */
+  private boolean namesAncestor(StartSpec.Offsets offsets, StreamCursor child) {
+    return loop.image().ancestorsOf(child.partition).stream()
+        .anyMatch(each -> offsets.find(child.topic.value(), each.partition()) != null);
   }
 
   private void requireThisCluster(String clusterId) {

@@ -4,8 +4,10 @@ import io.millrace.endpoint.session.feed.ReplicaReads;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.StreamPartition;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,11 @@ public final class StreamCursor {
 
   State state = State.BEHIND;
   boolean paused;
+
+  /** Set by {@link SplitOrder}; null before its first look. */
+  @Nullable List<TopicSplits.Boundary> ancestors;
+
+  boolean awaitsAncestor;
 
   /** Whether a shared reader stopped reading for it because its client did not keep up. */
   boolean slow;

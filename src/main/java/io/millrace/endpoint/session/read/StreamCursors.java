@@ -61,6 +61,13 @@ public final class StreamCursors {
     return cursor;
   }
 
+  /** A cursor, or a copy of a folded one; null if the stream does not read the partition. */
+  @Nullable StreamCursor peek(PartitionId partition) {
+    StreamCursor cursor = byPartition.get(partition);
+    FoldedCursors.Slot slot = cursor == null ? slotOf(partition) : null;
+    return slot == null ? cursor : slot.view();
+  }
+
   private FoldedCursors.@Nullable Slot slotOf(PartitionId partition) {
     return folded == null ? null : folded.find(partition);
   }

@@ -82,7 +82,7 @@ final class StreamReader {
 
   /** Queues a cursor if it is behind and not paused, otherwise removes it. */
   void updateQueue(StreamCursor cursor) {
-    if (cursor.state == StreamCursor.State.BEHIND && !stream.isPaused(cursor)) {
+    if (cursor.state == StreamCursor.State.BEHIND && stream.admit(cursor)) {
       wanting.add(cursor);
     } else {
       wanting.remove(cursor);

@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ final class EndpointProducer {
           ErrorCode.LEADER_NOT_AVAILABLE,
           ErrorCode.NOT_ENOUGH_REPLICAS,
           ErrorCode.KEY_INDEX_BEHIND,
+          ErrorCode.SPLIT_IN_PROGRESS,
           ErrorCode.THROTTLED);
 
   /**
@@ -123,6 +125,12 @@ final class EndpointProducer {
   /** Whether its batch has left, rather than waiting for a producer id. */
   boolean isSending() {
     return sending != null;
+  }
+
+  /** True if it has records whose placement a split has outdated. */
+  boolean hasStale(IntPredicate isStale) {
+    return (sending != null && isStale.test(sending.partitionCount()))
+        || queue.stream().anyMatch(part -> isStale.test(part.partitionCount));
   }
 
   boolean hasBacklog() {
@@ -242,7 +250,7 @@ final class EndpointProducer {
   private void send(PlainBatch batch) {
     ProduceRequest request =
         new ProduceRequest(
-            List.of(batch.entry(partition)),
+            List.of(batch.entry(partition).placedBy(batch.partitionCount(), loop.image())),
             batch.acks(),
             loop.image().version(),
             batch.deadlineNanos());
@@ -267,6 +275,12 @@ final class EndpointProducer {
     } else if (error == ErrorCode.MESSAGE_ID_REUSED && !closed) {
       producerId = batch.mayBeWritten() ? BatchHeader.NO_PRODUCER_ID : producerId;
       settle(() -> batch.repeated(result, queue));
+    } else if (error == ErrorCode.STALE_PARTITION_COUNT && !closed) {
+      batch.putBack(queue);
+      List<PlainPart> refused = List.copyOf(queue);
+      queue.clear();
+      settle(
+          () -> producers.splits.onRefused(partition.topicId(), batch.partitionCount(), refused));
     } else if (error == ErrorCode.APPEND_CONDITION_FAILED && conditional != null) {
       settle(() -> conditional.conflicted(result));
     } else if (error == ErrorCode.KEY_INDEX_BEHIND && conditional != null && timeLeft) {

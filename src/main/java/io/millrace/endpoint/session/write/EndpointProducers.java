@@ -6,12 +6,14 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its loop's event loop.
  */
 public final class EndpointProducers {
+  final SplitWrites splits;
   private final SessionLoop loop;
   private final Map<PartitionId, EndpointProducer> byPartition = new HashMap<>();
   private final Map<PartitionId, EndpointProducer> ofMessageIds = new HashMap<>();
@@ -31,6 +34,7 @@ public final class EndpointProducers {
   public EndpointProducers(SessionLoop loop, NodeProducers node) {
     this.node = node;
     this.loop = loop;
+    this.splits = new SplitWrites(loop, this);
   }
 
   MessageIdShares messageIds() {
@@ -46,12 +50,26 @@ public final class EndpointProducers {
   void add(TopicImage topic, PlainPart part, @Nullable MessageId id) {
     PartitionId partition = topic.partitionId(part.partition);
     part.identify(id);
+    if (id != null || part.condition() != null) {
+      part.partitionCount =
+          TopicSplits.NO_COUNT; // Both are checked in the partition that was chosen.
+    }
+    if (id == null && splits.holds(topic, part)) {
+      return;
+    }
     EndpointProducer producer =
         id == null
             ? of(partition)
             : ofMessageIds.computeIfAbsent(
                 partition, missing -> new EndpointProducer(loop, this, missing, true));
     producer.add(part);
+  }
+
+  /** True if a producer of the topic has records whose placement a split has outdated. */
+  boolean hasStale(TopicId topic, IntPredicate isStale) {
+    return byPartition.entrySet().stream()
+        .anyMatch(
+            each -> each.getKey().topicId().equals(topic) && each.getValue().hasStale(isStale));
   }
 
   /** Whether a partition is so far behind that further records could time out in its queue. */
@@ -140,6 +158,7 @@ public final class EndpointProducers {
 
   /** Removes the state of deleted topics. */
   public void onImage(ClusterImage image) {
+    splits.onImage(image);
     node.topics().removeIf(topic -> image.topic(topic).isEmpty());
   }
 
@@ -173,6 +192,7 @@ public final class EndpointProducers {
 
   /** Answers all waiting requests. */
   public void close() {
+    splits.close();
     List.copyOf(byPartition.values()).forEach(EndpointProducer::close);
     byPartition.clear();
     List.copyOf(ofMessageIds.values()).forEach(EndpointProducer::close);

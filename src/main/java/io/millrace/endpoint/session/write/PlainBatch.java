@@ -10,6 +10,7 @@ import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.protocol.stream.message.PlainHeader;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.record.BatchHeader;
@@ -175,6 +176,18 @@ final class PlainBatch {
   @Nullable PlainPart conditionalPart() {
     PlainPart first = runs.get(0).part;
     return first.condition() == null ? null : first;
+  }
+
+  /** The lowest partition count by which its keys were placed. */
+  int partitionCount() {
+    int lowest = TopicSplits.NO_COUNT;
+    for (Run run : runs) {
+      int count = run.part.partitionCount;
+      if (count != TopicSplits.NO_COUNT && (lowest == TopicSplits.NO_COUNT || count < lowest)) {
+        lowest = count;
+      }
+    }
+    return lowest;
   }
 
   /** The entry of a produce request, with a {@link #copy}. */

@@ -1,17 +1,23 @@
 package io.millrace.endpoint.session.write;
 
+import io.millrace.endpoint.session.KeyPartitions;
 import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.KeyHash;
 import io.millrace.record.MessageStamp;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordHeader;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +36,13 @@ final class PlainPart {
   private long sizeBytes;
   final long deadlineNanos;
   long queuedNanos;
+
+  /** Its place in the order in which the loop has taken parts. */
+  long number;
+
+  /** The partition count by which its keys were placed, if a split is to move them. */
+  int partitionCount = TopicSplits.NO_COUNT;
+
   private final List<PlainRecord> records = new ArrayList<>();
   private final List<Integer> indexes = new ArrayList<>();
   private final List<ProducedRange> ranges = new ArrayList<>();
@@ -209,6 +222,49 @@ final class PlainPart {
       reason = why;
       finish();
     }
+  }
+
+  /**
+   * Hands the unwritten records to new parts, by another partition count. This part ends with the
+   * last of them. It fails at once if its records must stay in one batch, and cannot.
+   */
+  List<PlainPart> divide(int count, Consumer<PlainPart> whenPieceDone) {
+    Map<Integer, PlainPart> pieces = new LinkedHashMap<>();
+    Consumer<PlainPart> join = whenPieceDone.andThen(piece -> join(pieces.values()));
+    for (int at = taken; at < records.size(); at++) {
+      PlainRecord record = records.get(at);
+      int target =
+          KeyPartitions.goesByKey(record)
+              ? KeyHash.partitionFor(record.getKey(), count)
+              : partition;
+      pieces
+          .computeIfAbsent(target, first -> new PlainPart(first, acks, deadlineNanos, join))
+          .add(record, indexes.get(at));
+    }
+    if (isKeptTogether && pieces.size() > 1) {
+      failed(ErrorCode.STALE_PARTITION_COUNT, ErrorCode.STALE_PARTITION_COUNT.sentence());
+      return List.of();
+    }
+    for (PlainPart piece : pieces.values()) {
+      piece.number = number;
+      piece.partitionCount = count;
+      piece.isKeptTogether = isKeptTogether;
+    }
+    return List.copyOf(pieces.values());
+  }
+
+  private void join(Collection<PlainPart> pieces) {
+    if (!pieces.stream().allMatch(piece -> piece.done)) {
+      return;
+    }
+    for (PlainPart piece : pieces) {
+      ranges.addAll(piece.ranges);
+      if (error == ErrorCode.NONE || piece.error == ErrorCode.UNKNOWN_OUTCOME) {
+        error = piece.error;
+        reason = piece.reason;
+      }
+    }
+    finish();
   }
 
   /** The deadline has passed. */

@@ -173,7 +173,11 @@ public final class PlainRequest {
         turn = turn < 0 ? producers.nextTurn(topic.id(), topic.partitions().size()) : turn;
         partition = turn;
       }
-      parts.computeIfAbsent(partition, newPart::apply).add(record, index);
+      PlainPart part = parts.computeIfAbsent(partition, newPart::apply);
+      part.add(record, index);
+      if (named == null && key != null) {
+        part.partitionCount = topic.partitions().size();
+      }
     }
     return parts;
   }

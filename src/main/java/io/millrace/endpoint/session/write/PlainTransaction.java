@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.write;
 
+import io.millrace.bus.client.Retry;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.KeyPartitions;
 import io.millrace.endpoint.session.KeyedWrites;
@@ -39,16 +40,18 @@ import java.util.Optional;
  * <p>Threading: its session's.
  */
 public final class PlainTransaction {
+  private static final int RETRY_MS = 20;
+
   private final EndpointProducers producers;
   private final SessionLoop loop;
   private final KeyedWrites keyed;
   private final List<KeyPartitions> keys = new ArrayList<>();
   private final long deadlineNanos;
   private final Map<String, List<Part>> topics = new LinkedHashMap<>();
-  private final Promise<Outcome> singleBatch = Promise.promise();
+  private Promise<Outcome> singleBatch = Promise.promise();
 
   /** The records for one partition. */
-  private record Part(PartitionId id, TopicPartition name, PlainPart records) {}
+  private record Part(TopicImage topic, PartitionId id, TopicPartition name, PlainPart records) {}
 
   /**
    * Finds the partitions of all records.
@@ -87,6 +90,7 @@ public final class PlainTransaction {
             (partition, part) ->
                 parts.add(
                     new Part(
+                        topic,
                         topic.partitionId(partition),
                         new TopicPartition(topic.name(), partition),
                         part)));
@@ -123,12 +127,36 @@ public final class PlainTransaction {
     return outcome;
   }
 
+  /**
+   * Writes the records. A split aborts the transaction, which then begins again with the new
+   * partitions.
+   */
   private Future<Outcome> writeParts(Optional<CommitOffsets> offsets, Optional<CommitId> commitId) {
+    return new Retry(RETRY_MS, loop::nowNanos, loop.services().later())
+        .until(
+            deadlineNanos,
+            ErrorCode.SPLIT_IN_PROGRESS::equals,
+            () -> attempt(offsets, commitId).recover(this::placeAgain));
+  }
+
+  private Future<Outcome> placeAgain(Throwable cause) {
+    if (StreamException.of(cause).code() != ErrorCode.STALE_PARTITION_COUNT) {
+      return Future.failedFuture(cause);
+    }
+    singleBatch = Promise.promise();
+    for (KeyPartitions one : keys) {
+      TopicImage now = producers.splits.latest(one.topic());
+      topics.put(now.name().value(), split(now, one.records()));
+    }
+    return Future.failedFuture(new StreamException(ErrorCode.SPLIT_IN_PROGRESS));
+  }
+
+  private Future<Outcome> attempt(Optional<CommitOffsets> offsets, Optional<CommitId> commitId) {
     List<Part> parts = topics.values().stream().flatMap(List::stream).toList();
     if (offsets.isEmpty() && commitId.isEmpty() && parts.size() == 1) {
       Part only = parts.get(0);
       if (only.records.keepTogether(PlainBatch.maxBytes(loop, only.id))) {
-        producers.of(only.id).add(only.records);
+        producers.add(only.topic, only.records, null);
         return singleBatch.future();
       }
     }
@@ -146,7 +174,7 @@ public final class PlainTransaction {
       PlainBatch batch = PlainBatch.of(queue, maxBytes, loop.time().wallClockMs(), false);
       batches.add(new Batch(batch.bytes(), batch::appended));
     }
-    return new PartitionBatches(part.id, part.name, batches);
+    return new PartitionBatches(part.id, part.name, batches, part.records.partitionCount);
   }
 
   /** Where the records are, once they are written. */

@@ -18,6 +18,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TicketProducerIds;
 import io.millrace.model.access.Identity;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.protocol.stream.message.BatchesProduced;
 import io.millrace.protocol.stream.message.PlaceRecords;
 import io.millrace.protocol.stream.message.PlainRecord;
@@ -36,10 +37,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The handlers of the idempotent writes of plain records, with or without a ticket. The client
@@ -130,19 +133,30 @@ public final class TicketWrites {
     OldRecords.check(session, topic, records);
     long producerId = access.producers(topic).verify(message.getProducer());
     PlainBatch batch = toBatch(loop, topic, message.getPartition(), records);
+    boolean hasMovedKeys = topic.splits().isStale(batch.partitionCount());
     batch.stamp(producerId, message.getSequence());
     Runnable release = reserve(frame, records);
     Request request = Request.begin(session, message, frame.readableBytes());
     loop.partitions()
         .produce(
             new ProduceRequest(
-                List.of(batch.entry(topic.partitionId(message.getPartition()))),
+                List.of(
+                    batch
+                        .entry(topic.partitionId(message.getPartition()))
+                        .placedBy(batch.partitionCount(), loop.image())),
                 Acks.ALL,
                 loop.image().version(),
                 loop.requestDeadline()),
             reply -> {
               release.run();
-              answer(request, message, reply.results().get(0));
+              BatchResult result = reply.results().get(0);
+              // A node that knows the split may accept the same batch, so this refusal is not
+              // final.
+              boolean isBehind = result.error() == ErrorCode.STALE_PARTITION_COUNT && !hasMovedKeys;
+              answer(
+                  request,
+                  message,
+                  isBehind ? BatchResult.failed(ErrorCode.SPLIT_IN_PROGRESS, "") : result);
             });
   }
 
@@ -217,18 +231,42 @@ public final class TicketWrites {
 
   private PlainBatch toBatch(
       SessionLoop loop, TopicImage topic, Integer partition, List<PlainRecord> records) {
+    int count = placingCount(topic, partition, records);
     records.forEach(record -> record.put(PARTITION_FIELD, partition));
-    return PlainBatch.of(
-        new ArrayDeque<>(split(topic, records)),
-        Integer.MAX_VALUE,
-        loop.time().wallClockMs(),
-        true);
+    ArrayDeque<PlainPart> parts = new ArrayDeque<>(split(topic, records));
+    parts.forEach(part -> part.partitionCount = count);
+    return PlainBatch.of(parts, Integer.MAX_VALUE, loop.time().wallClockMs(), true);
+  }
+
+  /**
+   * The highest partition count that the topic has had, by which all keys belong to this partition.
+   */
+  private static int placingCount(TopicImage topic, int partition, List<PlainRecord> records) {
+    if (KeyPartitions.areLookedUp(topic) || records.stream().noneMatch(KeyPartitions::goesByKey)) {
+      return TopicSplits.NO_COUNT;
+    }
+    int present = topic.partitions().size();
+    return topic.splits().isEmpty()
+        ? present
+        : Stream.concat(
+                Stream.of(present), topic.splits().all().stream().map(TopicSplits.Split::parents))
+            .sorted(Comparator.reverseOrder())
+            .filter(
+                count ->
+                    records.stream()
+                        .filter(KeyPartitions::goesByKey)
+                        .allMatch(
+                            record -> KeyHash.partitionFor(record.getKey(), count) == partition))
+            .findFirst()
+            .orElse(present);
   }
 
   private static Future<List<BatchResult>> append(
       SessionLoop loop, Map<PartitionId, PlainBatch> batches, long deadlineNanos) {
     List<ProduceRequest.Entry> entries = new ArrayList<>(batches.size());
-    batches.forEach((partition, batch) -> entries.add(batch.entry(partition)));
+    batches.forEach(
+        (partition, batch) ->
+            entries.add(batch.entry(partition).placedBy(batch.partitionCount(), loop.image())));
     Promise<List<BatchResult>> results = Promise.promise();
     loop.partitions()
         .produce(

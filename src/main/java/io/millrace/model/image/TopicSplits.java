@@ -1,0 +1,101 @@
+package io.millrace.model.image;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The splits of a topic, oldest first. A split doubles the partitions: a key stays in its
+ * <i>parent</i> {@code p}, or moves to the <i>child</i> {@code p + parents}. All earlier records of
+ * a moved key lie before the parent's <i>boundary</i>.
+ *
+ * <p>Invariants: each split has at least twice the parents of the one before; only the last can be
+ * unfinished.
+ */
+public record TopicSplits(List<Split> all) {
+  public static final TopicSplits NONE = new TopicSplits(List.of());
+
+  /** The partition count of a batch whose writer takes no part in splits. */
+  public static final int NO_COUNT = 0;
+
+  /**
+   * One split.
+   *
+   * @param parents the partition count before it
+   * @param boundaries one for each parent; empty while it is unfinished, and the children do not
+   *     exist
+   * @param finishedVersion the first image version that could have the children; 0 if unknown
+   */
+  public record Split(int parents, List<Boundary> boundaries, long finishedVersion) {
+    public Split {
+      boundaries = List.copyOf(boundaries);
+    }
+
+    public boolean isFinished() {
+      return !boundaries.isEmpty();
+    }
+  }
+
+  /** The committed end of a parent at a split, and the epoch of the leader that reported it. */
+  public record Boundary(int partition, long offset, int leaderEpoch) {}
+
+  public TopicSplits {
+    all = List.copyOf(all);
+  }
+
+  /** A copy with a further split, or with the result of the unfinished one. */
+  public TopicSplits with(Split next) {
+    List<Split> splits = new ArrayList<>(all.subList(0, all.size() - (isInProgress() ? 1 : 0)));
+    splits.add(next);
+    return new TopicSplits(splits);
+  }
+
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  /** True from the start of a split until its children exist. */
+  public boolean isInProgress() {
+    return !all.isEmpty() && !all.get(all.size() - 1).isFinished();
+  }
+
+  /** The first split that has outdated a partition count, or is about to. */
+  public Optional<Split> outdating(int partitionCount) {
+    for (Split split : all) {
+      if (partitionCount != NO_COUNT && partitionCount <= split.parents()) {
+        return Optional.of(split);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** True if a finished split has outdated a partition count. */
+  public boolean isStale(int partitionCount) {
+    return outdating(partitionCount).filter(Split::isFinished).isPresent();
+  }
+
+  /** The split that has created a partition. */
+  public Optional<Split> originOf(int partition) {
+    for (Split split : all) {
+      if (split.isFinished() && partition / split.parents() == 1) {
+        return Optional.of(split);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * The boundaries that a reader passes before it reads a partition: its parent's, and then those
+   * of that parent.
+   */
+  public List<Boundary> ancestorsOf(int partition) {
+    Split origin = originOf(partition).orElse(null);
+    if (origin == null) {
+      return List.of();
+    }
+    Boundary parent = origin.boundaries().get(partition - origin.parents());
+    List<Boundary> ancestors = new ArrayList<>(List.of(parent));
+    ancestors.addAll(ancestorsOf(parent.partition()));
+    return ancestors;
+  }
+}
