@@ -123,8 +123,10 @@ public final class ClientLogins {
    * @param address the client's, numeric
    */
   public static boolean isConfidential(boolean tls, String address) {
+    int zone = address.indexOf('%');
     InetAddress peer =
-        NetUtil.createInetAddressFromIpAddressString(address.replaceFirst("%.*", ""));
+        NetUtil.createInetAddressFromIpAddressString(
+            zone < 0 ? address : address.substring(0, zone));
     return tls || (peer != null && peer.isLoopbackAddress());
   }
 

@@ -1,10 +1,11 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.endpoint.session.LoopScheduler.Priority;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The periodic visits of an event loop's sessions or streams. With thousands of them, each tick
@@ -13,18 +14,47 @@ import java.util.function.Consumer;
  * <p>Threading: its loop's event loop.
  */
 public final class Rounds<T> {
+  /** The share of a tick would hold up records for milliseconds from so many members on. */
+  private static final int SLICED_MEMBERS = 4_096;
+
+  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(SessionLoop.TICK_MS);
+  private static final long SLICE_NANOS = TICK_NANOS / 50;
+
   private final SessionLoop loop;
   private final Priority priority;
   private final long periodNanos;
   private final long ticks;
   private final Consumer<T> visit;
 
-  /** The time of each member's last visit, the oldest first. */
-  private final Map<T, Long> visitedNanos = new LinkedHashMap<>();
+  private final Map<T, Place<T>> places = new HashMap<>();
+
+  /** The member whose last visit is the oldest; null if there is none. */
+  private @Nullable Place<T> oldest;
 
   private long tickNanos;
+  private long share;
   private long left;
+
+  /** The visits of this tick that are left to later slices. */
+  private long deferred;
+
   private boolean isScheduled;
+
+  /**
+   * A member in the ring. A visit changes no reference in it, since each young collection would
+   * have to scan all that did.
+   */
+  private static final class Place<T> {
+    private final T member;
+    private long visitedNanos;
+    private Place<T> previous = this;
+    private Place<T> next = this;
+
+    Place(T member, long visitedNanos) {
+      this.member = member;
+      this.visitedNanos = visitedNanos;
+    }
+  }
 
   /**
    * @param periodMs the least time between two visits of a member
@@ -40,39 +70,64 @@ public final class Rounds<T> {
   }
 
   public void add(T member) {
-    visitedNanos.put(member, loop.nowNanos());
+    remove(member);
+    Place<T> place = new Place<>(member, loop.nowNanos());
+    places.put(member, place);
+    if (oldest == null) {
+      oldest = place;
+    } else {
+      place.next = oldest;
+      place.previous = oldest.previous;
+      place.previous.next = place;
+      place.next.previous = place;
+    }
   }
 
   public void remove(T member) {
-    visitedNanos.remove(member);
+    Place<T> place = places.remove(member);
+    if (place == null) {
+      return;
+    }
+    place.previous.next = place.next;
+    place.next.previous = place.previous;
+    if (place == oldest) {
+      oldest = places.isEmpty() ? null : place.next;
+    }
   }
 
   public void tick() {
-    int size = visitedNanos.size();
+    int size = places.size();
     tickNanos = loop.nowNanos();
-    left =
-        Math.min(
-            size,
-            left + Math.max(loop.services().crowdLimits().readersPerStep(), size / ticks + 1));
+    share = Math.max(loop.services().crowdLimits().readersPerStep(), size / ticks + 1);
+    left = Math.min(size, left + share);
     if (!isScheduled && left > 0) {
       isScheduled = true;
-      loop.repeat(priority, this::visitNext);
+      beginSlice();
     }
   }
 
+  /** A slice makes the visits that are due by now, so a busy loop makes as many as an idle one. */
+  private void beginSlice() {
+    long laterNanos = Math.max(0, tickNanos + TICK_NANOS - SLICE_NANOS - loop.nowNanos());
+    deferred =
+        places.size() < SLICED_MEMBERS ? 0 : Math.min(left - 1, share * laterNanos / TICK_NANOS);
+    loop.repeat(priority, this::visitNext);
+  }
+
   private boolean visitNext() {
-    if (left == 0
-        || visitedNanos.isEmpty()
-        || tickNanos - visitedNanos.values().iterator().next() < periodNanos) {
+    Place<T> place = oldest;
+    if (left == 0 || place == null || tickNanos - place.visitedNanos < periodNanos) {
       left = 0;
       isScheduled = false;
       return false;
+    } else if (left <= deferred) {
+      loop.tasks().afterReading(SLICE_NANOS, this::beginSlice);
+      return false;
     }
     left--;
-    T member = visitedNanos.keySet().iterator().next();
-    remove(member);
-    visitedNanos.put(member, tickNanos);
-    visit.accept(member);
+    oldest = place.next;
+    place.visitedNanos = tickNanos;
+    visit.accept(place.member);
     return true;
   }
 }

@@ -44,6 +44,8 @@ public final class SessionStreams {
   private int starting;
   private long identityBytes;
   private long countedBytes;
+  private boolean isCountStale;
+  private boolean isCountedAlways;
   private @Nullable Future<Map<PartitionId, OffsetResult>> knownEnds;
 
   /** The id of the next stream, if the client has asked for its records by their schema. */
@@ -80,6 +82,7 @@ public final class SessionStreams {
     }
     OpenStream stream = create.get();
     open.put(id, stream);
+    isCountedAlways |= isMember;
     recount();
     if (decodes) {
       decoded.add(id);
@@ -88,6 +91,7 @@ public final class SessionStreams {
     stream
         .start(ending.getOrDefault(id, Future.succeededFuture()))
         .onComplete(done -> starting--)
+        .onComplete(done -> countAtNextSweep())
         .onFailure(cause -> onStartFailed(id, subscribe, stream, cause));
   }
 
@@ -164,8 +168,26 @@ public final class SessionStreams {
     recount();
   }
 
+  /** Notes that the heap of a stream has changed. */
+  public void countAtNextSweep() {
+    isCountStale = true;
+  }
+
+  /** Notes a stream whose heap changes with its records, as that of a member or a table does. */
+  public void countAtEachSweep() {
+    isCountedAlways = true;
+  }
+
+  /** A count visits a dozen objects, which is too much for each of thousands of steady pages. */
+  void sweep() {
+    if (isCountStale || isCountedAlways) {
+      isCountStale = false;
+      recount();
+    }
+  }
+
   /** Counts the heap of its identity and its streams again; returns whether that has grown. */
-  boolean recount() {
+  private boolean recount() {
     long before = countedBytes;
     countedBytes = identityBytes + (open.isEmpty() ? 0 : session.transport().heapBytes());
     for (OpenStream stream : open.values()) {
@@ -315,6 +337,7 @@ public final class SessionStreams {
   public void end(int id, String reason) {
     OpenStream stream = find(id);
     open.remove(id);
+    countAtNextSweep();
     decoded.remove(id);
     Future<Void> before = ending.getOrDefault(id, Future.succeededFuture());
     Future<Void> closed = stream.close(true);

@@ -18,6 +18,11 @@ public interface SessionTransport {
    */
   ByteBuf newFrame(int sizeHintBytes);
 
+  /** The same for the bytes before a shared body. */
+  default ByteBuf newHead(int sizeHintBytes, SharedBody body) {
+    return newFrame(sizeHintBytes);
+  }
+
   /** Sends one whole message; takes ownership of the frame. */
   void write(ByteBuf frame);
 

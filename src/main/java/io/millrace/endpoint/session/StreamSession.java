@@ -500,7 +500,7 @@ public final class StreamSession implements FrameHandler {
       return;
     }
     routing.sweep();
-    streams.recount();
+    streams.sweep();
     status.sweep(nowNanos);
     switch (liveness.check(
         nowNanos, backpressure.isServerBusy(), backpressure.isUnread(), loop.openSessions())) {

@@ -38,7 +38,7 @@ final class WebSocketTransport implements SessionTransport {
   private static final int PING_EVERY_BYTES = 256 << 10;
 
   /** A shared body up to this size is cheaper to copy than to write as a separate buffer. */
-  private static final int MAX_COPIED_BYTES = 512;
+  private static final int MAX_COPIED_BYTES = 768;
 
   /** RFC 6455: a close frame's payload has 125 bytes, two of them are the code. */
   private static final int MAX_REASON_BYTES = 123;
@@ -119,6 +119,11 @@ final class WebSocketTransport implements SessionTransport {
   public ByteBuf newFrame(int sizeHintBytes) {
     int room = FrameHeader.MAX_BYTES;
     return channel.alloc().buffer(room + sizeHintBytes).setIndex(room, room);
+  }
+
+  @Override
+  public ByteBuf newHead(int sizeHintBytes, SharedBody body) {
+    return newFrame(sizeHintBytes + (body.sizeBytes() <= MAX_COPIED_BYTES ? body.sizeBytes() : 0));
   }
 
   @Override

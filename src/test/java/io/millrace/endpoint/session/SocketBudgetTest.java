@@ -68,6 +68,21 @@ final class SocketBudgetTest {
         .allMatch(client -> client.transport.take().toString().contains("THROTTLED"));
   }
 
+  @Test
+  void shouldReleaseAnEndedStreamOfASteadySession() {
+    // given
+    fixture.send(filtered("t", "a").build());
+    fixture.tasks.runAll();
+    fixture.pass(1_000);
+
+    // when
+    fixture.session.streams().end(1, "unsubscribed");
+    fixture.pass(1_000);
+
+    // then
+    assertThat(usedBytes()).isZero();
+  }
+
   private long usedBytes() {
     return fixture.loop.services().socketMemory().usedBytes();
   }

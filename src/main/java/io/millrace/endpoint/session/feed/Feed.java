@@ -134,8 +134,12 @@ final class Feed {
   }
 
   private List<Outlet> outletsThat(boolean areFiltered) {
-    List<Outlet> some = new ArrayList<>(outlets);
-    some.removeIf(outlet -> outlet.buffer.isFiltered != areFiltered);
+    List<Outlet> some = new ArrayList<>(outlets.size());
+    for (Outlet outlet : outlets) {
+      if (outlet.buffer.isFiltered == areFiltered) {
+        some.add(outlet);
+      }
+    }
     return some;
   }
 
@@ -152,12 +156,16 @@ final class Feed {
 
   private void match(FeedBlock block) {
     isMatching = true;
-    long loops = outletsThat(true).stream().map(outlet -> outlet.buffer.client).distinct().count();
-    if (loops > 1 && !block.read().isSkipped()) {
+    if (hasQueriesOfSeveralLoops() && !block.read().isSkipped()) {
       BlockMatch.start(topic, block, this::onMatched);
     } else {
       onMatched(loop -> block.retain());
     }
+  }
+
+  private boolean hasQueriesOfSeveralLoops() {
+    return outlets.size() > 1
+        && outletsThat(true).stream().map(outlet -> outlet.buffer.client).distinct().count() > 1;
   }
 
   private void onMatched(Function<FeedClient, FeedBlock> blockOfLoop) {

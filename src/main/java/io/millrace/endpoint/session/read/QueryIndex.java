@@ -94,7 +94,7 @@ final class QueryIndex {
     Audience audience =
         (isView ? viewsByQuery : byQuery)
             .computeIfAbsent(filter.query(), query -> new Audience(query, isView));
-    filter.shared.onFiled(audience.entry.termCount());
+    filter.onFiled(audience.entry.termCount());
     Member member = new Member(filter, audience);
     audience.members = SmallSets.with(audience.members, member);
     return member;

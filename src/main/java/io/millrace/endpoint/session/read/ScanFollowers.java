@@ -31,6 +31,13 @@ final class ScanFollowers implements FilterIndex.Verdicts<QueryIndex.Audience> {
   private final QueryIndex ofTopic;
   private final List<QueryIndex.Audience> matched = new ArrayList<>();
   private final List<QueryIndex.Audience> undecodable = new ArrayList<>();
+  private final List<QueryIndex.Audience> ownMatched = new ArrayList<>();
+  private final FilterIndex.Verdicts<QueryIndex.Audience> ownVerdicts =
+      (audience, isMatch, isUndecodable) -> {
+        if (isMatch) {
+          ownMatched.add(audience);
+        }
+      };
   private Map<StreamCursor, Follower> followers = new LinkedHashMap<>(2);
   private int keyReaders;
   private int folded;
@@ -121,20 +128,12 @@ final class ScanFollowers implements FilterIndex.Verdicts<QueryIndex.Audience> {
     matched.clear();
     undecodable.clear();
     RecordFields forKeys = keyReaders == 0 ? null : ofTopic.match(reader, decoder, this);
-    List<QueryIndex.Audience> others = own.isEmpty() ? List.of() : new ArrayList<>();
     if (!own.isEmpty()) {
-      RecordFields record =
-          own.match(
-              reader,
-              decoder,
-              (audience, isMatch, isUndecodable) -> {
-                if (isMatch) {
-                  others.add(audience);
-                }
-              });
-      others.forEach(audience -> matches.add(audience, record));
+      ownMatched.clear();
+      RecordFields record = own.match(reader, decoder, ownVerdicts);
+      ownMatched.forEach(audience -> matches.add(audience, record));
       if (own.hasViews()) {
-        matches.addRemovals(record, others);
+        matches.addRemovals(record, ownMatched);
       }
     }
     if (forKeys != null) {

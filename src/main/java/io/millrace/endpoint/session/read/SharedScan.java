@@ -394,8 +394,9 @@ final class SharedScan {
           filter.onWorked(matches.undecodable(), 0);
         }
         if (cursor.position <= matches.lastOffset()) {
-          settle(cursor);
+          long knownOffset = skipToRound(filter, cursor);
           if (!offer(filter, cursor, matches, byStart, encoded)) {
+            cursor.position = knownOffset;
             filter.dismiss(cursor, true);
           }
         }
@@ -403,6 +404,21 @@ final class SharedScan {
     } finally {
       encoded.values().forEach(SharedRecords::close);
     }
+  }
+
+  /**
+   * Moves a cursor to the first offset of this round. A key reader's stream hears of that only with
+   * the records, which spares it a note of skipped ones for each delivery.
+   *
+   * @return the position that the stream knows
+   */
+  private long skipToRound(StreamFilter filter, StreamCursor cursor) {
+    if (!filter.readsKeys()) {
+      settle(cursor);
+    }
+    long knownOffset = cursor.position;
+    cursor.position = Math.max(knownOffset, position);
+    return knownOffset;
   }
 
   /** Live views with one query may have different rows, so each gets a batch of its own. */

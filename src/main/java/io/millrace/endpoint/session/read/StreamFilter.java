@@ -70,6 +70,15 @@ final class StreamFilter {
     this.hints = new KeyHints(loop, access, shared.keys);
     this.tellsProgress = tellsProgress;
     this.isTable = isTable;
+    if (isTable) {
+      session.streams().countAtEachSweep();
+    }
+  }
+
+  /** Notes that an index has an entry with so many terms for its query. */
+  void onFiled(int terms) {
+    shared.onFiled(terms);
+    session.streams().countAtNextSweep();
   }
 
   Query query() {
@@ -233,7 +242,9 @@ final class StreamFilter {
 
   /** Notes that the client knows where the cursor is, or need not. */
   void onTold(StreamCursor cursor) {
-    untold.remove(cursor);
+    if (!untold.isEmpty()) {
+      untold.remove(cursor);
+    }
   }
 
   /** Counts what a shared scan has done for the stream. */

@@ -74,6 +74,7 @@ final class StreamInterests {
       topics = topics.size() == 1 ? new HashMap<>(topics) : topics;
       topics.put(id, added);
     }
+    stream.session().streams().countAtNextSweep();
     return added;
   }
 

@@ -160,7 +160,7 @@ final class TailBatch {
     SessionTransport transport = stream.session().transport();
     for (int i = 0; i < bodies.size(); i++) {
       RecordsRange range = ranges.get(i);
-      ByteBuf head = transport.newFrame(RecordsEncoder.MAX_PREFIX_BYTES);
+      ByteBuf head = transport.newHead(RecordsEncoder.MAX_PREFIX_BYTES, bodies.get(i));
       RecordsEncoder.encodePrefix(format, stream.id(), head);
       stream.tokens().writeMember(cursor, range.nextOffset(), head);
       transport.write(head, bodies.get(i));

@@ -1,0 +1,66 @@
+package io.millrace.endpoint.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.endpoint.session.LoopScheduler.Priority;
+import io.millrace.protocol.stream.WireFormat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+final class RoundsTest {
+  @AutoClose private final SessionFixture fixture = SessionFixture.greeted(WireFormat.AVRO);
+  private final List<Integer> visited = new ArrayList<>();
+  private final Rounds<Integer> rounds =
+      new Rounds<>(fixture.loop, Priority.LIVE, 0, 1_000, visited::add);
+
+  @Test
+  void shouldVisitTheRemainingMembersInTheOrderOfTheirWait() {
+    // given
+    rounds.add(9);
+    rounds.remove(9);
+    IntStream.range(0, 5).forEach(rounds::add);
+    List.of(0, 2, 4, 7).forEach(rounds::remove);
+    rounds.add(5);
+
+    // when
+    rounds.tick();
+    rounds.tick();
+
+    // then
+    assertThat(visited).containsExactly(1, 3, 5, 1, 3, 5);
+  }
+
+  @Test
+  void shouldSpreadTheVisitsOfACrowdOverTheTick() {
+    // given
+    IntStream.range(0, 10_000).forEach(rounds::add);
+
+    // when
+    rounds.tick();
+
+    // then
+    assertThat(visited).hasSizeBetween(1, 25);
+    fixture.pass(SessionLoop.TICK_MS / 2);
+    fixture.tasks.waiting.remove(0).run();
+    assertThat(visited).hasSizeBetween(500, 525);
+  }
+
+  @Test
+  void shouldMakeUpForTheSlicesThatABusyLoopHasMissed() {
+    // given
+    IntStream.range(0, 10_000).forEach(rounds::add);
+
+    // when
+    for (int tick = 0; tick < 3; tick++) {
+      rounds.tick();
+      fixture.pass(SessionLoop.TICK_MS);
+    }
+    fixture.tasks.runAll();
+
+    // then
+    assertThat(visited).hasSize(3_003).doesNotHaveDuplicates();
+  }
+}
