@@ -15,7 +15,7 @@
 # The directory of all data on this node. [string, any text]
 #data.dir: "millrace-data"
 
-# Event loops, and as many for HTTP; 0 for one per two processors, at most one per 64 MiB of heap and 32 MiB of direct memory. [int, 0 to 1024]
+# Event loops (in a cluster, as many for HTTP); 0 for one per two processors, at most one per 64 MiB of heap and 32 MiB of direct memory. [int, 0 to 1024]
 #event.loops: 0
 
 # Number of shards that the partitions are divided into; 0 for one per event loop. [int, 0 to 1024]

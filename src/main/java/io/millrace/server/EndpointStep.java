@@ -205,7 +205,7 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
   private void deploy(E endpoint) throws Exception {
     deployments.add(
         loops.deploy(
-            endpoint instanceof HttpEndpoint ? loops.httpLoops().host(endpoint) : endpoint,
+            endpoint instanceof HttpEndpoint ? loops.onHttpLoop(endpoint) : endpoint,
             "listening for " + name()));
   }
 

@@ -22,9 +22,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The event loops of the HTTP listeners. They are outside Vert.x's own pool, so no shard, bus
- * connection or heartbeat runs on them. A crowd of pages then competes with the cluster only for
- * processors, which the kernel divides.
+ * The event loops of a cluster node's HTTP listeners. They are outside Vert.x's own pool, so no
+ * shard, bus connection or heartbeat runs on them. A crowd of pages then competes with the cluster
+ * only for processors, which the kernel divides.
  *
  * <p>Threading: thread-safe.
  */

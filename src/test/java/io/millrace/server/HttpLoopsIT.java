@@ -13,12 +13,12 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The HTTP listener's own event loops, beside the one that runs the shard and the bus. */
+/** A cluster node's event loops for HTTP, beside the one that runs the shard and the bus. */
 final class HttpLoopsIT {
   @Test
   void shouldServePagesButPassNoHealthCheckWhileTheOtherLoopIsStuck(@TempDir Path folder)
       throws Exception {
-    try (TestNodes nodes = TestNodes.start(folder, 1, Map.of("event.loops", "1"))) {
+    try (TestNodes nodes = TestNodes.start(folder, 3, Map.of("event.loops", "1"))) {
       // given
       Http http = nodes.http(1);
       CompletableFuture<Void> stuck = new CompletableFuture<>();
@@ -46,6 +46,17 @@ final class HttpLoopsIT {
         released.complete(null);
       }
       assertThat(check.get()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void shouldHaveNoneOnAStandaloneNode(@TempDir Path folder) throws Exception {
+    try (TestNodes nodes = TestNodes.start(folder, 1, Map.of())) {
+      // when
+      String metrics = nodes.http(1).text("GET", "/metrics");
+
+      // then
+      assertThat(metrics).contains("millrace_event_loop_lag_seconds").doesNotContain("http-0");
     }
   }
 

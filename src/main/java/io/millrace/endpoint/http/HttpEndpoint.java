@@ -265,8 +265,9 @@ public final class HttpEndpoint extends ListenerVerticle {
   }
 
   /**
-   * Lets a health check pass one of the loops that run the shards and the bus. This listener has
-   * loops of its own, and would otherwise call a node healthy whose other loops are stuck.
+   * Lets a health check pass one of the loops that run the shards and the bus. In a cluster this
+   * listener has loops of its own, and would otherwise call a node healthy whose other loops are
+   * stuck.
    */
   private void afterClusterLoop(RoutingContext check) {
     ((VertxInternal) vertx)

@@ -16,7 +16,7 @@ public final class ServerSettings {
   public static final Setting<Integer> EVENT_LOOPS =
       Setting.integer("event.loops", 0, 0, 1_024)
           .doc(
-              "Event loops, and as many for HTTP; 0 for one per two processors, at most one per 64 MiB of heap and 32 MiB of direct memory.");
+              "Event loops (in a cluster, as many for HTTP); 0 for one per two processors, at most one per 64 MiB of heap and 32 MiB of direct memory.");
   public static final Setting<Integer> LOG_SHARDS =
       Setting.integer("log.shards", 0, 0, 1_024)
           .doc("Number of shards that the partitions are divided into; 0 for one per event loop.");
