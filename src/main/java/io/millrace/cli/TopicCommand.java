@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false,
     subcommands = {
+      TopicSplitCommand.class,
       TopicDeleteRecordsCommand.class,
       TopicAcceptLossCommand.class,
       TopicRestoreCommand.class,
@@ -47,7 +48,7 @@ final class TopicCommand extends CommandGroup {
           + " erased records.";
 
   TopicCommand() {
-    super("create, list, describe, alter, accept-loss, restore, delete-records or delete");
+    super("create, list, describe, alter, split, accept-loss, restore, delete-records or delete");
   }
 
   @Command(name = "create", description = "Create one or more topics.", sortOptions = false)
@@ -270,7 +271,7 @@ final class TopicCommand extends CommandGroup {
               defaultValue = "0",
               description =
                   "The new total number of partitions. Keys may map to different partitions"
-                      + " afterwards.")
+                      + " afterwards. To keep each key's order, use 'topic split'.")
           int partitions,
       @Option(
               names = {"-r", "--replication-factor"},
@@ -313,6 +314,11 @@ final class TopicCommand extends CommandGroup {
                     counted(
                         AdminSession.await(session.admin().createPartitions(name, partitions))
                             .partitions())));
+        if (Terminal.showsOutput()) {
+          err()
+              .println(
+                  "Keys may have moved. 'millrace topic split' adds partitions and keeps each key's order.");
+        }
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.SplitReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -185,6 +186,20 @@ public final class Admin {
   /** Adds partitions to a topic until it has {@code totalPartitions}. */
   public Future<TopicChange> createPartitions(TopicName name, int totalPartitions) {
     return change(id -> new CreatePartitions(id, name.value(), totalPartitions));
+  }
+
+  /**
+   * Doubles the partitions of a topic while each key keeps its order, and completes once they
+   * exist. A split that has begun continues after REQUEST_TIMED_OUT. A refusal is a
+   * POLICY_VIOLATION with the reason.
+   *
+   * @param fromPartitions the count before the split; a repeated call with it joins the same split
+   * @param dryRun whether to only check and plan
+   * @param force whether to split in spite of {@link SplitReport#unorderedClients}
+   */
+  public Future<SplitReport> splitTopic(
+      TopicName name, int fromPartitions, boolean dryRun, boolean force) {
+    return requests.split(name, fromPartitions, dryRun, force);
   }
 
   private Future<TopicChange> change(LongFunction<SpecificRecord> message) {

@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.SplitReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
@@ -10,6 +11,8 @@ import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.BlockedPartition;
 import io.millrace.protocol.stream.message.BlockingTransactionsListed;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
+import io.millrace.protocol.stream.message.SplitReported;
+import io.millrace.protocol.stream.message.SplitTopic;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -240,5 +243,22 @@ final class AdminRequests {
         blocked.getTransactionalId(),
         blocked.getAgeMs(),
         blocked.getCoordinator());
+  }
+
+  /** The broker stops waiting before this client does, so that it can say how far it got. */
+  Future<SplitReport> split(TopicName topic, int fromPartitions, boolean dryRun, boolean force) {
+    return requiring(Features.SPLITS, "splitting topics")
+        .ask(
+            id ->
+                new SplitTopic(
+                    id, topic.value(), fromPartitions, dryRun, force, requestTimeoutMs / 4 * 3),
+            true,
+            SplitReported.class,
+            reply ->
+                new SplitReport(
+                    reply.getFinished(),
+                    reply.getNewLeaders(),
+                    reply.getUnorderedClients(),
+                    reply.getNotChecked()));
   }
 }

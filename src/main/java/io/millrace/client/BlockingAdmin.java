@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.model.SplitReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -104,6 +105,12 @@ public final class BlockingAdmin implements AutoCloseable {
   public TopicChange createPartitions(TopicName name, int totalPartitions)
       throws InterruptedException {
     return BlockingCalls.await(admin().createPartitions(name, totalPartitions));
+  }
+
+  /** Waits for {@link Admin#splitTopic(TopicName, int, boolean, boolean)}. */
+  public SplitReport splitTopic(TopicName name, int fromPartitions, boolean dryRun, boolean force)
+      throws InterruptedException {
+    return BlockingCalls.await(admin().splitTopic(name, fromPartitions, dryRun, force));
   }
 
   /** Waits for {@link Admin#listTopics()}. */

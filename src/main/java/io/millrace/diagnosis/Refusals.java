@@ -63,6 +63,7 @@ public final class Refusals {
   private final UncheckedIds uncheckedIds;
   private final SplitKeys splitKeys;
   private final ExpiredWrites expiredWrites;
+  private final UnfencedWriters unfencedWriters = new UnfencedWriters();
   private final Map<Refusal, Count> counts = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<Refusal> loggedThisMinute = new HashSet<>();
   private long minute;
@@ -73,6 +74,10 @@ public final class Refusals {
     this.uncheckedIds = new UncheckedIds(time);
     this.splitKeys = new SplitKeys(time);
     this.expiredWrites = new ExpiredWrites(time);
+  }
+
+  public UnfencedWriters unfencedWriters() {
+    return unfencedWriters;
   }
 
   public ExpiredWrites expiredWrites() {

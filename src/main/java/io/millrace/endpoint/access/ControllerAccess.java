@@ -186,6 +186,8 @@ public final class ControllerAccess implements CommandClient {
       access.require(ALTER_CONFIGS, TOPIC, alter.name().value());
     } else if (command instanceof ControllerCommand.CreatePartitions create) {
       access.require(ALTER, TOPIC, create.name().value());
+    } else if (command instanceof ControllerCommand.BeginSplit split) {
+      access.require(ALTER, TOPIC, split.name().value());
     } else if (command instanceof ControllerCommand.AlterReplicationFactor alter) {
       access.require(ALTER, TOPIC, alter.name().value());
     } else if (command instanceof ControllerCommand.AlterGroup alter) {
@@ -209,6 +211,8 @@ public final class ControllerAccess implements CommandClient {
       return partitionsOf(delete.name());
     } else if (command instanceof ControllerCommand.CreatePartitions create) {
       return create.totalPartitions() - partitionsOf(create.name());
+    } else if (command instanceof ControllerCommand.BeginSplit split && !split.validateOnly()) {
+      return split.parents();
     }
     return 0;
   }

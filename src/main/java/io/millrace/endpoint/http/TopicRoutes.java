@@ -17,6 +17,7 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.endpoint.admin.PreviewAdmin;
+import io.millrace.endpoint.admin.SplitAdmin;
 import io.millrace.model.DeletionPreview;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.LossReport;
@@ -104,6 +105,10 @@ final class TopicRoutes implements HttpRoutes {
     resources
         .at("/v1/topics/:topic/deletion-preview")
         .on(HttpMethod.GET, Needs.to(DELETE, TOPIC), this::previewDeletion)
+        .end();
+    resources
+        .at("/v1/topics/:topic/split")
+        .on(HttpMethod.POST, SplitAdmin.NEEDS, bodies.json(LIMIT), this::split)
         .end();
     resources
         .at("/v1/topics/:topic/accept-loss")
@@ -255,6 +260,36 @@ final class TopicRoutes implements HttpRoutes {
         previews.compose(
             all ->
                 PreviewJson.ofTopic(all, new PreviewAdmin(admin, broker, access), ALTER_CONFIGS)));
+  }
+
+  private void split(RoutingContext context, ClientAccess access) {
+    TopicImage topic = topic(context, ALTER, access);
+    int present = topic.partitions().size();
+    JsonMembers body = JsonMembers.of(context);
+    boolean dryRun = body.bool("dryRun", false);
+    boolean force = body.bool("force", false);
+    int from = body.integer("fromPartitions", dryRun ? present : 0);
+    body.refuseOthers();
+    if (from < 1) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "expected the present partition count, so that a retry does not split twice: {\"fromPartitions\":%s}"
+              .formatted(present));
+    }
+    JsonReply.answer(
+        context,
+        new SplitAdmin(admin, access)
+            .split(topic.name().value(), from, dryRun, force, Integer.MAX_VALUE)
+            .map(
+                report ->
+                    new JsonObject()
+                        .put("name", topic.name().value())
+                        .put("finished", report.finished())
+                        .put("fromPartitions", report.fromPartitions())
+                        .put("partitions", report.partitions())
+                        .put("newLeaders", new JsonArray(report.newLeaders()))
+                        .put("unorderedClients", new JsonArray(report.unorderedClients()))
+                        .put("notChecked", new JsonArray(report.notChecked()))));
   }
 
   private void previewDeletion(RoutingContext context, ClientAccess access) {

@@ -10,6 +10,7 @@ import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.diagnosis.ExpiredWrites;
 import io.millrace.diagnosis.Readers.Reading;
+import io.millrace.diagnosis.UnfencedWriters;
 import io.millrace.endpoint.FrameSocket;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.RequestMeters;
@@ -266,10 +267,19 @@ public final class KafkaLoop {
     }
   }
 
-  /** Remembers a batch that has expired already, by the timestamp of its newest record. */
+  /**
+   * Remembers the writer of a batch, and whether that has expired already, by the timestamp of its
+   * newest record.
+   */
   public void onWrite(KafkaCall call, TopicImage topic, long newestMs) {
+    String clientId = Objects.requireNonNullElse(call.head().clientId(), "");
+    logins()
+        .journal()
+        .refusals()
+        .unfencedWriters()
+        .onWrite(
+            topic.id(), UnfencedWriters.Kind.KAFKA, clientId, call.connection().peer(), nowNanos());
     if (ExpiredWrites.isOld(newestMs, services.listener().time().wallClockMs())) {
-      String clientId = Objects.requireNonNullElse(call.head().clientId(), "");
       logins()
           .journal()
           .refusals()

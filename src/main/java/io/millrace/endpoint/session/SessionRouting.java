@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.bus.report.ClientReport;
+import io.millrace.diagnosis.UnfencedWriters;
 import io.millrace.endpoint.ConnectionLimits;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.NodeId;
@@ -139,6 +140,16 @@ public final class SessionRouting {
     if (!leader.equals(hinted.put(partition, leader))) {
       session.send(new LeaderHint(topic, partition.partition(), leader.value()));
     }
+  }
+
+  /** Notes a write whose order a split of the topic would not keep. */
+  public void onUnfencedWrite(TopicImage topic, UnfencedWriters.Kind kind) {
+    SessionLoop loop = session.loop();
+    loop.services()
+        .journal()
+        .refusals()
+        .unfencedWriters()
+        .onWrite(topic.id(), kind, session.origin().clientId(), session.peer(), loop.nowNanos());
   }
 
   /** The client, which has these features, was sent its welcome. */

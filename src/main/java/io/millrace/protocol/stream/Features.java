@@ -177,7 +177,7 @@ public final class Features {
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 
-  /** The server knows producePlaced, and the client wants partitionAncestors. */
+  /** The server knows producePlaced and splitTopic, and the client wants partitionAncestors. */
   public static final String SPLITS = "splits";
 
   private Features() {}

@@ -184,6 +184,8 @@ import io.millrace.protocol.stream.message.SetPresence;
 import io.millrace.protocol.stream.message.SettingsAltered;
 import io.millrace.protocol.stream.message.SettingsDescribed;
 import io.millrace.protocol.stream.message.Sought;
+import io.millrace.protocol.stream.message.SplitReported;
+import io.millrace.protocol.stream.message.SplitTopic;
 import io.millrace.protocol.stream.message.StoreClaimed;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
@@ -230,6 +232,8 @@ public enum MessageType {
   INIT_PRODUCER(InitProducer.class, 0x8ddde28528ae97f5L),
   PRODUCER_INITIALIZED(ProducerInitialized.class, 0x14284031e5c8bab6L),
   PRODUCE(Produce.class, 0x52ba82d33d806b64L),
+  SPLIT_TOPIC(SplitTopic.class, 0xa6e1782407601a80L),
+  SPLIT_REPORTED(SplitReported.class, 0xc2f750ad3800a1cdL),
   PRODUCE_PLACED(ProducePlaced.class, 0x0e9a2169e4a78deeL),
   PRODUCE_RECORDS(ProduceRecords.class, 0xbad9b48c1853ca8cL),
   PRODUCED(Produced.class, 0x13653febcfb8adf5L),

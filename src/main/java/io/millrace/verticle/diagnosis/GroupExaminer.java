@@ -2,6 +2,7 @@ package io.millrace.verticle.diagnosis;
 
 import io.millrace.bus.client.ProgressFinder;
 import io.millrace.bus.client.QueueFinder;
+import io.millrace.bus.report.TopicClientsReport;
 import io.millrace.diagnosis.GroupLag;
 import io.millrace.diagnosis.GroupStatus;
 import io.millrace.diagnosis.GroupStatus.Blocked;
@@ -10,6 +11,7 @@ import io.millrace.diagnosis.GroupStatus.Unread;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Lists;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
@@ -174,6 +176,25 @@ final class GroupExaminer {
                     found.group().type() == GroupType.SHARE
                         ? GroupLag.ofQueue(groupId, found.queue())
                         : GroupLag.of(groupId, found.partitions(), node.time().wallClockMs())));
+  }
+
+  /** Finds the clients of a topic whose order a split would not keep. It asks no partition. */
+  Future<TopicClientsReport> clientsOf(TopicId id) {
+    long nowNanos = node.time().monotonicNanos();
+    long deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(TopicClientsReport.WAIT_MS) / 2;
+    List<String> writers = node.refusals().unfencedWriters().describe(id, nowNanos);
+    TopicImage topic = node.clients().image().topic(id).orElse(null);
+    if (topic == null) {
+      return Future.succeededFuture(new TopicClientsReport(writers, List.of(), List.of(), true));
+    }
+    TopicGroupSearch readers =
+        new TopicGroupSearch(node, progress, queues, topic.name(), deadlineNanos);
+    return groupIds(deadlineNanos)
+        .compose(all -> inBatches(all, readers::examine, new ArrayList<>(), deadlineNanos))
+        .transform(
+            done ->
+                Future.succeededFuture(
+                    readers.report(writers, done.succeeded() && done.result().isEmpty())));
   }
 
   /** The groups with members come first, so that abandoned ones do not use up their time. */

@@ -5,6 +5,7 @@ import io.millrace.bus.report.GroupReport;
 import io.millrace.bus.report.HistoryReport;
 import io.millrace.bus.report.ProblemReport;
 import io.millrace.bus.report.ReaderReport;
+import io.millrace.bus.report.TopicClientsReport;
 import io.millrace.diagnosis.DiskStatus;
 import io.millrace.diagnosis.GroupRules;
 import io.millrace.diagnosis.GroupStatus;
@@ -22,6 +23,7 @@ import io.millrace.diagnosis.TrafficHistory.Counts;
 import io.millrace.diagnosis.TransactionRules;
 import io.millrace.model.Lease;
 import io.millrace.model.Metrics;
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.ServerSettings;
@@ -168,6 +170,8 @@ public final class NodeDiagnosis {
         limit -> Future.succeededFuture(events(limit).toJson()),
         GroupReport.NAME,
         any -> groups().map(GroupReport::toJson),
+        TopicClientsReport.NAME,
+        id -> groups.clientsOf(TopicId.parse(id)).map(TopicClientsReport::toJson),
         HistoryReport.NAME,
         of -> Future.succeededFuture(history(of).toJson()));
   }
@@ -182,6 +186,7 @@ public final class NodeDiagnosis {
                     topic.value(),
                     new Counts(all.recordsIn(), all.recordsOut(), all.bytesIn(), all.bytesOut())));
     traffic.add(node.time().wallClockMs(), counts);
+    node.refusals().unfencedWriters().expire(node.time().monotonicNanos());
   }
 
   private Future<ProblemReport> problems(String about) {

@@ -25,6 +25,7 @@ import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.endpoint.admin.MaintenanceAdmin;
 import io.millrace.endpoint.admin.ProblemAdmin;
 import io.millrace.endpoint.admin.QueueAdmin;
+import io.millrace.endpoint.admin.SplitAdmin;
 import io.millrace.endpoint.admin.TrashAdmin;
 import io.millrace.endpoint.session.MessageDispatcher;
 import io.millrace.endpoint.session.Request;
@@ -143,6 +144,7 @@ import io.millrace.protocol.stream.message.RestoreTopic;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.SetPresence;
+import io.millrace.protocol.stream.message.SplitTopic;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
@@ -274,6 +276,7 @@ public final class MessageHandlers implements MessageDispatcher {
         Needs.to(CREATE, TOPIC).or(CREATE, CLUSTER),
         TopicHandlers::createReplicatedTopic);
     add(CreateTopic.class, Needs.to(CREATE, TOPIC).or(CREATE, CLUSTER), TopicHandlers::createTopic);
+    add(SplitTopic.class, SplitAdmin.NEEDS, TopicHandlers::splitTopic);
     add(DescribeTopicLoads.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeTopicLoads);
   }
 

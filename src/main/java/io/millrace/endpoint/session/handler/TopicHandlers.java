@@ -8,6 +8,7 @@ import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 import io.millrace.bus.report.TopicReport;
 import io.millrace.bus.report.Traffic;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.admin.SplitAdmin;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.handler.AdminHandler.Call;
@@ -32,6 +33,8 @@ import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.PartitionLoss;
+import io.millrace.protocol.stream.message.SplitReported;
+import io.millrace.protocol.stream.message.SplitTopic;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.millrace.protocol.stream.message.TopicDescription;
 import io.millrace.protocol.stream.message.TopicLoadEntry;
@@ -135,6 +138,25 @@ final class TopicHandlers {
     return new Call<>(
         () -> access.controller().createPartitions(name, message.getTotalPartitions()),
         topic -> DescribedTopics.topicChanged(message.getRequestId(), topic));
+  }
+
+  static Call<?> splitTopic(SessionLoop loop, SplitTopic message, ClientAccess access) {
+    return new Call<>(
+        () ->
+            new SplitAdmin(loop.admin(), access)
+                .split(
+                    message.getTopic(),
+                    message.getFromPartitions(),
+                    message.getDryRun(),
+                    message.getForce(),
+                    message.getTimeoutMs()),
+        report ->
+            new SplitReported(
+                message.getRequestId(),
+                report.finished(),
+                report.newLeaders(),
+                report.unorderedClients(),
+                report.notChecked()));
   }
 
   /** Lets partitions continue without the records that they have lost. */

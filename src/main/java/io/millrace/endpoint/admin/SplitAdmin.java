@@ -1,0 +1,196 @@
+package io.millrace.endpoint.admin;
+
+import io.millrace.bus.client.Retry;
+import io.millrace.bus.report.Reports;
+import io.millrace.bus.report.TopicClientsReport;
+import io.millrace.diagnosis.UnfencedWriters;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.NamedResources;
+import io.millrace.endpoint.access.Needs;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.NodeId;
+import io.millrace.model.SplitReport;
+import io.millrace.model.StreamException;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.ControllerResult;
+import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.TopicImage;
+import io.vertx.core.Future;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The operation that splits a topic: it checks the topic's clients, begins the split, and waits for
+ * its end.
+ */
+public final class SplitAdmin {
+  public static final Needs NEEDS =
+      Needs.to(Operation.ALTER, ResourceType.TOPIC).and(Operation.DESCRIBE, ResourceType.GROUP);
+
+  private static final long POLL_MS = 20;
+  private static final int MAX_NAMED = 50;
+  private static final List<String> NEVER_SEEN =
+      List.of(
+          "producers that have not written in the last %s minutes, or since their node started"
+              .formatted(UnfencedWriters.REMEMBERED_MINUTES),
+          "applications that name partitions themselves",
+          "Kafka consumers that are stopped or have no group",
+          "JavaScript clients and Java consumers of earlier releases");
+
+  private final AdminServices services;
+  private final ClientAccess access;
+
+  public SplitAdmin(AdminServices services, ClientAccess access) {
+    this.services = services;
+    this.access = access;
+  }
+
+  /**
+   * Splits a topic, or joins the split from this count if that has begun. Unless it is a dry run,
+   * the future completes once this node knows the new partitions.
+   *
+   * @param parents the partition count before the split
+   * @param timeoutMs the longest wait, within the node's limit for a request
+   */
+  public Future<SplitReport> split(
+      String name, int parents, boolean dryRun, boolean force, int timeoutMs) {
+    TopicImage topic = access.requireTopic(Operation.ALTER, name);
+    services.image().require(Feature.SPLITS, "split a topic");
+    long deadlineNanos =
+        services.inMs(Math.min(timeoutMs, services.requestTimeoutMs().getAsLong()));
+    Future<TopicImage> planned = begin(topic, parents, true);
+    return planned
+        .compose(valid -> TopicClientsReport.ask(services.clients().reports(), topic.id()))
+        .compose(
+            clients -> {
+              boolean hasBegun = latest(topic).splits().outdating(parents).isPresent();
+              if (!hasBegun) {
+                check(topic, clients, dryRun || force);
+              }
+              Future<TopicImage> begun =
+                  hasBegun || dryRun ? planned : begin(topic, parents, false);
+              return (dryRun
+                      ? planned
+                      : begun.compose(done -> awaitEnd(topic, parents, deadlineNanos)))
+                  .map(result -> report(result, parents, clients));
+            });
+  }
+
+  private Future<TopicImage> begin(TopicImage topic, int parents, boolean validateOnly) {
+    return access
+        .controller()
+        .execute(new ControllerCommand.BeginSplit(topic.name(), parents, validateOnly))
+        .map(ControllerResult.TopicChanged::topic);
+  }
+
+  private TopicImage latest(TopicImage topic) {
+    return services
+        .image()
+        .topic(topic.id())
+        .orElseThrow(
+            () ->
+                new StreamException(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "topic '%s' was deleted".formatted(topic.name())));
+  }
+
+  private void check(
+      TopicImage topic, Reports<TopicClientsReport> clients, boolean acceptsUnordered) {
+    Optional<String> queue =
+        clients.byNode().values().stream()
+            .flatMap(node -> node.orderedQueues().stream())
+            .findFirst();
+    if (queue.isPresent()) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "topic '%s' cannot be split: the ordered queue %s could run two jobs of a key at once. Stop the producers, let the queue drain, and use 'millrace topic alter --partitions'"
+              .formatted(topic.name(), groupName(queue.get())));
+    }
+    List<String> unordered = unordered(clients);
+    if (!acceptsUnordered && !unordered.isEmpty()) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "topic '%s' was not split, since the order of keys would not be kept for: %s. If that is acceptable, force the split (--force)"
+              .formatted(topic.name(), String.join("; ", unordered)));
+    }
+  }
+
+  /** A node that is up and was not examined counts too, since it may have such clients. */
+  private List<String> unordered(Reports<TopicClientsReport> clients) {
+    Set<String> all = new LinkedHashSet<>();
+    String unknown = "any clients and ordered queues of node %s, which could not be examined";
+    clients.missing().stream()
+        .filter(node -> !isDown(node))
+        .forEach(node -> all.add(unknown.formatted(node.value())));
+    clients
+        .byNode()
+        .forEach(
+            (node, report) -> {
+              if (!report.isComplete()) {
+                all.add(unknown.formatted(node.value()));
+              }
+              report.kafkaGroups().forEach(group -> all.add("Kafka group " + groupName(group)));
+              all.addAll(report.writers());
+            });
+    return all.size() <= MAX_NAMED
+        ? List.copyOf(all)
+        : Stream.concat(
+                all.stream().limit(MAX_NAMED),
+                Stream.of("%s more".formatted(all.size() - MAX_NAMED)))
+            .toList();
+  }
+
+  private boolean isDown(NodeId node) {
+    return services.image().broker(node).filter(BrokerImage::fenced).isPresent();
+  }
+
+  private String groupName(String group) {
+    return NamedResources.isVisible(ResourceType.GROUP, group, access)
+        ? "'" + group + "'"
+        : "(which you may not describe)";
+  }
+
+  private Future<TopicImage> awaitEnd(TopicImage topic, int parents, long deadlineNanos) {
+    StreamException unfinished =
+        new StreamException(
+            ErrorCode.REQUEST_TIMED_OUT,
+            "the split of '%s' has begun and continues; writers with keys wait for it. 'millrace why' names the partition that delays it"
+                .formatted(topic.name()));
+    return new Retry(POLL_MS, services.time()::monotonicNanos, services::later)
+        .until(
+            deadlineNanos,
+            ErrorCode.REQUEST_TIMED_OUT::equals,
+            () -> {
+              TopicImage now = latest(topic);
+              return now.splits().isStale(parents)
+                  ? Future.succeededFuture(now)
+                  : Future.failedFuture(unfinished);
+            });
+  }
+
+  private SplitReport report(TopicImage topic, int parents, Reports<TopicClientsReport> clients) {
+    return new SplitReport(
+        latest(topic).splits().isStale(parents),
+        IntStream.range(parents, 2 * parents)
+            .mapToObj(
+                child ->
+                    topic.hasPartition(child)
+                        ? topic.partitions().get(child).leader().map(NodeId::value).orElse(-1)
+                        : -1)
+            .toList(),
+        unordered(clients),
+        Stream.concat(
+                NEVER_SEEN.stream(),
+                clients.missing().stream()
+                    .filter(this::isDown)
+                    .map(node -> "the clients of node %s, which is down".formatted(node.value())))
+            .toList());
+  }
+}
