@@ -337,7 +337,7 @@ await should('tell what the latest streams of a worker have received', async (te
 await should('answer for handlers, and finish them at a stop', async (test) => {
   const { worker, runs, errors } = handling(test.client, { concurrency: 2 });
   test.greet();
-  assert.deepEqual(test.sent.shift().features, ['moves', 'nodeStatus', 'keepLocks']);
+  assert.deepEqual(test.sent.shift().features, ['moves', 'nodeStatus', 'splits', 'keepLocks']);
   const { deliver, exchange } = queueOf(test);
   deliver([0, 1], 4);
   runs[0].reject(new RangeError('no \ud83d'));
@@ -442,6 +442,24 @@ await should('tell of the end of a worker whose topics are deleted', async (test
   await turn();
   assert.deepEqual(ended, ['UNKNOWN_TOPIC_OR_PARTITION']);
   for (const options of [{ concurrency: 0 }, { creditRecords: 2 }, { jobTimeoutMs: 2 ** 31 }, { concurency: 2 }]) assert.throws(() => handling(test.client, options), TypeError);
+});
+
+await should("commit a split's child together with its parent", async ({ client, sent, welcome, tell }) => {
+  const loop = client.subscribe({ topics: ['t'], group: 'g' })[Symbol.asyncIterator]();
+  const of = (partition) => ({ streamId: 1, topic: 't', partition });
+  const deliver = (partition) => tell({ type: 'records', ...of(partition), nextOffset: '1', creditRecords: '1', creditBytes: '1', records: [{ offset: '0', timestampMs: '1', key: 'k', value: 'v', headers: [] }] });
+  welcome();
+  tell({ type: 'subscribed', streamId: 1, positions: [] });
+  tell({ type: 'assigned', streamId: 1, memberEpoch: 1, positions: [0, 1, 2].map((each) => ({ ...of(each), nextOffset: '0' })) });
+  deliver(0);
+  tell({ type: 'partitionAncestors', ...of(2), ancestors: [{ partition: 0, offset: '1' }] });
+  deliver(2);
+  deliver(1);
+  assert.equal((await loop.next()).value.partition, 0);
+  assert.equal((await loop.next()).value.partition, 2);
+  await pass(5_000);
+  await loop.next();
+  assert.deepEqual(sent.find(({ type }) => type === 'commit').offsets.map(({ partition, offset }) => `${partition}@${offset}`), ['0@1', '2@1']);
 });
 
 // An option without an effect gets one warning, without its value.

@@ -110,7 +110,7 @@ public final class BlockingConsumer implements AutoCloseable {
     progress.clear();
     queue.clearCallbacks();
     queue.reopen();
-    drop(partition -> true);
+    buffer.discard(partition -> true);
     resume(paused());
     unconfirmed = null;
     isBehindCommit = false;
@@ -126,13 +126,6 @@ public final class BlockingConsumer implements AutoCloseable {
     Promise<T> done = Promise.promise();
     consumer.run(() -> call.get().onComplete(done));
     return BlockingCalls.await(done.future());
-  }
-
-  /** Drops records that have arrived and were not polled, and asks for as many again. */
-  private void drop(Predicate<TopicPartition> partitions) {
-
-    queue.drop(each -> partitions.test(TopicPartition.of(each.topic(), each.partition())));
-    buffer.refill();
   }
 
   /**
@@ -207,7 +200,8 @@ public final class BlockingConsumer implements AutoCloseable {
   /**
    * Returns no records of these partitions until they are resumed, or until the next {@link
    * #subscribe}. A pause outlasts lost connections and rebalances. A member must keep polling to
-   * stay in its group.
+   * stay in its group. In a split topic, a child waits for the records that its paused ancestors
+   * had before the split.
    *
    * @throws StreamException INVALID_REQUEST for a table, or for a partition that a consumer without
    *     a group does not read
@@ -219,32 +213,20 @@ public final class BlockingConsumer implements AutoCloseable {
           isTable ? "a table cannot be paused" : "the consumer does not read all of " + partitions);
     }
     if (paused.addAll(partitions)) {
-      onPausesChanged();
+      buffer.setPaused(paused());
     }
   }
 
   /** Continues with the first record that was not polled in each of these partitions. */
   public void resume(Collection<TopicPartition> partitions) {
     if (paused.removeAll(partitions)) {
-      onPausesChanged();
+      buffer.setPaused(paused());
     }
   }
 
   /** The partitions that are paused. */
   public Set<TopicPartition> paused() {
     return Set.copyOf(paused);
-  }
-
-  private void onPausesChanged() {
-    Set<TopicPartition> now = paused();
-
-    queue.hold(
-        each -> !now.isEmpty() && now.contains(TopicPartition.of(each.topic(), each.partition())));
-    consumer.run(
-        () -> {
-          consumer.stream().delivery().queue().pause(now, consumer.stream().pauses()::set);
-          consumer.stream().delivery().proceed();
-        });
   }
 
   /**
@@ -294,7 +276,7 @@ public final class BlockingConsumer implements AutoCloseable {
 
     @Override
     public Future<Void> onRevoked(Set<TopicPartition> partitions) {
-      drop(partitions::contains);
+      buffer.discard(partitions::contains);
       Promise<Void> letGo = Promise.promise();
       queue.call(
           () -> {
@@ -311,7 +293,7 @@ public final class BlockingConsumer implements AutoCloseable {
 
     @Override
     public void onLost(Set<TopicPartition> partitions) {
-      drop(partitions::contains);
+      buffer.discard(partitions::contains);
       queue.call(
           () -> {
             positions.keySet().removeAll(partitions);
@@ -342,7 +324,7 @@ public final class BlockingConsumer implements AutoCloseable {
 
           @Override
           public void onReset() {
-            drop(partition -> true);
+            buffer.discard(partition -> true);
             queue.call(
                 () -> {
                   positions.clear();
@@ -521,7 +503,7 @@ public final class BlockingConsumer implements AutoCloseable {
                     .compose(
                         sought -> {
                           queue.reopen();
-                          drop(dropped);
+                          buffer.discard(dropped);
                           return consumer.positions().onSuccess(progress::begin);
                         })));
   }

@@ -33,7 +33,8 @@ final class ConsumerDelivery {
   private final ConsumerStream stream;
   private final PrefetchQueue queue;
   private final SchemaGate schemas;
-  private final PipeWrites writes = new PipeWrites();
+  private final SplitAncestry ancestry = new SplitAncestry();
+  private final PipeWrites writes = new PipeWrites(ancestry);
   private final AtomicInteger callsUnderWay = new AtomicInteger();
   private final ConsumerPositions delivered = new ConsumerPositions();
   private final HandlerTarget plain;
@@ -60,7 +61,7 @@ final class ConsumerDelivery {
         new CreditWindow(
             settings.get(ConsumerSettings.FETCH_MAX_RECORDS),
             settings.get(ConsumerSettings.FETCH_MAX_BYTES));
-    this.queue = new PrefetchQueue(credit);
+    this.queue = new PrefetchQueue(credit, delivered);
     this.plain = new HandlerTarget(settings, loop, stream, this);
     this.target = plain;
   }
@@ -95,7 +96,13 @@ final class ConsumerDelivery {
    */
   void begin(Subscription subscription) {
     prefetches = !subscription.skipsWhenSlow();
+    ancestry.forget(child -> true);
     handlers.begin(subscription.isTable());
+  }
+
+  /** For any thread. */
+  SplitAncestry ancestry() {
+    return ancestry;
   }
 
   SchemaGate schemas() {

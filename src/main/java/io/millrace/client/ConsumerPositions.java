@@ -78,6 +78,14 @@ final class ConsumerPositions {
     }
   }
 
+  /** Moves a position back to an offset, if it is past that. */
+  void rewind(TopicPartition partition, long offset) {
+    Place place = places.get(partition);
+    if (place != null && offset < place.nextOffset()) {
+      places.put(partition, new Place(place.topicId(), offset, -1, offset));
+    }
+  }
+
   /** The position in a partition; null if it is not known. */
   @Nullable Place place(TopicPartition partition) {
     return places.get(partition);

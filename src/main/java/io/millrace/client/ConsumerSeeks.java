@@ -8,12 +8,20 @@ import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Sought;
 import io.vertx.core.Completable;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The seeks of a consumer: asks the broker for one at a time, in the order of the calls. What comes
  * of the partitions that it moves, before the broker has answered, is from the position before.
+ *
+ * <p>A seek to before a split's boundary has <i>followers</i>: the children that it does not name.
+ * They keep their positions, but their waiting records are fetched again, so that the broker sends
+ * them after the ancestor's.
  *
  * <p>Threading: the loop.
  */
@@ -56,22 +64,65 @@ final class ConsumerSeeks {
     Seek next = current == null && stream.isOpen() ? waiting.poll() : null;
     if (next != null) {
       current = next;
-      stream.delivery().onSeek(next::moves);
+      stream.delivery().onSeek(this::moves);
+      Set<TopicPartition> followers = followers(next);
+      StartPosition target = rewindFollowers(next.target, followers);
       int ofStream = stream.streamId();
       connection.request(
-          id -> StartFields.of(next.target).seek(id, ofStream),
+          id -> StartFields.of(target).seek(id, ofStream),
           requestTimeoutMs,
           Reply.of(
-              Sought.class, sought -> onSought(next, sought), failure -> onFailure(next, failure)));
+              Sought.class,
+              sought -> onSought(next, followers, sought),
+              failure -> onFailure(next, failure)));
     }
   }
 
-  private void onSought(Seek seek, Sought sought) {
+  private boolean follows(Seek seek, TopicPartition child) {
+    return seek.target instanceof StartPosition.Offsets given
+        && !seek.moves(child)
+        && (stream.group() == null || stream.receiver().positions().place(child) != null)
+        && stream
+            .delivery()
+            .ancestry()
+            .waits(child, each -> given.offsets().getOrDefault(each, SplitAncestry.NO_RECORD));
+  }
+
+  private Set<TopicPartition> followers(Seek seek) {
+    return stream.delivery().ancestry().children().stream()
+        .filter(child -> follows(seek, child))
+        .collect(Collectors.toSet());
+  }
+
+  /** Drops the followers' waiting records, and returns the target with their positions added. */
+  private StartPosition rewindFollowers(StartPosition target, Set<TopicPartition> followers) {
+    if (followers.isEmpty() || !(target instanceof StartPosition.Offsets given)) {
+      return target;
+    }
+    Map<TopicPartition, Long> offsets = new HashMap<>(given.offsets());
+    ConsumerPositions delivered = stream.delivery().delivered();
+    for (TopicPartition child : followers) {
+      delivered.rewind(child, stream.delivery().target().dropWaiting(child));
+      ConsumerPositions.Place place = delivered.place(child);
+      // A child without a position was created during this subscription.
+      offsets.put(child, place == null ? 0 : place.nextOffset());
+    }
+    return StartPosition.offsets(offsets);
+  }
+
+  private void onSought(Seek seek, Set<TopicPartition> followers, Sought sought) {
     if (current == seek) {
       current = null;
+      if (!followers.containsAll(followers(seek))) {
+        waiting.addFirst(seek); // A child's first records have crossed the request.
+        next();
+        return;
+      }
       for (Position position : sought.getPositions()) {
         TopicPartition partition = TopicPartition.of(position.getTopic(), position.getPartition());
-        if (seek.moves(partition)) {
+        if (followers.contains(partition)) {
+          stream.receiver().positions().set(position);
+        } else if (seek.moves(partition)) {
           stream.receiver().begin(position);
           stream.delivery().target().onSought(partition);
           GroupMembership group = stream.group();
@@ -104,7 +155,7 @@ final class ConsumerSeeks {
 
   /** Whether the seek that is under way moves the position in this partition. */
   boolean moves(TopicPartition partition) {
-    return current != null && current.moves(partition);
+    return current != null && (current.moves(partition) || follows(current, partition));
   }
 
   /** Fails all seeks that are not done. */

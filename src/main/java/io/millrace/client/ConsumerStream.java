@@ -4,7 +4,6 @@ import io.millrace.client.ConsumerSettings.OffsetReset;
 import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Credit;
@@ -304,6 +303,11 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   @Override
+  public List<String> features() {
+    return List.of(Features.SPLITS);
+  }
+
+  @Override
   public boolean isReader() {
     return true;
   }
@@ -438,12 +442,7 @@ final class ConsumerStream implements Connection.Listener {
   private void onSubscribed(Subscribed subscribed) {
     phase = Phase.OPEN;
     failures = 0;
-    for (Position position : subscribed.getPositions()) {
-      TopicPartition partition = TopicPartition.of(position.getTopic(), position.getPartition());
-      if (!established || receiver.positions().place(partition) == null) {
-        receiver.begin(position);
-      }
-    }
+    subscribed.getPositions().forEach(each -> receiver.onSubscribed(each, established));
     receiver.positions().offsets().keySet().forEach(pauses::onBegun);
     if (!established) {
       startPositions.setAll(receiver.positions());

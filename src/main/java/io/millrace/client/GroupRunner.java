@@ -56,6 +56,10 @@ final class GroupRunner implements RecordTarget {
   private final Set<WorkerPartition> ready = new LinkedHashSet<>();
   private final Map<WorkerPartition, Turn> running = new HashMap<>();
   private final Set<WorkerPartition> paused = new HashSet<>();
+
+  /** The children in split topics whose turn waits for an ancestor's records. */
+  private final Set<WorkerPartition> blocked = new LinkedHashSet<>();
+
   private final Promise<Void> ended = Promise.promise();
   private final AtomicInteger holds = new AtomicInteger();
   private EventLoop.Timer tick = () -> {};
@@ -136,6 +140,11 @@ final class GroupRunner implements RecordTarget {
     partition(name).onSought(place(name));
   }
 
+  @Override
+  public long dropWaiting(TopicPartition name) {
+    return partition(name).dropArrived(); // The next tick counts the bytes again.
+  }
+
   private ConsumerPositions.Place place(TopicPartition name) {
     return Objects.requireNonNull(delivery.delivered().place(name));
   }
@@ -205,7 +214,7 @@ final class GroupRunner implements RecordTarget {
   }
 
   private WorkerPartition partition(TopicPartition name) {
-    return partitions.computeIfAbsent(name, unknown -> new WorkerPartition());
+    return partitions.computeIfAbsent(name, WorkerPartition::new);
   }
 
   @Override
@@ -276,11 +285,31 @@ final class GroupRunner implements RecordTarget {
     while (mayCall() && running.size() < handling.concurrency() && !ready.isEmpty()) {
       WorkerPartition next = ready.iterator().next();
       ready.remove(next);
-      if (next.isReady()) {
+      if (next.isReady() && awaitsAncestor(next)) {
+        blocked.add(next);
+      } else if (next.isReady()) {
         Turn turn = next.beginTurn(handling, stream.connection().metrics(), loop.nanoTime());
         running.put(next, turn);
         threads.execute(() -> run(next, turn));
       }
+    }
+  }
+
+  private boolean awaitsAncestor(WorkerPartition child) {
+    return delivery.ancestry().waits(child.name, this::unfinishedOffset);
+  }
+
+  private long unfinishedOffset(TopicPartition name) {
+    WorkerPartition partition = partitions.get(name);
+    return partition == null ? SplitAncestry.NO_RECORD : partition.unfinishedOffset();
+  }
+
+  private void unblock() {
+    if (!blocked.isEmpty()) {
+      List<WorkerPartition> free =
+          blocked.stream().filter(child -> !awaitsAncestor(child)).toList();
+      free.forEach(blocked::remove);
+      free.forEach(this::schedule);
     }
   }
 
@@ -335,6 +364,7 @@ final class GroupRunner implements RecordTarget {
             schedule(partition);
           });
     }
+    unblock();
     schedule(partition);
     if (isStopping || partition.isLeaving()) {
       settle();
@@ -361,8 +391,8 @@ final class GroupRunner implements RecordTarget {
   }
 
   /**
-   * Pauses the partitions whose handlers fail or are slow, so that their records leave room for
-   * those of the others.
+   * Pauses the partitions whose handlers fail or are slow, and their blocked children, so that
+   * their records leave room for those of the others.
    */
   private void updatePauses() {
     Set<TopicPartition> names = new HashSet<>();
@@ -373,7 +403,9 @@ final class GroupRunner implements RecordTarget {
           Turn turn = running.get(partition);
           boolean isSlow = turn != null && msSince(turn.begunNanos) >= TICK_MS;
           boolean isLarge = partition.sizeBytes() > windowBytes / 8;
-          if (partition.isInBackoff() || (isLarge && (isSlow || paused.contains(partition)))) {
+          if (partition.isInBackoff()
+              || blocked.contains(partition)
+              || (isLarge && (isSlow || paused.contains(partition)))) {
             paused.add(partition);
             names.add(name);
             pausedBytes += partition.sizeBytes();
@@ -403,6 +435,7 @@ final class GroupRunner implements RecordTarget {
     running.values().stream()
         .filter(turn -> msSince(turn.begunNanos) >= TICK_MS)
         .forEach(turn -> turn.mayContinue = false);
+    unblock();
     updatePauses();
     settle();
   }

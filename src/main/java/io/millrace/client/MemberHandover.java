@@ -4,6 +4,7 @@ import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.TopicPartition;
 import io.millrace.protocol.stream.message.Assigned;
 import io.millrace.protocol.stream.message.Error;
+import io.millrace.protocol.stream.message.PartitionAncestors;
 import io.millrace.protocol.stream.message.Revoked;
 import io.millrace.protocol.stream.message.Sought;
 import io.millrace.protocol.stream.message.Subscribed;
@@ -55,6 +56,8 @@ final class MemberHandover {
       if (stream.receiver().positions().offsets().isEmpty()) {
         end(true);
       }
+    } else if (message instanceof PartitionAncestors) {
+      held.add(message);
     } else if (!isSeeking && message instanceof Assigned assigned && isUnchanged(assigned)) {
       seek();
     } else if (message instanceof Assigned

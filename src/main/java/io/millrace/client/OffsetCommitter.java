@@ -121,6 +121,10 @@ final class OffsetCommitter implements Committer {
     if (changes.isEmpty()) {
       return Future.succeededFuture();
     }
+    // A child that is committed alone would not be repeated after its ancestors' older records.
+    positions(stream.delivery().ancestry().ancestorsOf(changes.keySet())).entrySet().stream()
+        .filter(each -> !isSent(each, Future::succeeded))
+        .forEach(each -> changes.put(each.getKey(), each.getValue()));
     Future<Map<TopicPartition, CommittedOffset>> outcome = commit(changes);
     changes.forEach(
         (partition, position) -> committed.put(partition, new Sent(position.offset(), outcome)));

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * GroupRunner}. It decodes them and calls the handler.
  *
  * <p>Threading: a handler's thread during a turn, and the loop between the turns; {@link #handled}
- * on any.
+ * and {@link #unfinishedOffset} on any.
  */
 final class PartitionBacklog {
   private static final Logger LOG = LoggerFactory.getLogger(GroupWorker.class);
@@ -42,6 +42,7 @@ final class PartitionBacklog {
   private long decodedOffset;
   private int decodedEpoch;
   private volatile CommittedOffset handled;
+  private volatile long unfinishedOffset;
 
   /**
    * @param handled the position up to which an earlier assignment has handled the partition
@@ -64,6 +65,9 @@ final class PartitionBacklog {
   }
 
   void add(ConsumerEvent event) {
+    if (isEmpty() && event instanceof RecordChunk first) {
+      unfinishedOffset = first.firstOffset();
+    }
     events.add(event);
     sizeBytes += event instanceof RecordChunk chunk ? chunk.sizeBytes() : 0;
   }
@@ -89,6 +93,11 @@ final class PartitionBacklog {
     return handled;
   }
 
+  /** No record below this offset waits here, or is in the handler. */
+  long unfinishedOffset() {
+    return unfinishedOffset;
+  }
+
   void moveTo(CommittedOffset position) {
     handled = position;
   }
@@ -101,6 +110,7 @@ final class PartitionBacklog {
    */
   Future<Boolean> callNext() {
     if (results != null && results.hasRefusal()) {
+      unfinishedOffset = results.committed().offset();
       return goBack(results.takeRefusal());
     }
     if (batch.isEmpty()) {
@@ -132,6 +142,7 @@ final class PartitionBacklog {
   }
 
   private Future<Boolean> handle(List<ConsumerRecord> records) {
+    unfinishedOffset = records.get(0).offset();
     if (failures > 0) {
       metrics.retries.incrementAndGet();
       records.forEach(ConsumerRecord::rewind);
@@ -175,6 +186,7 @@ final class PartitionBacklog {
     if (results != null) {
       results.moveTo(handled);
     }
+    unfinishedOffset = handled.offset();
     batch = records.size() == batch.size() ? List.of() : batch.subList(1, batch.size());
     return true;
   }

@@ -2,7 +2,7 @@ package io.millrace.client;
 
 import io.millrace.model.TopicPartition;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -13,6 +13,17 @@ import java.util.Set;
  */
 final class PipeWrites {
   private final Map<Key, Set<Write>> open = new HashMap<>();
+  private final SplitAncestry ancestry;
+
+  /**
+   * The first offset of each child that was written while an ancestor's earlier write was open. If
+   * that one fails, the child is repeated after it.
+   */
+  private final Map<TopicPartition, Long> provisional = new HashMap<>();
+
+  PipeWrites(SplitAncestry ancestry) {
+    this.ancestry = ancestry;
+  }
 
   /** A partition, without the check of its name that a {@link TopicPartition} makes. */
   private record Key(String topic, int partition) {
@@ -39,10 +50,24 @@ final class PipeWrites {
   }
 
   synchronized Write begin(String topic, int partition, long offset) {
-    Set<Write> writes = open.computeIfAbsent(new Key(topic, partition), key -> new HashSet<>());
+    Set<Write> writes =
+        open.computeIfAbsent(new Key(topic, partition), key -> new LinkedHashSet<>());
     Write write = new Write(writes, offset);
     writes.add(write);
+    if (!ancestry.isEmpty()) {
+      TopicPartition name = TopicPartition.of(topic, partition);
+      if (ancestry.waits(name, this::oldestOffset)) {
+        provisional.putIfAbsent(name, offset);
+      } else {
+        provisional.remove(name);
+      }
+    }
     return write;
+  }
+
+  private long oldestOffset(TopicPartition partition) {
+    Set<Write> writes = of(partition);
+    return writes.isEmpty() ? SplitAncestry.NO_RECORD : writes.iterator().next().offset;
   }
 
   synchronized void end(Write write, boolean hasSucceeded) {
@@ -56,9 +81,17 @@ final class PipeWrites {
     return open.getOrDefault(Key.of(partition), Set.of());
   }
 
-  /** The lowest offset that is not written; Long.MAX_VALUE if there is none. */
+  /**
+   * The lowest offset that is not written, or may be written again; Long.MAX_VALUE if there is
+   * none.
+   */
   synchronized long unfinishedOffset(TopicPartition partition) {
-    return of(partition).stream().mapToLong(write -> write.offset).min().orElse(Long.MAX_VALUE);
+    if (!ancestry.waits(partition, this::oldestOffset)) {
+      provisional.remove(partition);
+    }
+    return of(partition).stream()
+        .mapToLong(write -> write.offset)
+        .reduce(provisional.getOrDefault(partition, Long.MAX_VALUE), Math::min);
   }
 
   synchronized boolean isWriting(TopicPartition partition) {
@@ -71,10 +104,12 @@ final class PipeWrites {
 
   synchronized void forgetAll() {
     open.clear();
+    provisional.clear();
   }
 
   /** Forgets the writes of a partition whose position an assignment or a seek has set. */
   synchronized void forget(TopicPartition partition) {
     open.remove(Key.of(partition));
+    provisional.remove(partition);
   }
 }

@@ -3,15 +3,18 @@ package io.millrace.client;
 import io.millrace.client.CreditWindow.Grant;
 import io.millrace.model.TopicPartition;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /**
  * The target whose decoded records wait for a {@link BlockingConsumer}'s polls. They count against
  * the consumer's window. Several polls are decoded ahead, so that few have to wake the loop.
  *
- * <p>Threading: {@link #onPolled} on the thread that polls; the rest on the loop.
+ * <p>Threading: {@link #onPolled} on the thread that polls; the rest on the loop, unless a method
+ * says otherwise.
  */
 final class PollBuffer implements RecordTarget {
   private static final int MIN_RECORDS = 4_096;
@@ -25,6 +28,7 @@ final class PollBuffer implements RecordTarget {
   private final long maxBytes;
   private final AtomicBoolean isRefillAsked = new AtomicBoolean();
   private boolean isSignalDue;
+  private volatile HeldPartitions holds = HeldPartitions.NONE;
 
   PollBuffer(PollQueue<ConsumerRecord> queue, PolledProgress progress, Consumer consumer) {
     this.progress = progress;
@@ -113,6 +117,43 @@ final class PollBuffer implements RecordTarget {
     return delivery.plain().close(isByOwner);
   }
 
+  /** Pauses exactly these partitions. Any thread. */
+  void setPaused(Set<TopicPartition> paused) {
+    holdDecoded(paused);
+    consumer.run(this::holdPrefetched);
+  }
+
+  private synchronized void holdDecoded(Set<TopicPartition> paused) {
+    HeldPartitions next = new HeldPartitions(paused, delivery.ancestry());
+    queue.hold(next::tryHold, delivery.ancestry()::sort);
+    holds = next;
+  }
+
+  private void holdPrefetched() {
+    delivery.queue().pause(holds, consumer.stream().pauses()::set);
+    delivery.proceed();
+  }
+
+  /** Drops records that were not polled, and asks for as many again. Any thread. */
+  synchronized void discard(Predicate<TopicPartition> partitions) {
+    queue.drop(each -> partitions.test(TopicPartition.of(each.topic(), each.partition())));
+    if (!holds.paused().isEmpty()) {
+      holdDecoded(holds.paused()); // No child waits for the dropped records.
+      consumer.loop().execute(this::holdPrefetched);
+    }
+    refill();
+  }
+
+  @Override
+  public long dropWaiting(TopicPartition partition) {
+    List<ConsumerRecord> dropped = new ArrayList<>();
+    queue.drop(
+        each ->
+            partition.equals(TopicPartition.of(each.topic(), each.partition()))
+                && dropped.add(each));
+    return dropped.isEmpty() ? SplitAncestry.NO_RECORD : dropped.get(0).offset();
+  }
+
   /** Has the loop decode and fetch more, once half of the buffer is free. */
   void onPolled() {
     if (queue.waiting().records() <= maxRecords / 2) {
@@ -121,7 +162,7 @@ final class PollBuffer implements RecordTarget {
   }
 
   /** Has the loop decode and fetch more, after its present task. Any thread. */
-  void refill() {
+  private void refill() {
     if (isRefillAsked.compareAndSet(false, true)) {
       consumer
           .loop()

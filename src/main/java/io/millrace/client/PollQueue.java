@@ -112,12 +112,17 @@ final class PollQueue<T> {
     heldAmount = amountOf(held);
   }
 
-  /** Keeps exactly the records that pass a test from the polls, also those that come later. */
-  void hold(Predicate<T> test) {
+  /**
+   * Keeps exactly the records that pass a test from the polls, also those that come later.
+   *
+   * @param sort corrects the order of the present records, in which the held ones come first
+   */
+  void hold(Predicate<T> test, java.util.function.Consumer<List<T>> sort) {
     change(
         () -> {
           List<T> all = new ArrayList<>(held);
           all.addAll(records);
+          sort.accept(all);
           held.clear();
           records.clear();
           isHeld = test;

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PrefetchQueue {
   private final CreditWindow credit;
+  private final ConsumerPositions delivered;
   private final ArrayDeque<ConsumerEvent> events = new ArrayDeque<>();
   private final ArrayDeque<ConsumerEvent> aside = new ArrayDeque<>();
   private final IdentityHashMap<RecordChunk, ChunkCursor> cursors = new IdentityHashMap<>();
@@ -30,11 +31,15 @@ final class PrefetchQueue {
   /** The last chunk that waited when its partition was resumed. */
   private final Map<TopicPartition, RecordChunk> resumed = new HashMap<>();
 
-  private Set<TopicPartition> paused = Set.of();
+  /** With the children that are set aside behind a paused ancestor. */
+  private Set<TopicPartition> paused = new HashSet<>();
+
+  private HeldPartitions held = HeldPartitions.NONE;
   private Handler<Set<TopicPartition>> pauseAtBroker = partitions -> {};
   private Grant asideAmount = Grant.NONE;
 
-  PrefetchQueue(CreditWindow credit) {
+  PrefetchQueue(CreditWindow credit, ConsumerPositions delivered) {
+    this.delivered = delivered;
     this.credit = credit;
   }
 
@@ -61,7 +66,7 @@ final class PrefetchQueue {
 
   /** The next event to deliver; null if there is none. */
   @Nullable ConsumerEvent peek() {
-    while (!paused.isEmpty() && isOf(events.peek(), paused::contains)) {
+    while (!paused.isEmpty() && isOf(events.peek(), this::tryHoldFirst)) {
       ConsumerEvent event = events.remove();
       aside.add(event);
       if (event instanceof RecordChunk chunk) {
@@ -70,6 +75,20 @@ final class PrefetchQueue {
       }
     }
     return events.peek();
+  }
+
+  /** Returns whether the first event, which is of this partition, has to be set aside. */
+  private boolean tryHoldFirst(TopicPartition partition) {
+    long offset = SplitAncestry.NO_RECORD;
+    if (events.peek() instanceof RecordChunk chunk && chunk.sizeBytes() > 0) {
+      ConsumerPositions.Place reached = delivered.place(partition);
+      offset = reached != null && isBegun(chunk) ? reached.nextOffset() : chunk.firstOffset();
+    }
+    boolean isHeld = held.tryHold(partition, offset);
+    if (isHeld && paused.add(partition)) {
+      pauseAtBroker.handle(unwanted());
+    }
+    return isHeld;
   }
 
   private static boolean isOf(@Nullable ConsumerEvent event, Predicate<TopicPartition> partitions) {
@@ -107,7 +126,7 @@ final class PrefetchQueue {
    * Pauses exactly these partitions. The broker resumes one only when its prefetched records are
    * delivered, or else each short resumption would add to them.
    */
-  void pause(Set<TopicPartition> partitions, Handler<Set<TopicPartition>> atBroker) {
+  void pause(HeldPartitions partitions, Handler<Set<TopicPartition>> atBroker) {
     restore();
     for (ConsumerEvent event : events) {
       if (event instanceof RecordChunk chunk
@@ -116,7 +135,8 @@ final class PrefetchQueue {
         resumed.put(chunk.topicPartition(), chunk);
       }
     }
-    paused = partitions;
+    held = partitions;
+    paused = new HashSet<>(partitions.paused());
     pauseAtBroker = atBroker;
     atBroker.handle(unwanted());
   }

@@ -30,6 +30,15 @@ interface RecordTarget extends FinishedOffsets {
   /** A seek has moved the delivered position of a partition. */
   default void onSought(TopicPartition partition) {}
 
+  /**
+   * Drops the delivered records of a partition that still wait here, since they will come again.
+   *
+   * @return the offset of the first, or {@link SplitAncestry#NO_RECORD}
+   */
+  default long dropWaiting(TopicPartition partition) {
+    return SplitAncestry.NO_RECORD;
+  }
+
   /** Ends the work on revoked partitions, and runs the task when they can be given up. */
   void whenIdle(Set<TopicPartition> revoked, Runnable task);
 

@@ -5,6 +5,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.Gap;
+import io.millrace.protocol.stream.message.PartitionAncestors;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Progress;
 import io.millrace.protocol.stream.message.Records;
@@ -58,6 +59,17 @@ final class StreamReceiver {
     delivery.onPosition(position);
   }
 
+  /** Takes a position of a new stream. One that continues another keeps those that are known. */
+  void onSubscribed(Position position, boolean continues) {
+    TopicPartition partition = TopicPartition.of(position.getTopic(), position.getPartition());
+    if (positions.isOfAnotherTopic(position)) {
+      delivery.ancestry().forget(child -> child.topic().equals(partition.topic()));
+    }
+    if (!continues || positions.place(partition) == null) {
+      begin(position);
+    }
+  }
+
   /** Drops these partitions, and what has come of them and was not delivered. */
   void drop(Set<TopicPartition> partitions) {
     delivery.drop(partitions::contains);
@@ -94,6 +106,8 @@ final class StreamReceiver {
       onProgress(progress);
     } else if (message instanceof Gap gap) {
       onGap(gap);
+    } else if (message instanceof PartitionAncestors ancestors) {
+      delivery.ancestry().add(ancestors);
     } else if (message instanceof CaughtUp caughtUp && !seeks.isUnderWay()) {
       delivery.onEvent(
           new ConsumerCaughtUp(
@@ -144,6 +158,9 @@ final class StreamReceiver {
             message.getFromOffset(),
             message.getToOffset(),
             message.getCause());
+    if (gap.toOffset() < 0) {
+      delivery.ancestry().forget(gap.topicPartition()::equals);
+    }
     if (!seeks.moves(gap.topicPartition())) {
       positions.skip(gap);
       delivery.onEvent(gap);

@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.model.TopicPartition;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ final class WorkerPartition {
 
   private record Lost() implements State {}
 
+  final TopicPartition name;
   private final List<ConsumerEvent> arrived = new ArrayList<>();
   private final NavigableMap<Long, Long> checksums = new ConcurrentSkipListMap<>();
   private State state = new Lost();
@@ -58,6 +60,10 @@ final class WorkerPartition {
       this.backlog = backlog;
       this.begunNanos = begunNanos;
     }
+  }
+
+  WorkerPartition(TopicPartition name) {
+    this.name = name;
   }
 
   void onAssigned(ConsumerPositions.Place start) {
@@ -112,6 +118,8 @@ final class WorkerPartition {
   private void dropRecords() {
     if (turn != null) {
       turn.mayContinue = false;
+      // A child's commit takes this position along, without waiting for the end of the turn.
+      handled = turn.backlog == backlog ? turn.backlog.handled() : handled;
     } else if (backlog != null) {
       backlog.close();
     }
@@ -125,6 +133,44 @@ final class WorkerPartition {
   void add(ConsumerEvent event) {
     arrived.add(event);
     arrivedBytes += event instanceof RecordChunk chunk ? chunk.sizeBytes() : 0;
+  }
+
+  /** As {@link RecordTarget#dropWaiting}, for the records that no turn has taken. */
+  long dropArrived() {
+    for (int at = 0; at < arrived.size(); at++) {
+      if (arrived.get(at) instanceof RecordChunk first) {
+        arrived.subList(at, arrived.size()).clear();
+        arrivedBytes = 0;
+        return first.firstOffset();
+      }
+    }
+    return SplitAncestry.NO_RECORD;
+  }
+
+  /**
+   * A lower bound for the offsets of the records that it has and has not finished. Those with
+   * uncommitted results count, since a refusal has them handled again.
+   */
+  long unfinishedOffset() {
+    // A running turn moves records from the refusal to the backlog to the results, so these are
+    // read
+    // in that order.
+    if (state instanceof Reading && results != null && results.hasRefusal()) {
+      return results.committed().offset();
+    }
+    long offset = turn == null ? SplitAncestry.NO_RECORD : turn.backlog.unfinishedOffset();
+    if (turn == null && backlog != null && !backlog.isEmpty()) {
+      offset = backlog.unfinishedOffset();
+    }
+    for (ConsumerEvent event : arrived) {
+      if (event instanceof RecordChunk first) {
+        offset = Math.min(offset, first.firstOffset());
+        break;
+      }
+    }
+    return results == null || results.isCommitted()
+        ? offset
+        : Math.min(offset, results.committed().offset());
   }
 
   long sizeBytes() {

@@ -49,7 +49,7 @@ export class Connection {
 
   /** @type {Error | null} The reason why it has ended permanently. */
   closed = null;
-  features = ['moves', 'nodeStatus'];
+  features = ['moves', 'nodeStatus', 'splits'];
   requests;
 
   #urls;

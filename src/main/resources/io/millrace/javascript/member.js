@@ -32,6 +32,9 @@ export class GroupMember {
   /** @type {Map<string, number>} The newest timestamp among the records that the loop has got. */
   #newestMs = new Map();
 
+  /** @type {Map<string, string[]>} The ancestors of the partitions that a split has created. */
+  #ancestors = new Map();
+
   /** @type {ManualCommits | null} Null unless only the application commits. */
   manual = null;
 
@@ -130,6 +133,11 @@ export class GroupMember {
   }
 
   /** @param {Message} message */
+  onAncestors({ topic, partition, ancestors }) {
+    this.#ancestors.set(keyOf({ topic, partition }), ancestors.map((/** @type {Message} */ each) => keyOf({ ...each, topic })));
+  }
+
+  /** @param {Message} message */
   onRevoked({ partitions, lost }) {
     if (lost) {
       const keys = partitions.map(keyOf);
@@ -145,7 +153,7 @@ export class GroupMember {
   release() {
     const keys = this.#releasing.map(keyOf);
     if (!keys.length || (this.inHand && keys.includes(keyOf(this.inHand)))) return;
-    this.#commit(keys.map((key) => this.#positions.byKey.get(key)));
+    this.#commit(keys);
     this.#send({ type: 'released', partitions: this.#releasing.map(({ topic, partition }) => ({ topic, partition })) });
     for (const key of keys) this.#positions.byKey.delete(key);
     this.#releasing = [];
@@ -172,24 +180,29 @@ export class GroupMember {
     if (performance.now() - this.#committedMs < COMMIT_MS) return;
     this.#committedMs = performance.now();
     if (this.manual) this.#send({ type: 'credit', records: '0', bytes: '0' });
-    else this.#commit([this.#positions.byKey.get(key)]);
+    else this.#commit([key]);
   }
 
   commitBeforeMove() {
     if (this.manual) return;
     this.isCommitting = this.#positions.byKey.size > 0;
-    this.#commit(Array.from(this.#positions.byKey, ([key, position]) => (this.inHand && keyOf(this.inHand) === key ? this.inHand : position)));
+    this.#commit([...this.#positions.byKey.keys()]);
   }
 
   end() {
     this.manual?.end();
     // The record in hand may not be processed: the group continues with it.
-    if (this.inHand) this.#commit([this.inHand]);
+    if (this.inHand) this.#commit([keyOf(this.inHand)]);
   }
 
-  /** @param {(Position | undefined)[]} positions */
-  #commit(positions) {
+  /**
+   * Commits the processed records of these partitions and their ancestors. A child that is committed alone would not be repeated after their older records.
+   * @param {string[]} keys
+   */
+  #commit(keys) {
     if (this.manual) return;
+    const all = new Set(keys.flatMap((key) => [...(this.#ancestors.get(key) ?? []), key]));
+    const positions = Array.from(all, (key) => (this.inHand && keyOf(this.inHand) === key ? this.inHand : this.#positions.byKey.get(key)));
     const offsets = positions.filter((position) => position);
     if (offsets.length) this.#send({ type: 'commit', requestId: 0, offsets }); // without any it would commit all that was sent
   }

@@ -183,6 +183,9 @@ export class Reader {
         this.#member?.onAssigned(message);
         this.#settleReady();
         break;
+      case 'partitionAncestors':
+        this.#member?.onAncestors(message);
+        break;
       case 'revoked':
         this.#revoked(message);
         break;

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -96,11 +97,21 @@ class ConsumerSimulationTest {
   @ParameterizedTest
   @EnumSource
   void shouldCommitOnlyFinishedRecordsInAGroup(GroupWorld.Mode mode) {
+    runGroups(seed -> new GroupWorld(seed, mode));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shouldKeepTheOrderOfASplitTopicInAGroup(GroupWorld.Mode mode) {
+    runGroups(seed -> new GroupWorld(seed, mode).split());
+  }
+
+  private static void runGroups(LongFunction<GroupWorld> worlds) {
     Logger log = (Logger) LoggerFactory.getLogger("io.millrace.client");
     log.setLevel(Level.OFF); // Each of thousands of faults is a warning.
     try {
       for (long seed = 1; seed <= SEEDS; seed++) {
-        new GroupWorld(seed, mode).run();
+        worlds.apply(seed).run();
       }
     } finally {
       log.setLevel(null);

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
  *   <li>CommittedIsFinished: no commit passes a record whose work has not succeeded
  *   <li>OnlyAssigned: the listener has been told of each partition that is read, and of its loss
  *   <li>InOrder: process begins a record when those before it have finished
+ *   <li>AncestorsFirst: no record of a split's child is begun or committed before those below its
+ *       ancestors' boundaries
  *   <li>NothingTwice: without faults, each record is finished once
  *   <li>ExactlyOnce: transform writes each record's results once and in order, unless they are
  *       always refused and the record is skipped
@@ -84,6 +86,18 @@ final class GroupWorld {
     this.group = new ModelGroup(loop, random, finished.size(), this::onCommit);
   }
 
+  /** Makes all partitions descendants of the first, with records before the boundaries. */
+  GroupWorld split() {
+    for (int child = 1; child < finished.size(); child++) {
+      int parent = child - Integer.highestOneBit(child);
+      for (int batches = random.nextInt(12); batches > 0; batches--) {
+        group.write(parent, 1 + random.nextInt(5));
+      }
+      group.split(parent, child);
+    }
+    return this;
+  }
+
   void run() {
     for (int step = 0; step < 60; step++) {
       group.write(random.nextInt(finished.size()), 1 + random.nextInt(5));
@@ -135,6 +149,7 @@ final class GroupWorld {
 
   private void onCommit(int partition, long offset) {
     require(offset <= finished.get(partition).nextClearBit(0), "CommittedIsFinished");
+    require(offset == 0 || group.anchors(partition).isEmpty(), "AncestorsFirst: a commit");
     if (mode == Mode.TRANSFORM) {
       List<String> expected =
           LongStream.range(0, offset)
@@ -207,6 +222,9 @@ final class GroupWorld {
       require(
           busy.add(partition) && records.get(0).offset() <= finished.get(partition).nextClearBit(0),
           "InOrder");
+      require(
+          group.unpassed(partition, each -> finished.get(each).nextClearBit(0)).isEmpty(),
+          "AncestorsFirst: a record");
       return work(records).andThen(done -> busy.remove(partition));
     }
 

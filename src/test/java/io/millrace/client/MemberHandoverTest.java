@@ -3,12 +3,14 @@ package io.millrace.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.TopicPartition;
+import io.millrace.protocol.stream.message.AncestorBoundary;
 import io.millrace.protocol.stream.message.Assigned;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.Identified;
 import io.millrace.protocol.stream.message.Identify;
 import io.millrace.protocol.stream.message.MoveHint;
+import io.millrace.protocol.stream.message.PartitionAncestors;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.Seek;
@@ -100,6 +102,17 @@ class MemberHandoverTest {
             Identify.class, Subscribe.class, Seek.class, Credit.class, Commit.class);
     assertThat(broker.received(Subscribe.class).get(0).getCreditRecords()).isZero();
     assertThat(broker.received(Seek.class).get(0).getOffsets().get(0).getOffset()).isEqualTo(11);
+  }
+
+  @Test
+  void shouldKeepTheAncestorsThatArriveDuringTheMove() {
+    // when
+    tell(new PartitionAncestors(2, "t", 1, List.of(new AncestorBoundary(0, 11L))));
+    assign(2, 4);
+
+    // then
+    assertThat(consumer.stream().delivery().ancestry().children())
+        .containsExactly(TopicPartition.of("t", 1));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.millrace.client;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.Features;
+import io.millrace.protocol.stream.message.AncestorBoundary;
 import io.millrace.protocol.stream.message.Assigned;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.CommitPosition;
@@ -13,6 +14,7 @@ import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.OffsetsListed;
+import io.millrace.protocol.stream.message.PartitionAncestors;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.PlainRecord;
@@ -49,6 +51,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.apache.avro.specific.SpecificRecord;
 
@@ -77,6 +80,7 @@ final class ModelGroup {
   private final Map<String, Member> members = new LinkedHashMap<>();
   private final List<Link> links = new ArrayList<>();
   private final Map<String, String> lastCommitIds = new HashMap<>();
+  private final Map<Integer, List<AncestorBoundary>> ancestors = new HashMap<>();
   private int lastEpoch;
 
   private final class Member {
@@ -118,6 +122,34 @@ final class ModelGroup {
     log.append(batch.build());
   }
 
+  /** Makes an empty partition the child of another, at that one's end. */
+  void split(int parent, int child) {
+    List<AncestorBoundary> all = new ArrayList<>(ancestorsOf(parent));
+    all.add(0, new AncestorBoundary(parent, (long) logs.get(parent).values().size()));
+    ancestors.put(child, all);
+  }
+
+  private List<AncestorBoundary> ancestorsOf(int partition) {
+    return ancestors.getOrDefault(partition, List.of());
+  }
+
+  /** The ancestors whose offsets are before their boundaries, the nearest first. */
+  List<Integer> unpassed(int partition, IntToLongFunction offsets) {
+    return ancestorsOf(partition).stream()
+        .filter(each -> offsets.applyAsLong(each.getPartition()) < each.getOffset())
+        .map(AncestorBoundary::getPartition)
+        .toList();
+  }
+
+  /** The ancestors with whose member a partition stays. */
+  List<Integer> anchors(int partition) {
+    return unpassed(partition, each -> committed[each]);
+  }
+
+  private int rootOf(int partition) {
+    return anchors(partition).stream().findFirst().map(this::rootOf).orElse(partition);
+  }
+
   boolean isAllCommitted() {
     return IntStream.range(0, logs.size())
         .allMatch(p -> committed[p] == logs.get(p).values().size());
@@ -130,7 +162,7 @@ final class ModelGroup {
     List<Member> all = List.copyOf(members.values());
     for (int p = 0; p < logs.size() && !all.isEmpty(); p++) {
       int partition = p;
-      Member wanted = all.get(p % all.size());
+      Member wanted = all.get((ancestors.isEmpty() ? p : rootOf(p) + 1) % all.size());
       Member owner =
           all.stream().filter(each -> each.owned.contains(partition)).findAny().orElse(wanted);
       if (owner.link != null && owner == wanted) {
@@ -142,10 +174,8 @@ final class ModelGroup {
   }
 
   private void commit(List<CommitPosition> offsets) {
-    for (CommitPosition each : offsets) {
-      committed[each.getPartition()] = each.getOffset();
-      onCommit.accept(each.getPartition(), each.getOffset());
-    }
+    offsets.forEach(each -> committed[each.getPartition()] = each.getOffset());
+    offsets.forEach(each -> onCommit.accept(each.getPartition(), each.getOffset()));
   }
 
   private SpecificRecord transact(ProduceTransaction request) {
@@ -239,6 +269,7 @@ final class ModelGroup {
     private int streamId;
     private long creditBytes;
     private long silentUntilMs;
+    private boolean wantsAncestors;
 
     Link(Host host, Wire.Events events) {
       this.host = host;
@@ -270,7 +301,8 @@ final class ModelGroup {
     }
 
     private void receive(SpecificRecord message) {
-      if (message instanceof Hello) {
+      if (message instanceof Hello hello) {
+        wantsAncestors = hello.getFeatures().contains(Features.SPLITS);
         tell(new Welcome(1, "model", 0, "test", 1 << 20, List.of(Features.TRANSACTIONS)));
       } else if (message instanceof Ping ping) {
         tell(new Pong(ping.getNonce()));
@@ -344,12 +376,18 @@ final class ModelGroup {
     }
 
     private void read(int partition) {
-      if (revoked.contains(partition)) {
+      if (revoked.contains(partition) || !reading.keySet().containsAll(anchors(partition))) {
         return;
       } else if (reading.putIfAbsent(partition, committed[partition]) == null) {
         member.owned.add(partition);
         paused.remove(partition);
         tell(new Assigned(streamId, member.id, member.epoch, List.of(position(partition))));
+        if (wantsAncestors && ancestors.containsKey(partition)) {
+          tell(new PartitionAncestors(streamId, TOPIC, partition, ancestorsOf(partition)));
+        }
+      }
+      if (!unpassed(partition, each -> reading.getOrDefault(each, Long.MAX_VALUE)).isEmpty()) {
+        return;
       }
       for (ByteBuffer batch : logs.get(partition).batches()) {
         long from = reading.get(partition);
@@ -376,9 +414,19 @@ final class ModelGroup {
     }
 
     private void revoke(int partition) {
-      if (reading.remove(partition) != null) {
-        revoked.add(partition);
-        tell(new Revoked(streamId, List.of(new StreamPartition(TOPIC, partition)), 60_000, false));
+      if (reading.containsKey(partition)) {
+        List<Integer> family =
+            reading.keySet().stream()
+                .filter(each -> each == partition || anchors(each).contains(partition))
+                .toList();
+        family.forEach(reading::remove);
+        revoked.addAll(family);
+        tell(
+            new Revoked(
+                streamId,
+                family.stream().map(each -> new StreamPartition(TOPIC, each)).toList(),
+                60_000,
+                false));
       } else if (!revoked.contains(partition)) {
         member.owned.remove(partition);
       }
