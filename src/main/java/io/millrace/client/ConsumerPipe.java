@@ -64,6 +64,10 @@ final class ConsumerPipe implements Pipe<ConsumerRecord> {
         delivery.delivered().asProcessed(delivery.target()).offsets();
     if (offsets.keySet().stream().anyMatch(writes::hasFailed)) {
       isRewinding = true;
+      if (!delivery.ancestry().isEmpty()) {
+        // A commit before the answer could free a child whose ancestor is about to be repeated.
+        offsets.forEach((name, at) -> writes.fail(name.topic().value(), name.partition(), at));
+      }
       // After a seek that fails, the partitions are assigned again at their committed offsets.
       consumer.stream()
           .seek(StartPosition.offsets(offsets), (done, failure) -> isRewinding = false);
