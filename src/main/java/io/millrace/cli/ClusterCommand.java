@@ -64,10 +64,14 @@ final class ClusterCommand extends CommandGroup {
       json.getJsonArray("nodes").forEach(node -> clients.addTo((JsonObject) node));
       health.warning().ifPresent(warning -> json.put("warning", warning));
       health.backupMs().ifPresent(ms -> json.put("backupMs", ms));
+      health.upgradeVersion().ifPresent(version -> json.put("upgradeVersion", version));
       print((check ? json.put("faults", new JsonArray(faults)) : json).encode());
     } else {
       health.warning().ifPresent(this::print);
       lines(health.cluster()).forEach(this::print);
+      health
+          .upgradeVersion()
+          .ifPresent(version -> print("metadata version for upgrades: " + version));
       clients
           .summary(
               health.cluster().nodes().stream()

@@ -12,11 +12,14 @@ import java.util.Optional;
  * The health of a cluster's nodes and partitions. Groups, clients and transactions do not count.
  */
 record ClusterHealth(
-    ClusterDetails cluster, List<ProblemDetails> problems, Optional<Long> backupMs) {
+    ClusterDetails cluster,
+    List<ProblemDetails> problems,
+    Optional<Long> backupMs,
+    Optional<Integer> upgradeVersion) {
   private static final String NO_CONTROLLER = "no-controller:";
 
   ClusterHealth(ClusterDetails cluster, List<ProblemDetails> problems) {
-    this(cluster, problems, Optional.empty());
+    this(cluster, problems, Optional.empty(), Optional.empty());
   }
 
   /**
@@ -32,7 +35,9 @@ record ClusterHealth(
           withProblems || cluster.controller() < 0 ? problems(session) : List.of(),
           AdminSession.unless(
                   ErrorCode.UNSUPPORTED_VERSION, session.admin().cluster().lastBackupMs())
-              .filter(ms -> ms >= 0));
+              .filter(ms -> ms >= 0),
+          AdminSession.unless(
+              ErrorCode.UNSUPPORTED_VERSION, session.admin().cluster().upgradeVersion()));
     }
   }
 

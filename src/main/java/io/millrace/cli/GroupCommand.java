@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
     sortOptions = false)
 final class GroupCommand extends CommandGroup {
   GroupCommand() {
-    super("list, describe, reset, delete-offsets or delete");
+    super("list, describe, set, reset, delete-offsets or delete");
   }
 
   @Command(
@@ -94,6 +94,26 @@ final class GroupCommand extends CommandGroup {
     } else {
       report.lines().forEach(this::print);
     }
+  }
+
+  @Command(
+      name = "set",
+      description = "Change a group's settings, even before its first member starts.",
+      sortOptions = false)
+  void set(
+      @Mixin ClientOptions client,
+      @Parameters(index = "0", paramLabel = "GROUP", description = "The group id.") String group,
+      @Parameters(
+              index = "1..*",
+              arity = "1..*",
+              paramLabel = "NAME=VALUE",
+              description =
+                  "The settings, such as consumer.session.timeout.ms=10000. An empty value restores the default.")
+          Map<String, String> changes)
+      throws InterruptedException {
+    Map<String, String> own =
+        AdminSession.ask(client, admin -> admin.queues().alter(group, changes));
+    print("settings of " + Escapes.show(group) + ": " + (own.isEmpty() ? "defaults" : own));
   }
 
   @Command(

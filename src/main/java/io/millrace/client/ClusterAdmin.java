@@ -21,10 +21,12 @@ import io.millrace.protocol.stream.message.ClaimStore;
 import io.millrace.protocol.stream.message.ClientsCounted;
 import io.millrace.protocol.stream.message.CountClients;
 import io.millrace.protocol.stream.message.DescribeBackup;
+import io.millrace.protocol.stream.message.DescribeMetadataVersion;
 import io.millrace.protocol.stream.message.DescribeMoves;
 import io.millrace.protocol.stream.message.DescribeOutline;
 import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.LossAccepted;
+import io.millrace.protocol.stream.message.MetadataVersionDescribed;
 import io.millrace.protocol.stream.message.MoveDescription;
 import io.millrace.protocol.stream.message.MovesDescribed;
 import io.millrace.protocol.stream.message.MovesPlanned;
@@ -63,6 +65,7 @@ public final class ClusterAdmin {
   private final AdminRequests.OfFeature claims;
   private final AdminRequests.OfFeature backups;
   private final AdminRequests.OfFeature outlines;
+  private final AdminRequests.OfFeature versions;
   private final AdminRequests.OfFeature recordRestores;
 
   ClusterAdmin(AdminRequests requests) {
@@ -72,6 +75,7 @@ public final class ClusterAdmin {
     this.plans = requests.requiring(Features.MOVE_PLANS, "plans of moves");
     this.restores = requests.requiring(Features.RESTORE, "restores");
     this.backups = requests.requiring(Features.BACKUPS, "requests about backups");
+    this.versions = requests.requiring(Features.METADATA_VERSION, "showing the metadata version");
     this.outlines = requests.requiring(Features.OUTLINE, "outlines of the cluster");
     this.claims = requests.requiring(Features.STORE_CLAIMS, "claims of an object store");
     this.recordRestores =
@@ -396,5 +400,14 @@ public final class ClusterAdmin {
                 reply.getPartial(),
                 Set.copyOf(reply.getAutomaticFactors()),
                 Set.copyOf(reply.getHiddenSettings())));
+  }
+
+  /** The metadata version that upgrades raise, and {@code metadata.version.max} pins. */
+  public Future<Integer> upgradeVersion() {
+    return versions.ask(
+        DescribeMetadataVersion::new,
+        true,
+        MetadataVersionDescribed.class,
+        MetadataVersionDescribed::getVersion);
   }
 }

@@ -65,6 +65,7 @@ public record Problem(
     TOO_FEW_REPLICAS(
         "a partition has too few replicas for acks=all",
         "partitions have too few replicas for acks=all"),
+    SPLIT_WAITS("a split is stuck", "splits are stuck"),
     NODE_AWAY("a node is down", "nodes are down"),
     SINGLE_LOG_ELECTION(
         "a leader was elected from a single log", "leaders were elected from a single log"),
@@ -147,6 +148,7 @@ public record Problem(
     NO_MEMBERS("a group has no members", "groups have no members"),
     NO_WORKERS("a queue has no workers", "queues have no workers"),
     ADVERTISED_ADDRESS("an advertised address may be wrong", "advertised addresses may be wrong"),
+    FEW_PARTITIONS("a busy topic has too few partitions", "busy topics have too few partitions"),
     KEY_SCANS("reads by key scan a topic", "topics are scanned by reads by key"),
     MESSAGE_IDS_UNCHECKED(
         "a topic does not check Idempotency-Key", "topics do not check Idempotency-Key"),
@@ -185,6 +187,7 @@ public record Problem(
               || this == NO_BACKUP
               || this == UNRESTORED_BACKUP
               || this == ADVERTISED_ADDRESS
+              || this == FEW_PARTITIONS
               || this == KEY_SCANS
               || this == LOCAL_RETENTION_UNUSED
               || this == MESSAGE_IDS_UNCHECKED

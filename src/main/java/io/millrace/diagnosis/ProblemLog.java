@@ -53,6 +53,7 @@ public final class ProblemLog {
       sightings.put(problem.id(), new Sighting(firstMs, nowMs));
       boolean passes =
           problem.kind() == Kind.REBALANCE
+              || problem.kind() == Kind.SPLIT_WAITS
               || problem.kind() == Kind.OUT_OF_SYNC
               || problem.kind() == Kind.SLOW_NETWORK
               || problem.kind() == Kind.KEY_INDEX_BUILDING;

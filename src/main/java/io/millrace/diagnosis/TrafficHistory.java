@@ -2,6 +2,7 @@ package io.millrace.diagnosis;
 
 import io.millrace.diagnosis.History.Series;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
@@ -19,10 +20,15 @@ public final class TrafficHistory {
 
   private static final int TOPIC_SECONDS = 60;
 
+  static final int BUSY_MINUTES = 3;
+  static final int BUSY_RECORDS_PER_SECOND = 10_000;
+  static final int BUSY_BYTES_PER_SECOND = 10_000_000;
+
   private final History ofNode = new History(SAMPLE_SECONDS);
   private final History ofTopics = new History(TOPIC_SECONDS);
   private Sample last = new Sample(0, Map.of());
   private Sample lastOfTopics = last;
+  private Map<String, Integer> busyMinutes = Map.of();
 
   /** What was counted of a topic by now. */
   public record Counts(long recordsWritten, long recordsRead, long bytesWritten, long bytesRead) {
@@ -89,12 +95,27 @@ public final class TrafficHistory {
   private void addTopics(Sample now) {
     double seconds = now.secondsSince(lastOfTopics);
     Map<Series, Double> rates = new HashMap<>();
+    Map<String, Integer> busy = new HashMap<>();
     for (String topic : now.byTopic().keySet()) {
       Counts grown = now.grownSince(lastOfTopics, topic);
       rates.put(new Series("topic:" + topic, "written"), grown.recordsWritten() / seconds);
       rates.put(new Series("topic:" + topic, "read"), grown.recordsRead() / seconds);
+      if (grown.recordsWritten() / seconds >= BUSY_RECORDS_PER_SECOND
+          || grown.bytesWritten() / seconds >= BUSY_BYTES_PER_SECOND) {
+        busy.put(topic, busyMinutes.getOrDefault(topic, 0) + 1);
+      }
     }
     ofTopics.add(now.atMs(), rates);
+    busyMinutes = busy;
+  }
+
+  /** The topics with a high write rate in each of the last minutes, by name. */
+  public synchronized List<String> busyTopics() {
+    return busyMinutes.entrySet().stream()
+        .filter(each -> each.getValue() >= BUSY_MINUTES)
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
   }
 
   /**

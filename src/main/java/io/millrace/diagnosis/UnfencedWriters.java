@@ -25,7 +25,8 @@ public final class UnfencedWriters {
   /** The reason why a writer cannot take part. */
   public enum Kind {
     KAFKA,
-    OWN_PARTITIONS
+    OWN_PARTITIONS,
+    EARLIER_JAVASCRIPT
   }
 
   private record Writer(Kind kind, String clientId, String address, long seenNanos) {
@@ -37,6 +38,7 @@ public final class UnfencedWriters {
       String who = "'%s' at %s".formatted(Refusals.printable(clientId), Refusals.host(address));
       return switch (kind) {
         case KAFKA -> "Kafka producer " + who;
+        case EARLIER_JAVASCRIPT -> "JavaScript client " + who + " (an earlier release)";
         case OWN_PARTITIONS ->
             "producer " + who + " (an earlier release, a custom partitioner or acks=0)";
       };

@@ -348,6 +348,11 @@ public final class Controller {
     return decide(plan, ask.validateOnly());
   }
 
+  /** See {@link ControllerCommand.RestoreSplit}. */
+  public Decision<Integer> restoreSplit(ControllerCommand.RestoreSplit ask) {
+    return decide(SplitRules.restore(latest.cluster(), ask.id(), ask.boundaries()));
+  }
+
   /** See {@link ControllerCommand.FinishSplit}. */
   public Decision<Integer> finishSplit(ControllerCommand.FinishSplit ask) {
     return decide(topics.splits().finish(latest.cluster(), ask.id(), ask.boundaries()));

@@ -120,6 +120,26 @@ final class SplitRules {
         state -> parents);
   }
 
+  /** A split from a backup, whose image versions mean nothing in this cluster. */
+  static RuleResult<Integer> restore(ClusterImage image, TopicId id, List<Boundary> boundaries) {
+    TopicImage topic = image.topic(id).orElse(null);
+    int parents = boundaries.size();
+    if (topic != null
+        && topic.splits().all().stream().anyMatch(each -> each.parents() == parents)) {
+      return new Grant<>(List.of(), state -> 0);
+    } else if (topic == null
+        || parents == 0
+        || topic.partitions().size() < 2 * parents
+        || topic.splits().outdating(parents).isPresent()) {
+      return new Deny<>(
+          ErrorCode.POLICY_VIOLATION,
+          "a topic was deleted or split during its restore; delete it, and repeat the restore");
+    }
+    return new Grant<>(
+        List.of(new MetadataRecord.TopicSplit(id, new Split(parents, boundaries, 0))),
+        state -> parents);
+  }
+
   static RuleResult<TopicImage> inProgress(TopicName name) {
     return new Deny<>(
         ErrorCode.POLICY_VIOLATION,

@@ -644,6 +644,43 @@ paths:
                   warnings: {type: array, items: {type: string}}
         default: {$ref: '#/components/responses/Failure'}
 
+  /v1/topics/{topic}/split:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+    post:
+      operationId: splitTopic
+      tags: [topics]
+      summary: Double a topic's partitions, and keep the order of each key
+      description: Waits until the split is finished. A split that has begun continues after a timeout.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                fromPartitions: {type: integer, description: The count before the split. A retry with it joins the same split. Only a dry run may omit it.}
+                dryRun: {type: boolean, default: false}
+                force: {type: boolean, default: false, description: Split in spite of unorderedClients.}
+            example: {dryRun: true}
+      responses:
+        '200':
+          description: The split, or its plan.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [name, finished, fromPartitions, partitions, newLeaders, unorderedClients, notChecked]
+                properties:
+                  name: {type: string}
+                  finished: {type: boolean}
+                  fromPartitions: {type: integer}
+                  partitions: {type: integer}
+                  newLeaders: {type: array, items: {type: integer}, description: The leader of each new partition; -1 for none.}
+                  unorderedClients: {type: array, items: {type: string}, description: The clients that were seen and cannot take part.}
+                  notChecked: {type: array, items: {type: string}, description: The kinds of such clients that could not be seen.}
+        default: {$ref: '#/components/responses/Failure'}
+
   /v1/topics/{topic}/accept-loss:
     parameters:
       - {$ref: '#/components/parameters/topic'}

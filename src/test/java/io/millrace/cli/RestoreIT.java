@@ -10,13 +10,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.NioDisk;
 import io.millrace.model.image.TierPointer;
+import io.millrace.record.KeyHash;
 import io.millrace.testing.Await;
 import io.millrace.testing.LongRun;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalogs;
 import io.millrace.tier.directory.DirectoryStore;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -295,6 +300,45 @@ class RestoreIT {
           "damaged");
       empty.talk("cluster", "restore").assertFailed(ExitCode.FAILED, "000000000000001 is corrupt");
       assertThat(bucket.resolve("owners/2")).doesNotExist();
+    }
+  }
+
+  @Test
+  void shouldKeepTheBoundariesOfASplit() throws Exception {
+    // given a key that moves, and whose later record has the earlier timestamp
+    String key =
+        IntStream.range(0, 100)
+            .mapToObj(i -> "k" + i)
+            .filter(each -> KeyHash.partitionFor(ByteBuffer.wrap(utf8(each)), 2) == 1)
+            .findFirst()
+            .orElseThrow();
+    try (CommandBroker source = broker(folder.resolve("source"), folder.resolve("bucket"))) {
+      source.done("topic", "create", "grown", "--partitions", "1", "--config", TIERED);
+      for (int round = 0; round < 2; round++) {
+        source
+            .web()
+            .post(
+                "/v1/topics/grown/records",
+                JsonArray.of(
+                    JsonObject.of(
+                        "key",
+                        key,
+                        "value",
+                        "n" + round,
+                        "timestampMs",
+                        System.currentTimeMillis() - round * 50_000L)));
+        source.done("topic", "split", "grown", "--from", "1");
+      }
+      assertThat(source.talk("cluster", "backup").exitCode()).isZero();
+    }
+    try (CommandBroker copy = broker(folder.resolve("copy"), folder.resolve("bucket"))) {
+      // when
+      copy.done("cluster", "restore", "--read-only");
+
+      // then
+      awaitValues(copy, "grown", numbers(0, 2));
+      assertThat(copy.done("history", "grown", key, "--forward", "--format", "raw"))
+          .isEqualTo(numbers(0, 2));
     }
   }
 }

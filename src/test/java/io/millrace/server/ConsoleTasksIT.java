@@ -790,4 +790,20 @@ class ConsoleTasksIT {
     var unused = page.errors();
     console.assertUsable("refused");
   }
+
+  @Test
+  void shouldSplitATopic() throws Exception {
+    // given
+    create("growing", 2);
+    console.visit("#/topics/growing/settings");
+    console.click("Split the topic…");
+    page.awaitText("from 2 to 4");
+    console.assertUsable("split");
+
+    // when
+    console.confirm("growing", "Split");
+
+    // then
+    page.awaitText("The topic is split into 4 partitions.");
+  }
 }

@@ -251,6 +251,9 @@ class OpenApiIT {
         "listTopicSettings",
         "acceptLoss");
     call("openSession", "{}", 426);
+    call("alterTopic", "{'settings':{'key.index.enable':'false'}}", 200);
+    call("splitTopic");
+    call("alterTopic", "{'settings':{'key.index.enable':'true'}}", 200);
   }
 
   private void useGroupsAndQueues() throws Exception {

@@ -162,8 +162,10 @@ final class TopicPlanner {
     int now = present.partitions().size();
     if (topic.partitions() < now) {
       throw at.invalid(
-          "topic %s has %s partitions, and their number can only grow"
-              .formatted(topic.name(), now));
+          "topic %s has %s partitions, and their number can only grow".formatted(topic.name(), now)
+              + (now % (2L * Math.max(1, topic.partitions())) == 0
+                  ? "; after a split, write %s here, or leave it out".formatted(now)
+                  : ""));
     } else if (TopicSettings.of(present.settings()).get(TopicSettings.KEY_INDEX_ENABLE)) {
       throw at.invalid(
           "topic %s keeps its %s partitions while it has a key index; stop its writers, turn the index off, add the partitions, and turn it on again"

@@ -57,7 +57,20 @@ public final class ErasureAdmin {
       String name, Function<TopicImage, Future<List<KeyForm>>> forms) {
     TopicImage topic = erasable(name, true);
     MarkerWrites writes = writesTo(topic);
-    return finish(topic, writes, "a key", forms.apply(topic).compose(writes::eraseKey));
+    return finish(
+        topic,
+        writes,
+        "a key",
+        forms.apply(topic).compose(writes::eraseKey).compose(done -> unlessSplit(topic)));
+  }
+
+  /** Fails if a split may have added partitions that have the key, and no marker. */
+  private Future<Void> unlessSplit(TopicImage marked) {
+    TopicImage now = access.topic(DELETE, marked.id());
+    return now != null && now.splits().outdating(marked.partitions().size()).isPresent()
+        ? Future.failedFuture(
+            new StreamException(ErrorCode.SPLIT_IN_PROGRESS, "the topic is being split"))
+        : Future.succeededFuture();
   }
 
   /** Erases one record; completes when that is committed. */

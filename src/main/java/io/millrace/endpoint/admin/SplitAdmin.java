@@ -42,7 +42,7 @@ public final class SplitAdmin {
               .formatted(UnfencedWriters.REMEMBERED_MINUTES),
           "applications that name partitions themselves",
           "Kafka consumers that are stopped or have no group",
-          "JavaScript clients and Java consumers of earlier releases");
+          "consumers of earlier releases");
 
   private final AdminServices services;
   private final ClientAccess access;
@@ -91,14 +91,13 @@ public final class SplitAdmin {
   }
 
   private TopicImage latest(TopicImage topic) {
-    return services
-        .image()
-        .topic(topic.id())
+    return Optional.ofNullable(access.topic(Operation.ALTER, topic.id()))
         .orElseThrow(
             () ->
                 new StreamException(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "topic '%s' was deleted".formatted(topic.name())));
+                    "topic '%s' was deleted, or you may no longer alter it"
+                        .formatted(topic.name())));
   }
 
   private void check(

@@ -61,6 +61,7 @@ final class ConsoleFiles {
           "quotas.js",
           "records.js",
           "repair.js",
+          "split.js",
           "restore.js",
           "rows.js",
           "schemas.js",

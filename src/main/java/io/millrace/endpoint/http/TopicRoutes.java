@@ -263,13 +263,15 @@ final class TopicRoutes implements HttpRoutes {
   }
 
   private void split(RoutingContext context, ClientAccess access) {
-    TopicImage topic = topic(context, ALTER, access);
-    int present = topic.partitions().size();
+
     JsonMembers body = JsonMembers.of(context);
     boolean dryRun = body.bool("dryRun", false);
     boolean force = body.bool("force", false);
-    int from = body.integer("fromPartitions", dryRun ? present : 0);
+    int given = body.integer("fromPartitions", 0);
     body.refuseOthers();
+    TopicImage topic = topic(context, ALTER, access);
+    int present = topic.partitions().size();
+    int from = dryRun && given == 0 ? present : given;
     if (from < 1) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,

@@ -142,6 +142,14 @@ public final class SessionRouting {
     }
   }
 
+  /** Notes a write of sequenced plain records, if the client does not know splits. */
+  public void onSequencedWrite(String name, ClientAccess writer) {
+    TopicImage topic = wantsAncestors ? null : writer.filteringKeys().topic(Operation.WRITE, name);
+    if (topic != null) {
+      onUnfencedWrite(topic, UnfencedWriters.Kind.EARLIER_JAVASCRIPT);
+    }
+  }
+
   /** Notes a write whose order a split of the topic would not keep. */
   public void onUnfencedWrite(TopicImage topic, UnfencedWriters.Kind kind) {
     SessionLoop loop = session.loop();

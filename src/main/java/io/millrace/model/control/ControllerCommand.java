@@ -279,6 +279,10 @@ public sealed interface ControllerCommand<R extends ControllerResult> {
   record BeginSplit(TopicName name, int parents, boolean validateOnly)
       implements ControllerCommand<ControllerResult.TopicChanged> {}
 
+  /** Stores a finished split of a restored topic, which has its children, unless that is done. */
+  record RestoreSplit(TopicId id, List<TopicSplits.Boundary> boundaries)
+      implements ControllerCommand<Done> {}
+
   /** Stores the boundaries of a split and adds its children, unless that is done. */
   record FinishSplit(TopicId id, List<TopicSplits.Boundary> boundaries)
       implements ControllerCommand<Done> {}

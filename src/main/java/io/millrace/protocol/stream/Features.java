@@ -180,5 +180,8 @@ public final class Features {
   /** The server knows producePlaced and splitTopic, and the client wants partitionAncestors. */
   public static final String SPLITS = "splits";
 
+  /** The server knows describeMetadataVersion. */
+  public static final String METADATA_VERSION = "metadataVersion";
+
   private Features() {}
 }

@@ -52,6 +52,7 @@ import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.DescribeKeyHistory;
 import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeLogin;
+import io.millrace.protocol.stream.message.DescribeMetadataVersion;
 import io.millrace.protocol.stream.message.DescribeMirror;
 import io.millrace.protocol.stream.message.DescribeMoves;
 import io.millrace.protocol.stream.message.DescribeOutline;
@@ -106,6 +107,7 @@ import io.millrace.protocol.stream.message.LocateKeys;
 import io.millrace.protocol.stream.message.LoginDescribed;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
+import io.millrace.protocol.stream.message.MetadataVersionDescribed;
 import io.millrace.protocol.stream.message.MirrorDescribed;
 import io.millrace.protocol.stream.message.MissingAclsListed;
 import io.millrace.protocol.stream.message.MoveHint;
@@ -234,6 +236,8 @@ public enum MessageType {
   PRODUCE(Produce.class, 0x52ba82d33d806b64L),
   SPLIT_TOPIC(SplitTopic.class, 0xa6e1782407601a80L),
   SPLIT_REPORTED(SplitReported.class, 0xc2f750ad3800a1cdL),
+  DESCRIBE_METADATA_VERSION(DescribeMetadataVersion.class, 0x586e5aeec4b253fcL),
+  METADATA_VERSION_DESCRIBED(MetadataVersionDescribed.class, 0x907d26ae8ff65964L),
   PRODUCE_PLACED(ProducePlaced.class, 0x0e9a2169e4a78deeL),
   PRODUCE_RECORDS(ProduceRecords.class, 0xbad9b48c1853ca8cL),
   PRODUCED(Produced.class, 0x13653febcfb8adf5L),

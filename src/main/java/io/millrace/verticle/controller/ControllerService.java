@@ -149,6 +149,7 @@ final class ControllerService {
         AlterReplicationFactor.class,
         ask -> done(c -> c.brokers().alterReplicationFactor(ask.name(), ask.replicationFactor())));
     on(ControllerCommand.BeginSplit.class, ask -> topic(c -> c.beginSplit(ask)));
+    on(ControllerCommand.RestoreSplit.class, ask -> counted(c -> c.restoreSplit(ask)));
     on(ControllerCommand.FinishSplit.class, ask -> counted(c -> c.finishSplit(ask)));
     on(DeleteTopic.class, ask -> done(c -> c.deleteTopic(ask.name())));
     on(AdoptTopic.class, ask -> counted(c -> c.adoptTopic(ask)));

@@ -21,6 +21,7 @@ import io.millrace.diagnosis.ReplicationRules;
 import io.millrace.diagnosis.TrafficHistory;
 import io.millrace.diagnosis.TrafficHistory.Counts;
 import io.millrace.diagnosis.TransactionRules;
+import io.millrace.model.Feature;
 import io.millrace.model.Lease;
 import io.millrace.model.Metrics;
 import io.millrace.model.TopicId;
@@ -80,6 +81,7 @@ public final class NodeDiagnosis {
   private final GroupRules groupRules;
   private final TransactionRules transactionRules;
   private final ProblemLog known;
+  private final SplitExaminer splits;
   private final TrafficHistory traffic = new TrafficHistory();
   private final History groupLags = new History(GROUP_SECONDS);
   private @Nullable Future<Findings> examination;
@@ -107,6 +109,9 @@ public final class NodeDiagnosis {
             node.self(), node.clients().partitions(), node.clients().transactions()::listAll);
     this.mirrored = new MirroredTransactionFinder(node, transactionRules);
     this.known = new ProblemLog(delayMs);
+    this.splits =
+        new SplitExaminer(
+            command -> node.clients().metadata().execute(command), node.clients().reports());
     node.clients().metadata().onImage(node.events()::onImage);
     sampleTraffic();
     node.vertx()
@@ -186,6 +191,9 @@ public final class NodeDiagnosis {
                     topic.value(),
                     new Counts(all.recordsIn(), all.recordsOut(), all.bytesIn(), all.bytesOut())));
     traffic.add(node.time().wallClockMs(), counts);
+    if (node.clients().image().supports(Feature.SPLITS)) {
+      splits.onBusy(traffic.busyTopics(), node.clients().image());
+    }
     node.refusals().unfencedWriters().expire(node.time().monotonicNanos());
   }
 
@@ -199,6 +207,7 @@ public final class NodeDiagnosis {
                   node.refusals().problems(about, name -> image.access().user(name).isPresent()));
               all.addAll(node.refusals().expiredWrites().problems(image, settings));
               all.addAll(node.rebalances().problems(delayMs));
+              all.addAll(splits.notes(image));
               long nowMs = node.time().wallClockMs();
               node.pauses().get().forEach(each -> all.add(QuotaRule.slowed(each, nowMs)));
               all.addAll(
@@ -242,8 +251,9 @@ public final class NodeDiagnosis {
     Future<List<Problem>> endless = hanging.find(node.clients().image(), deadlineNanos);
     Future<List<Problem>> ofSources = mirrored.find(node.clients().image(), deadlineNanos);
     Future<List<Problem>> own = node.vertx().executeBlocking(this::problemsOfNode, false);
+    Future<List<Problem>> stuck = stuckSplits(deadlineNanos);
     Future<Findings> result =
-        Future.join(statuses, open, endless, ofSources, own)
+        Future.join(statuses, open, endless, ofSources, own, stuck)
             .transform(
                 done -> {
                   examination = null;
@@ -271,6 +281,11 @@ public final class NodeDiagnosis {
                           GroupExaminer.reason(found.cause()));
                     }
                   }
+                  if (stuck.succeeded()) {
+                    problems.addAll(stuck.result());
+                  } else {
+                    omissions.put("unfinished splits", GroupExaminer.reason(stuck.cause()));
+                  }
                   problems.addAll(
                       own.succeeded() ? own.result() : List.of(unknownSelf(own.cause())));
                   return Future.succeededFuture(
@@ -278,6 +293,15 @@ public final class NodeDiagnosis {
                 });
     examination = result.isComplete() ? null : result;
     return result;
+  }
+
+  private Future<List<Problem>> stuckSplits(long deadlineNanos) {
+    ClusterImage image = node.clients().image();
+    return image.controller().equals(Optional.of(node.self()))
+        ? SplitExaminer.stuck(
+            image,
+            asked -> node.clients().offsets(asked, deadlineNanos).map(reply -> reply.results()))
+        : Future.succeededFuture(List.of());
   }
 
   /** Looks at one group alone, so that it is reached however many there are. */

@@ -15,6 +15,7 @@ import io.millrace.model.control.TierChange.RestoredPartition;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.share.QueueSnapshots;
 import io.millrace.tier.ObjectAudit;
 import io.millrace.tier.ObjectStore;
@@ -109,9 +110,31 @@ final class Restore {
               name, settings.given(), factor, all.size(), first, part));
       first += part.size();
     }
+    old.splits().all().forEach(split -> split(catalog, old, split, name));
     names.put(old.name(), name);
     if (TopicImage.mostSettledReplicas(calls.topic(name).partitions()) < old.replicationFactor()) {
       warn("topics with fewer replicas than they had", name);
+    }
+  }
+
+  /** A parent's upload may end before its boundary, and new records then take those offsets. */
+  private void split(Catalog catalog, TopicImage old, TopicSplits.Split split, TopicName name) {
+    if (!split.isFinished()) {
+      warn("topics whose unfinished split is not restored", name);
+    } else if (!calls.image().supports(Feature.SPLITS)) {
+      warn("split topics whose keys can be read out of order, at this metadata version", name);
+    } else {
+      List<TopicSplits.Boundary> boundaries = new ArrayList<>();
+      for (TopicSplits.Boundary each : split.boundaries()) {
+        long end =
+            uploaded(catalog, old.partitionId(each.partition()))
+                .map(TierPointer::nextOffset)
+                .orElse(0L);
+        boundaries.add(
+            new TopicSplits.Boundary(
+                each.partition(), Math.min(each.offset(), end), each.leaderEpoch()));
+      }
+      calls.execute(new ControllerCommand.RestoreSplit(calls.topic(name).id(), boundaries));
     }
   }
 

@@ -89,6 +89,10 @@ final class TrashWarnings {
     if (plan.isTiered()) {
       sentences.add("the topic is not tiered, and lacks the records that only the store had");
     }
+    if (topic.partitions().size() > 1) {
+      sentences.add(
+          "if the topic was split, readers can get a key's newer records before those from before the split");
+    }
     sentences.add("retention.ms and retention.bytes are -1, so the topic grows until you set them");
     sentences.add("the offsets of groups and queues are not restored");
   }

@@ -131,6 +131,8 @@ class ControllerWireTest {
             new DiskReport(
                 NODE, 5, "sda", 100, 60, Map.of(PARTITION, new DiskReport.Replica(9, true)), 8, 7)),
         new ControllerCommand.BeginSplit(new TopicName("orders"), 2, true),
+        new ControllerCommand.RestoreSplit(
+            PARTITION.topicId(), List.of(new TopicSplits.Boundary(0, 52, 3))),
         new ControllerCommand.FinishSplit(
             PARTITION.topicId(), List.of(new TopicSplits.Boundary(0, 52, 3))),
         new ControllerCommand.StoreDisconnect("shop", "ann", 5),

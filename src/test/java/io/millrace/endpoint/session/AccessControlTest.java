@@ -46,6 +46,7 @@ class AccessControlTest {
           "'type':'requestBackup','backupId':'b'",
           "'type':'describeBackup'",
           "'type':'describeOutline'",
+          "'type':'describeMetadataVersion'",
           "'type':'countClients'",
           "'type':'checkUndo','topic':'?'",
           "'type':'previewDeletion','topic':'?'",

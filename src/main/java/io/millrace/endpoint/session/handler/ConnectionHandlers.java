@@ -140,6 +140,7 @@ final class ConnectionHandlers {
                 Features.RESTORE_RECORDS,
                 Features.MESSAGE_IDS,
                 Features.SPLITS,
+                Features.METADATA_VERSION,
                 Features.TICKET_CHANGES,
                 Features.AUTH));
     if (loop.image().supports(Feature.PERSONAL_TICKETS)) {

@@ -11,12 +11,15 @@ import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.MovePlan;
 import io.millrace.model.MoveProgress;
 import io.millrace.model.NodeId;
+import io.millrace.model.access.Operation;
 import io.millrace.protocol.stream.message.CheckNodeStop;
 import io.millrace.protocol.stream.message.ClientsCounted;
 import io.millrace.protocol.stream.message.CountClients;
 import io.millrace.protocol.stream.message.CountedClients;
+import io.millrace.protocol.stream.message.DescribeMetadataVersion;
 import io.millrace.protocol.stream.message.DescribeMoves;
 import io.millrace.protocol.stream.message.DescribeOutline;
+import io.millrace.protocol.stream.message.MetadataVersionDescribed;
 import io.millrace.protocol.stream.message.MoveDescription;
 import io.millrace.protocol.stream.message.MovesDescribed;
 import io.millrace.protocol.stream.message.MovesPlanned;
@@ -132,5 +135,13 @@ final class MaintenanceHandlers {
                 all.isPartial(),
                 List.copyOf(all.automaticFactors()),
                 List.copyOf(all.hiddenSettings())));
+  }
+
+  static Call<?> metadataVersion(
+      SessionLoop loop, DescribeMetadataVersion message, ClientAccess access) {
+    access.require(Operation.DESCRIBE);
+    return new Call<>(
+        () -> Future.succeededFuture(loop.image().metadataVersion()),
+        version -> new MetadataVersionDescribed(message.getRequestId(), version));
   }
 }

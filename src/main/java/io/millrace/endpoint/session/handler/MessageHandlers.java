@@ -77,6 +77,7 @@ import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.DescribeKeyHistory;
 import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeLogin;
+import io.millrace.protocol.stream.message.DescribeMetadataVersion;
 import io.millrace.protocol.stream.message.DescribeMirror;
 import io.millrace.protocol.stream.message.DescribeMoves;
 import io.millrace.protocol.stream.message.DescribeOutline;
@@ -288,8 +289,20 @@ public final class MessageHandlers implements MessageDispatcher {
     add(DescribeKeyHistory.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeKeyHistory);
     TicketWrites ofTickets = new TicketWrites(producers);
     add(PlaceRecords.class, Needs.to(WRITE, TOPIC), ofTickets::place);
-    add(ProduceOnce.class, Needs.to(WRITE, TOPIC), ofTickets::produce);
-    add(ProduceBatches.class, Needs.to(WRITE, TOPIC), ofTickets::produceBatches);
+    add(
+        ProduceOnce.class,
+        Needs.to(WRITE, TOPIC),
+        (session, message, frame, access) -> {
+          ofTickets.produce(session, message, frame, access);
+          session.routing.onSequencedWrite(message.getTopic(), access);
+        });
+    add(
+        ProduceBatches.class,
+        Needs.to(WRITE, TOPIC),
+        (session, message, frame, access) -> {
+          ofTickets.produceBatches(session, message, frame, access);
+          session.routing.onSequencedWrite(message.getTopic(), access);
+        });
     add(
         SetPresence.class,
         Needs.to(WRITE, TOPIC),
@@ -332,6 +345,10 @@ public final class MessageHandlers implements MessageDispatcher {
     add(RequestBackup.class, BackupAdmin.TO_REQUEST, BackupHandlers::request);
     add(DescribeBackup.class, Needs.to(DESCRIBE, CLUSTER), BackupHandlers::describe);
     add(DescribeOutline.class, ClusterOutlines.NEEDS, MaintenanceHandlers::outline);
+    add(
+        DescribeMetadataVersion.class,
+        Needs.to(DESCRIBE, CLUSTER),
+        MaintenanceHandlers::metadataVersion);
     add(CheckUndo.class, Needs.to(DESCRIBE, TOPIC), PreviewHandlers::undo);
     add(DrainNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::drainNode);
     add(RemoveNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::removeNode);

@@ -13,6 +13,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.ResumeToken;
@@ -20,6 +21,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -28,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The read of one page of a key's history. It keeps the order of each partition, and merges the
- * partitions by timestamp. A record enters the page only when the next match of every partition is
- * known, so the order does not depend on where pages end. A long scan ends the page early.
+ * partitions by the boundaries of splits, and then by timestamp. A record enters the page only when
+ * the next match of every partition is known, so the order does not depend on where pages end. A
+ * long scan ends the page early.
  *
  * <p>A cursor is a {@link ResumeToken}. It lies between two records, and serves both directions.
  * Its leader epochs show whether records before it were truncated (KIP-320).
@@ -54,6 +57,7 @@ public final class HistoryRead {
   private int schemaVersion = ContentDecoder.AS_WRITTEN;
   private final Map<PartitionId, ResumeToken.Position> cursor = new HashMap<>();
   private final List<SearchedPartition> partitions = new ArrayList<>();
+  private final List<List<TopicSplits.Boundary>> ancestors = new ArrayList<>();
 
   /** The timestamp of the next match, in partitions that have released it for lack of memory. */
   private final Map<SearchedPartition, Long> released = new HashMap<>();
@@ -206,6 +210,7 @@ public final class HistoryRead {
   private Future<Page> begin(MatchSearch search, Map<PartitionId, Long> commonEnds) {
     for (int i = 0; i < ends.size(); i++) {
       PartitionId id = topic.partitionId(i);
+      ancestors.add(topic.splits().ancestorsOf(i));
       partitions.add(open(id, ends.get(i), commonEnds.getOrDefault(id, Long.MAX_VALUE)));
     }
     start = positions();
@@ -216,10 +221,11 @@ public final class HistoryRead {
   private SearchedPartition open(PartitionId id, OffsetResult end, long commonEndOffset) {
     boolean isBackward = options.isBackward();
     ResumeToken.Position saved = cursor.get(id);
+    long endOffset = awaitsTransaction(id.partition()) ? end.logStartOffset() : end.offset();
     // A partition that the cursor lacks was added later, so all its records come after the cursor.
     long position =
         cursor.isEmpty() && isBackward
-            ? end.offset()
+            ? endOffset
             : saved == null ? end.logStartOffset() : saved.nextOffset();
     if (position > commonEndOffset) {
       gaps.add(new Finding.Missing(id.partition(), position, commonEndOffset, "truncation"));
@@ -237,12 +243,22 @@ public final class HistoryRead {
             id,
             topic.name(),
             isBackward ? 0 : position,
-            isBackward ? position : end.offset(),
+            isBackward ? position : endOffset,
             isBackward,
             MAX_PAGE_BYTES);
     partition.onLogStart(end.logStartOffset());
     partition.skipBelow(firstOffsets.getOrDefault(id, 0L));
     return partition;
+  }
+
+  /** True if an open transaction hides records of an ancestor that precede all of this child. */
+  private boolean awaitsTransaction(int child) {
+    return ancestors.get(child).stream()
+        .anyMatch(
+            boundary -> {
+              OffsetResult end = ends.get(boundary.partition());
+              return end.offset() < Math.min(boundary.offset(), end.highWatermark());
+            });
   }
 
   private void proceed(MatchSearch search) {
@@ -282,8 +298,8 @@ public final class HistoryRead {
       }
       SearchedPartition first =
           options.isBackward()
-              ? Collections.max(open, this::compare)
-              : Collections.min(open, this::compare);
+              ? Collections.max(inTurn(open), this::compare)
+              : Collections.min(inTurn(open), this::compare);
       Finding next = first.peek();
       if (next != null && sizeBytes > 0 && sizeBytes + next.sizeBytes() > MAX_PAGE_BYTES) {
         break;
@@ -294,6 +310,27 @@ public final class HistoryRead {
       unknown = first.needsRead() ? List.of(first) : List.of();
     }
     return unknown;
+  }
+
+  /**
+   * The partitions that may come next. A child's records follow those before its ancestors'
+   * boundaries.
+   */
+  private List<SearchedPartition> inTurn(List<SearchedPartition> open) {
+    if (topic.splits().isEmpty()) {
+      return open;
+    }
+    BitSet waiting = new BitSet();
+    for (SearchedPartition child : open) {
+      for (TopicSplits.Boundary boundary : ancestors.get(child.id.partition())) {
+        SearchedPartition ancestor = partitions.get(boundary.partition());
+        long nextOffset = ancestor.position() - (options.isBackward() ? 1 : 0);
+        if (!ancestor.isExhausted() && nextOffset < boundary.offset()) {
+          waiting.set((options.isBackward() ? ancestor : child).id.partition());
+        }
+      }
+    }
+    return open.stream().filter(each -> !waiting.get(each.id.partition())).toList();
   }
 
   private int compare(SearchedPartition one, SearchedPartition other) {

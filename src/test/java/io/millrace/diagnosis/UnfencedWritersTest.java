@@ -1,0 +1,28 @@
+package io.millrace.diagnosis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.model.TopicId;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class UnfencedWritersTest {
+  @Test
+  void shouldRememberFewWritersForAWhile() {
+    // given
+    UnfencedWriters writers = new UnfencedWriters();
+    TopicId topic = new TopicId(1, 2);
+
+    // when
+    for (int i = 0; i < 100; i++) {
+      writers.onWrite(topic, UnfencedWriters.Kind.KAFKA, "c\n" + i / 2, "host", 0);
+    }
+
+    // then
+    assertThat(writers.describe(topic, TimeUnit.MINUTES.toNanos(10)))
+        .hasSize(11)
+        .doesNotHaveDuplicates()
+        .contains("Kafka producer 'c?0' at host", "possibly more producers");
+    assertThat(writers.describe(topic, TimeUnit.MINUTES.toNanos(11))).isEmpty();
+  }
+}
