@@ -58,6 +58,7 @@ public record Problem(
     DECISION_FAILED("the controller cannot commit a change", "controllers cannot commit a change"),
     FAILOVER_UNFINISHED(
         "a stopped node still leads partitions", "stopped nodes still lead partitions"),
+    SPLIT_WAITS("a split is stuck", "splits are stuck"),
     NO_LEADER("a partition is offline", "partitions are offline"),
     NO_LEASE(
         "a leader has no lease and is unavailable", "leaders have no lease and are unavailable"),
@@ -65,7 +66,6 @@ public record Problem(
     TOO_FEW_REPLICAS(
         "a partition has too few replicas for acks=all",
         "partitions have too few replicas for acks=all"),
-    SPLIT_WAITS("a split is stuck", "splits are stuck"),
     NODE_AWAY("a node is down", "nodes are down"),
     SINGLE_LOG_ELECTION(
         "a leader was elected from a single log", "leaders were elected from a single log"),

@@ -80,14 +80,14 @@ public final class SplitProblems {
             .orElse("It has no leader.");
     return new Problem(
         Problem.Kind.SPLIT_WAITS,
-        List.of("topic " + name, "partition " + name + " " + parent),
+        List.of("topic " + name),
         Problem.SINCE_SEEN,
         "The split of topic %s waits for partition %s, so writers with keys are paused."
             .formatted(name, parent),
         cause,
         List.of(),
         "Bring that partition's replicas back. The split then finishes automatically, and cannot be cancelled.",
-        ShellCommand.of("millrace topic describe", name),
+        ShellCommand.of("millrace why partition", name, String.valueOf(parent)),
         List.of(Resource.topic(name)));
   }
 }

@@ -80,6 +80,7 @@ public final class ProblemAdmin {
           Kind.DECISION_FAILED,
           Kind.FAILOVER_UNFINISHED,
           Kind.NO_LEADER,
+          Kind.SPLIT_WAITS,
           Kind.NO_LEASE,
           Kind.TOO_FEW_REPLICAS,
           Kind.KEY_INDEX_FULL,

@@ -91,6 +91,7 @@ final class SplitExaminerTest {
 
     // then
     assertThat(problems).hasSize(1);
+    assertThat(problems.get(0).kind()).isLessThan(Problem.Kind.NO_LEADER);
     assertThat(problems.get(0).text()).contains("orders waits for partition 1");
   }
 }
