@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the Debian package and the archive; installs the package in a new Debian root, runs the broker as its service does, on data that the
-# first release wrote, installs it once more as an upgrade, and removes it. From the package and from the archive, runs the README's tour.
+# first release wrote, installs it once more as an upgrade, and removes it. From the package and from the archive, runs the manual's tour.
 # Needs root, and a Debian mirror for the new root.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -47,7 +47,7 @@ stop_broker() {
   broker=
 }
 
-# tour ROOT FOLDER COMMAND   starts a broker with its defaults, and runs the tour of the README in this folder as it stands. It has a network of
+# tour ROOT FOLDER COMMAND   starts a broker with its defaults, and runs the tour of the manual in this folder as it stands. It has a network of
 # its own, where all ports are free.
 tour() {
   cat >"$1/tour.sh" <<'TOUR'
@@ -57,7 +57,7 @@ cd "/$1"
 $2 serve --data "$(mktemp -d)" >/tmp/tour.log 2>&1 &
 broker=$!
 until grep -q 'is ready: ' /tmp/tour.log; do kill -0 "$broker" || { cat /tmp/tour.log; exit 1; }; sleep 0.1; done
-sed -n '/^## A tour/,$s/^\$ //p' README.md >/tmp/tour
+sed -n 's/^\$ //p' docs/tour.md >/tmp/tour
 while IFS= read -r -u 3 command; do
   echo "\$ $command"
   eval "$command"
@@ -97,7 +97,7 @@ say 'installed, and run on data of the first release'
 
 diff -r target/packages/manual/debian "$root/usr/share/doc/millrace" --exclude=copyright || fail 'the package lacks files of its manual'
 tour "$root" /usr/share/doc/millrace millrace
-say "the README's tour runs from the package"
+say 'the tour runs from the package'
 
 inside /usr/share/millrace/bin/class-archive.sh
 [[ -e $root/usr/share/millrace/millrace.jsa && -e $root/usr/share/millrace/millrace-cluster.jsa ]] || fail 'there are no archives of classes'
@@ -121,4 +121,4 @@ say 'removed, and the data kept'
 tar -xzf target/millrace-*.tar.gz -C "$root/opt"
 tour "$root" "$(cd "$root" && echo opt/millrace-*)" bin/millrace
 man -l "$root"/opt/millrace-*/man/millrace.1 | sed -n 1,3p
-say "the README's tour runs from the archive"
+say 'the tour runs from the archive'

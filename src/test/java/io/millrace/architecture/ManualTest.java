@@ -122,7 +122,11 @@ class ManualTest {
     Programs.output(Await.LIMIT, "packaging/stage-manual.sh", folder.toString());
     Path manual = folder.resolve(kind);
     String readme = Files.readString(manual.resolve("README.md"));
-    assertThat(readme).startsWith("# Millrace").contains("## A tour").doesNotContain("scripts/");
+    assertThat(readme).startsWith("# Millrace").doesNotContain("scripts/");
+    assertThat(manual.resolve("docs/tour.md"))
+        .content()
+        .contains("millrace topic list")
+        .doesNotContain("scripts/");
     assertThat(readme.substring(readme.indexOf("```"))).startsWith("```sh\n" + firstCommand);
     assertThat(pages(manual)).hasSameSizeAs(pages(CLONE));
     assertThat(brokenLinks(manual)).isEmpty();

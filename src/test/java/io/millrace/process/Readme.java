@@ -7,9 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The examples of the README, and of the pages that continue its tour. */
+/** The examples of the manual's tour, and of the pages that continue it. */
 final class Readme {
-  static final Path TOUR = Path.of("README.md");
+  static final Path TOUR = Path.of("docs/tour.md");
   static final Path CLIENTS = Path.of("docs/clients.md");
   static final Path APPLICATIONS = Path.of("docs/applications.md");
 

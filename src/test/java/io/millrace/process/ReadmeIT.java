@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The README's tour and docs/applications.md, run as they stand: each {@code $} line of a {@code
+ * The manual's tour and docs/applications.md, run as they stand: each {@code $} line of a {@code
  * console} block is given to a shell, with the address of this test's broker added, and must print
  * what the page says, where {@code ...} is anything.
  */
