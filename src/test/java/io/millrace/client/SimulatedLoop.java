@@ -11,10 +11,21 @@ final class SimulatedLoop implements EventLoop {
   /** Overflows soon. */
   private static final long START_NANOS = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(2);
 
-  private final SimulatedTime time = SimulatedTime.startingAt(0);
+  private final SimulatedTime time;
+  private final long beganNanos;
   private final List<Throwable> reported = new ArrayList<>();
   private boolean running;
   private long spentNanos;
+
+  SimulatedLoop() {
+    this(SimulatedTime.startingAt(0));
+  }
+
+  /** A loop in the time of a larger simulation. */
+  SimulatedLoop(SimulatedTime time) {
+    this.time = time;
+    this.beganNanos = time.monotonicNanos();
+  }
 
   @Override
   public void execute(Runnable task) {
@@ -50,12 +61,12 @@ final class SimulatedLoop implements EventLoop {
   }
 
   long elapsedNanos() {
-    return time.monotonicNanos();
+    return time.monotonicNanos() - beganNanos;
   }
 
   @Override
   public long wallClockMs() {
-    return SimulatedTime.EPOCH_MS + time.wallClockMs();
+    return SimulatedTime.EPOCH_MS + elapsedNanos() / SimulatedTime.MS;
   }
 
   @Override

@@ -112,7 +112,7 @@ final class MetadataHistory {
         });
   }
 
-  private static <T> T intercept(Class<T> type, T target, BiConsumer<String, Object[]> before) {
+  static <T> T intercept(Class<T> type, T target, BiConsumer<String, Object[]> before) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),

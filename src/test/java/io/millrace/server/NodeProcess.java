@@ -6,13 +6,16 @@ import io.millrace.bus.LatestImage;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.Peers;
 import io.millrace.bus.TypedBus;
+import io.millrace.bus.client.BusGroupClient;
 import io.millrace.bus.client.BusMetadataClient;
 import io.millrace.bus.client.BusNodeReportClient;
 import io.millrace.bus.client.BusPartitionClient;
+import io.millrace.bus.client.BusTransactionClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NoGroups;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.client.TestClients;
+import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.request.Addresses;
 import io.millrace.cluster.ClusterConfig;
@@ -85,6 +88,7 @@ import io.millrace.verticle.controller.ClusterMetadataVerticle;
 import io.millrace.verticle.controller.MetadataEnvironment;
 import io.millrace.verticle.controller.MetadataLinks;
 import io.millrace.verticle.controller.MetadataVerticle;
+import io.millrace.verticle.coordinator.NodeEnvironment;
 import io.millrace.verticle.link.LinkEnvironment;
 import io.millrace.verticle.link.LinkStatuses;
 import io.millrace.verticle.link.LinkVerticle;
@@ -112,6 +116,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -153,6 +158,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   private StoredPartitions stored;
   private @Nullable SimulatedJoin joining;
   private @Nullable ClusterMetadataVerticle clusterMetadata;
+  private @Nullable SimulatedEndpoint endpoint;
   private MetadataClient metadata;
   private PartitionClient partitions;
   private boolean ready;
@@ -197,6 +203,10 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   /** The client of the partitions that this node leads. */
   PartitionClient partitions() {
     return partitions;
+  }
+
+  SimulatedEndpoint endpoint() {
+    return Objects.requireNonNull(endpoint);
   }
 
   Lease lease() {
@@ -445,7 +455,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
             node.id(),
             joined.self().directoryId(),
             Optional.empty(),
-            List.of(new BrokerEndpoint(BrokerListener.BUS, node.id().toString(), 7801)),
+            listeners(),
             MetadataState.SUPPORTED_VERSION,
             stored.hasLostRecords(),
             registration.own(),
@@ -460,6 +470,13 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         hints -> {},
         gauges,
         this::positions);
+  }
+
+  private List<BrokerEndpoint> listeners() {
+    BrokerEndpoint ofBus = new BrokerEndpoint(BrokerListener.BUS, node.id().toString(), 7801);
+    return world.hasEndpoints()
+        ? List.of(ofBus, SimulatedEndpoint.addressOf(node.id()))
+        : List.of(ofBus);
   }
 
   private Future<Map<PartitionId, ReplicaPosition>> positions(List<PartitionId> wanted) {
@@ -512,7 +529,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                       compaction,
                       keyIndexes,
                       replication,
-                      () -> null,
+                      this::transactions,
                       BatchCheck.NONE,
                       unserved,
                       mirrors,
@@ -521,6 +538,11 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                       ofNode)))
           .onFailure(this::giveUp);
     }
+  }
+
+  TransactionClient transactions() {
+    return new BusTransactionClient(
+        calls, metadata, BusGroupClient.newAdmission(settings), settings, false);
   }
 
   private Future<?> onRecovered() throws IOException {
@@ -538,9 +560,21 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
     Optional<LinkVerticle> links = world.link().map(linked -> links(reports));
     deploy(new NodeReportVerticle(bus, node.id(), () -> reports)).onFailure(this::giveUp);
     links.ifPresent(verticle -> deploy(verticle).onFailure(this::giveUp));
-    startBackup();
+    if (world.hasEndpoints()) {
+      startEndpoint();
+    } else {
+      startBackup();
+    }
     ready = true;
     node.onReady();
+  }
+
+  private void startEndpoint() {
+    NodeEnvironment environment =
+        new NodeEnvironment(
+            node.id(), bus, limits, admissions, latest, settings, node, Metrics.NONE);
+    endpoint = new SimulatedEndpoint(this, environment, calls);
+    endpoint.verticles().forEach(verticle -> deploy(verticle).onFailure(this::giveUp));
   }
 
   /** Runs {@code topic restore} from the trash; no result comes if the process ends. */
@@ -630,5 +664,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   void end() {
     ready = false;
     loop.end();
+    if (endpoint != null) {
+      endpoint.stop();
+    }
   }
 }

@@ -51,6 +51,12 @@ final class Operator {
   }
 
   void install(int nodes) {
+    formCluster(nodes);
+    accidents.takeBackups();
+    TOPICS.forEach(this::createTopic);
+  }
+
+  void formCluster(int nodes) {
     OperatedNode first = world.addNode();
     if (nodes > 1) {
       seed(first);
@@ -66,8 +72,6 @@ final class Operator {
         world.await(() -> serving().size() == nodes, 30_000),
         "Heals: no cluster forms: %s",
         world.nodes());
-    accidents.takeBackups();
-    TOPICS.forEach(this::createTopic);
   }
 
   static OperatedNode seed(OperatedNode node) {

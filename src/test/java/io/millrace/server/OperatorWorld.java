@@ -58,6 +58,7 @@ final class OperatorWorld {
   private final Outages outages;
   private final Operator operator;
   private final Optional<OperatedLink> link;
+  private boolean hasEndpoints;
   private @Nullable AssertionError violation;
 
   OperatorWorld(long seed) {
@@ -117,19 +118,42 @@ final class OperatorWorld {
 
   /** Runs a course on so many nodes, under all invariants. */
   void run(int size, Runnable course) {
+    supervise(
+        () -> {
+          operator.install(size);
+          link.ifPresent(OperatedLink::begin);
+          clients.begin();
+          claims.begin();
+          every(250, ledger::requireLastCopies);
+          every(5_000, () -> nodes().forEach(node -> node.removals().noteDurable()));
+          pass(2_000);
+          course.run();
+          outages.end();
+          operator.remedies().restoreService();
+        });
+  }
+
+  /** Runs a course that brings its own clients, on nodes with a {@link SimulatedEndpoint}. */
+  void runWithEndpoints(int size, Map<String, String> ownSettings, Runnable course) {
+    hasEndpoints = true;
+    settings.putAll(ownSettings);
+    supervise(
+        () -> {
+          operator.formCluster(size);
+          course.run();
+          pass(1);
+        });
+  }
+
+  boolean hasEndpoints() {
+    return hasEndpoints;
+  }
+
+  private void supervise(Runnable course) {
     transcript.open();
     try {
       note("%s", settings);
-      operator.install(size);
-      link.ifPresent(OperatedLink::begin);
-      clients.begin();
-      claims.begin();
-      every(250, ledger::requireLastCopies);
-      every(5_000, () -> nodes().forEach(node -> node.removals().noteDurable()));
-      pass(2_000);
       course.run();
-      outages.end();
-      operator.remedies().restoreService();
     } finally {
       nodes.forEach(OperatedNode::kill);
       threads.forEach(SimulatedThreads::close);

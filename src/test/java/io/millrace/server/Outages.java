@@ -99,7 +99,7 @@ final class Outages {
     world.ledger().losePower(node, loss);
   }
 
-  private void pause(OperatedNode node, long ms) {
+  void pause(OperatedNode node, long ms) {
     calmFromMs = Math.max(calmFromMs, world.elapsedMs() + ms + AFTERMATH_MS);
     world.note("node %s stands still for %s ms", node.id(), ms);
     node.process()
