@@ -134,11 +134,11 @@ final class ProduceBatch {
     Map<Integer, List<Integer>> byPartition = new LinkedHashMap<>();
     for (int i = 0; i < records.size(); i++) {
       ByteBuffer key = records.get(i).key();
-      boolean stays = key == null || records.get(i).partition() == partition;
-      byPartition
-          .computeIfAbsent(
-              stays ? partition : KeyHash.partitionFor(key, count), first -> new ArrayList<>())
-          .add(i);
+      int target =
+          key == null || records.get(i).partition() == partition
+              ? partition
+              : KeyHash.partitionFor(key, count);
+      byPartition.computeIfAbsent(target, first -> new ArrayList<>()).add(i);
     }
     List<ProduceBatch> pieces = new ArrayList<>();
     AtomicInteger open = new AtomicInteger(byPartition.size());

@@ -263,7 +263,6 @@ final class TopicRoutes implements HttpRoutes {
   }
 
   private void split(RoutingContext context, ClientAccess access) {
-
     JsonMembers body = JsonMembers.of(context);
     boolean dryRun = body.bool("dryRun", false);
     boolean force = body.bool("force", false);

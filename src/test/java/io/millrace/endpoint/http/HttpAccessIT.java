@@ -164,6 +164,9 @@ class HttpAccessIT {
     if (path.endsWith("/abort-transaction")) {
       return "{\"partition\":0,\"startOffset\":0}";
     }
+    if (path.endsWith("/split")) {
+      return "{\"fromPartitions\":1}";
+    }
     if (path.endsWith("/accept-loss")) {
       return "{\"partition\":0}";
     }
