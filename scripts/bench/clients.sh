@@ -4,6 +4,8 @@
 #   scripts/bench/clients.sh tcp [CASE...]         the Java client, beside Apache Kafka 4.4.0 with its own; keyed records in 12 partitions
 #       send-100, send-1000     one thread sends records of so many bytes
 #       drain-100, drain-1000   one consumer reads a backlog of 300 MB again and again
+#       many-16                 so many producers, each with a thread, send records of 1,000 bytes to 100 partitions; not run by default
+#       apache-16               the same, with Kafka's producers for both servers
 #   scripts/bench/clients.sh websocket [CASE...]   the JavaScript client, beside NATS JetStream with its own; JSON of 180 bytes in one partition
 #       send-1, send-200        so many writers share a client, and each waits for its acknowledgement
 #       echo                    one writer also waits until it has read its record

@@ -7,6 +7,7 @@ import io.millrace.client.Subscription;
 import io.vertx.core.Completable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,6 +38,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  */
 final class TcpClients {
   private static final int PARTITIONS = 12;
+  private static final int MANY_PARTITIONS = 100;
+  private static final int MANY_VALUE_BYTES = 1_000;
   private static final int BACKLOG_BYTES = 300_000_000;
   private static final Duration POLL = Duration.ofMillis(100);
   private static final byte[][] KEYS =
@@ -49,13 +52,18 @@ final class TcpClients {
   private final boolean isOwnClient;
   private final String address;
   private final byte[] value;
+  private final int clients;
+  private final int partitions;
   private volatile boolean isRunning = true;
   private volatile Throwable failure;
 
-  private TcpClients(boolean isOwnClient, String address, int valueBytes) {
+  private TcpClients(
+      boolean isOwnClient, String address, int valueBytes, int clients, int partitions) {
     this.isOwnClient = isOwnClient;
     this.address = address;
     this.value = new byte[valueBytes];
+    this.clients = clients;
+    this.partitions = partitions;
     new Random(1).nextBytes(value);
   }
 
@@ -64,9 +72,11 @@ final class TcpClients {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", words[1]));
         Scanner orders = new Scanner(System.in).useDelimiter("[-\\s]")) {
       while (orders.hasNext()) {
-        boolean isDrain = orders.next().equals("drain");
-        var load = new TcpClients(words.length > 2, words[words.length - 1], orders.nextInt());
-        admin.createTopics(List.of(new NewTopic(load.topic, PARTITIONS, (short) 1))).all().get();
+        String kind = orders.next();
+        boolean isDrain = kind.equals("drain");
+        TcpClients load = of(kind, orders.nextInt(), words);
+        var topic = new NewTopic(load.topic, load.partitions, (short) 1);
+        admin.createTopics(List.of(topic)).all().get();
         load.awaitLeaders(admin);
         String figures = load.measure(isDrain, broker, orders.nextInt(), orders.nextInt());
         admin.deleteTopics(List.of(load.topic)).all().get();
@@ -76,13 +86,24 @@ final class TcpClients {
     }
   }
 
+  private static TcpClients of(String kind, int number, String[] words) {
+    boolean isOwnClient = words.length > 2 && !kind.equals("apache");
+    String address = words[isOwnClient ? 2 : 1];
+    return switch (kind) {
+      case "send", "drain" -> new TcpClients(isOwnClient, address, number, 1, PARTITIONS);
+      case "many", "apache" ->
+          new TcpClients(isOwnClient, address, MANY_VALUE_BYTES, number, MANY_PARTITIONS);
+      default -> throw new IllegalArgumentException("there is no case " + kind);
+    };
+  }
+
   /** Kafka's producer can stall if a new partition refuses its first batch and takes the second. */
   private void awaitLeaders(Admin admin) throws Exception {
     // The admin client does not retry for a topic that the broker does not know yet.
     for (int tries = 0; tries < 500 && !admin.listTopics().names().get().contains(topic); tries++) {
       Thread.sleep(10);
     }
-    for (int at = 0; at < PARTITIONS; at++) {
+    for (int at = 0; at < partitions; at++) {
       admin.listOffsets(Map.of(new TopicPartition(topic, at), OffsetSpec.latest())).all().get();
     }
   }
@@ -92,14 +113,19 @@ final class TcpClients {
     if (isDrain) {
       send(BACKLOG_BYTES / value.length);
     }
-    FutureTask<Void> load = new FutureTask<>(() -> run(isDrain));
-    new Thread(load).start();
+    List<FutureTask<Void>> loads = new ArrayList<>();
+    for (int i = 0; i < clients; i++) {
+      loads.add(new FutureTask<>(() -> run(isDrain)));
+      new Thread(loads.get(i)).start();
+    }
     Thread.sleep(1_000L * warmUpSeconds);
     long[] before = counters(broker);
     Thread.sleep(1_000L * seconds);
     long[] after = counters(broker);
     isRunning = false;
-    load.get();
+    for (FutureTask<Void> load : loads) {
+      load.get();
+    }
     if (failure != null) {
       throw new IllegalStateException("a record was not written", failure);
     }
@@ -182,7 +208,7 @@ final class TcpClients {
     var consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", address), bytes, bytes);
     try {
       consumer.assign(
-          IntStream.range(0, PARTITIONS).mapToObj(at -> new TopicPartition(topic, at)).toList());
+          IntStream.range(0, partitions).mapToObj(at -> new TopicPartition(topic, at)).toList());
       consumer.seekToBeginning(consumer.assignment());
       for (int leftBytes = BACKLOG_BYTES; leftBytes >= value.length && isRunning; ) {
         var polled = consumer.poll(POLL);
