@@ -1,10 +1,10 @@
-# Starts and stops one broker or three, of Apache Kafka or of this build, on this machine. Sourced by measure.sh.
+# Starts and stops brokers of Apache Kafka or of this build, on this machine. Sourced by measure.sh.
 #
 #   start_kafka, start_millrace    with empty data; set pids (from 1), bootstrap and started_ms, until the first Metadata answer that names a broker
 #   restart_broker SYSTEM I        one that was ended
 #   stop_brokers                   ends them and deletes their data
 #
-# Reads: nodes (1 or 3), work (a directory), kafka_libraries (a directory of jars), load (the command of Load.java), root (of the project),
+# Reads: nodes (their number), work (a directory), kafka_libraries (a directory of jars), load (the command of Load.java), root (of the project),
 # flush (async by default; ack: an fsync before each acknowledgement), tls (if set, a directory with certificate.pem and key.pem: clients
 # need TLS then, and Millrace's start is not timed), millrace_ports and kafka_ports (32000 and 31000: where their ports
 # begin), kafka_settings (more lines for Kafka's properties).
@@ -29,25 +29,30 @@ end_ready() {
   started_ms=${line#RESULT }
 }
 
+# addresses PORT [COUNT]: of the first nodes; by default of all.
 addresses() {
   local i all=
-  for ((i = 1; i <= nodes; i++)); do all+=${all:+,}127.0.0.1:$(($1 + 10 * i)); done
+  for ((i = 1; i <= ${2:-$nodes}; i++)); do all+=${all:+,}127.0.0.1:$(($1 + 10 * i)); done
   echo "$all"
 }
 
+# up_to_three: the number of Kafka's controllers, and of the replicas of its internal topics. Further nodes are only brokers.
+up_to_three() { echo $((nodes < 3 ? nodes : 3)); }
+
 # What Kafka ships as config/server.properties, with loopback addresses.
 kafka_properties() {
-  local i=$1 listeners
-  listeners=PLAINTEXT://127.0.0.1:$((kafka_ports + 10 * i)),CONTROLLER://127.0.0.1:$((kafka_ports + 1 + 10 * i))${tls:+,SSL://127.0.0.1:$((kafka_ports + 2 + 10 * i))}
+  local i=$1 listeners controller=
+  ((i > 3)) || controller=,CONTROLLER://127.0.0.1:$((kafka_ports + 1 + 10 * i))
+  listeners=PLAINTEXT://127.0.0.1:$((kafka_ports + 10 * i))$controller${tls:+,SSL://127.0.0.1:$((kafka_ports + 2 + 10 * i))}
   cat <<END
-process.roles=broker,controller
+process.roles=broker${controller:+,controller}
 node.id=$i
 listeners=$listeners
 advertised.listeners=$listeners
 inter.broker.listener.name=PLAINTEXT
 controller.listener.names=CONTROLLER
 listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL
-controller.quorum.bootstrap.servers=$(addresses $((kafka_ports + 1)))
+controller.quorum.bootstrap.servers=$(addresses $((kafka_ports + 1)) "$(up_to_three)")
 num.network.threads=3
 num.io.threads=8
 socket.send.buffer.bytes=102400
@@ -56,10 +61,10 @@ socket.request.max.bytes=104857600
 log.dirs=$work/kafka-$i
 num.partitions=1
 num.recovery.threads.per.data.dir=2
-offsets.topic.replication.factor=$nodes
-share.coordinator.state.topic.replication.factor=$nodes
+offsets.topic.replication.factor=$(up_to_three)
+share.coordinator.state.topic.replication.factor=$(up_to_three)
 share.coordinator.state.topic.min.isr=1
-transaction.state.log.replication.factor=$nodes
+transaction.state.log.replication.factor=$(up_to_three)
 transaction.state.log.min.isr=1
 log.retention.hours=168
 log.segment.bytes=1073741824
@@ -76,7 +81,7 @@ END
 # A directory id for each controller, so that three can be formatted as one quorum.
 kafka_controllers() {
   local i all=
-  for ((i = 1; i <= nodes; i++)); do
+  for ((i = 1; i <= $(up_to_three); i++)); do
     all+=${all:+,}$i@127.0.0.1:$((kafka_ports + 1 + 10 * i)):AAAAAAAAQACAAAAAAAAA${i}Q
   done
   echo "$all"
@@ -96,12 +101,14 @@ run_kafka() {
 }
 
 format_kafka() {
-  local i
+  local i quorum
   for ((i = 1; i <= nodes; i++)); do
     rm -rf "$work/kafka-$i"
     kafka_properties "$i" >"$work/kafka-$i.properties"
-    java -cp "$kafka_libraries/*" kafka.tools.StorageTool format -t AAAAAAAAQACAAAAAAAAAAQ \
-      --initial-controllers "$(kafka_controllers)" -c "$work/kafka-$i.properties" >"$work/format-$i.log" 2>&1 ||
+    quorum=(--no-initial-controllers)
+    ((i > 3)) || quorum=(--initial-controllers "$(kafka_controllers)")
+    java -XX:TieredStopAtLevel=1 -cp "$kafka_libraries/*" kafka.tools.StorageTool format -t AAAAAAAAQACAAAAAAAAAAQ \
+      "${quorum[@]}" -c "$work/kafka-$i.properties" >"$work/format-$i.log" 2>&1 ||
       { tail -n 3 "$work/format-$i.log" >&2; exit 1; }
   done
 }

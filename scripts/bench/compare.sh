@@ -122,7 +122,7 @@ figures() {
 # report CASE LINE: the figures of the side in $side, whose brokers are in $pids, from its line of the load.
 report() {
   local cpu without_compiler reached p50 p99 busy warmed behind memory
-  read -r cpu without_compiler reached p50 p99 _ busy warmed behind <<<"$2"
+  read -r cpu without_compiler reached p50 p99 _ busy warmed behind _ <<<"$2"
   if awk "BEGIN { exit !(${behind:-0} > 1) }"; then
     echo "round $round, $1, ${names[side]}: $behind s behind at $reached records/s, so the rate was not sustained; $busy of the machine was busy"
     return

@@ -1,7 +1,7 @@
 # What the scripts that measure brokers with the clients of Apache Kafka share: the load, and what it costs the brokers. Sourced by
 # compare.sh, versus-kafka.sh, growth.sh, fan-out.sh, tiers.sh and profile.sh. A measure prints a line and adds it to the results (row).
 #
-# Reads: root (of the project), nodes (1 or 3), work (a directory), results (a file); row also system and round. Brings brokers.sh.
+# Reads: root (of the project), nodes (their number), work (a directory), results (a file); row also system and round. Brings brokers.sh.
 # CLIENT_CONFIG, if it is exported, names a properties file of the clients, such as a log-in.
 # shellcheck shell=bash disable=SC2154,SC2086
 

@@ -22,6 +22,7 @@ final class Load {
   private static final String USAGE =
       """
       create BOOTSTRAP TOPIC PARTITIONS REPLICAS [NAME=VALUE]   a topic, if it is not there
+      spread BOOTSTRAP TOPIC PARTITIONS NODES          one with three replicas, once so many nodes are there; each leads a part
       delete BOOTSTRAP TOPIC                           one that is there
       acls BOOTSTRAP COUNT USER PASSWORD               a user who may use topics that begin with p or w, among so many ACLs
       ping-pong BOOTSTRAP TOPIC RECORDS SIZE           one record at a time: sent (acks=all) until it is received
@@ -54,6 +55,7 @@ final class Load {
               number(args[3]),
               number(args[4]),
               List.of(args).subList(5, args.length));
+      case "spread" -> Spread.create(args[1], args[2], number(args[3]), number(args[4]));
       case "delete" -> delete(args[1], args[2]);
       case "acls" -> Acls.create(args[1], number(args[2]), args[3], args[4]);
       case "ping-pong" -> PingPong.run(args[1], args[2], number(args[3]), number(args[4]));

@@ -1,6 +1,8 @@
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +22,7 @@ final class Paced {
   private static final int ROUNDS = Integer.getInteger("rounds", 1);
   private static final int WINDOW_SECONDS = 10;
   private static final int SETTLING_SECONDS = 5;
+  private static final Path LOOPBACK_BYTES = Path.of("/sys/class/net/lo/statistics/tx_bytes");
 
   /** The share of the brokers' CPU time up to which their compilers count as quiet. */
   private static final double QUIET_SHARE = 0.05;
@@ -33,13 +36,19 @@ final class Paced {
 
   /** The counters of a cluster at one time. */
   private record Sample(
-      long nanos, long records, long cpuNanos, long cpuNanosWithoutCompiler, double secondsBehind) {
+      long nanos,
+      long records,
+      long cpuNanos,
+      long cpuNanosWithoutCompiler,
+      long loopbackBytes,
+      double secondsBehind) {
     Sample since(Sample earlier) {
       return new Sample(
           nanos - earlier.nanos,
           records - earlier.records,
           cpuNanos - earlier.cpuNanos,
           cpuNanosWithoutCompiler - earlier.cpuNanosWithoutCompiler,
+          loopbackBytes - earlier.loopbackBytes,
           Math.max(secondsBehind, earlier.secondsBehind));
     }
   }
@@ -55,7 +64,8 @@ final class Paced {
    * Prints for each cluster and each of {@code -Drounds}
    * "RESULT CPU s/GB, the same without the JVM's compiler, records/s, p50
    * p99 p99.9 ms, the share of the machine that was busy, seconds of warm-up, seconds by which the
-   * consumer was behind". Ends the process if a record is not received.
+   * consumer was behind, the machine's loopback bytes for a record".
+   * Ends the process if a record is not received.
    *
    * @param warmUpSeconds the shortest warm-up; up to {@code -Dwarm.up.max}, it lasts until the
    *     compilers of all clusters are quiet
@@ -171,7 +181,12 @@ final class Paced {
     }
     samples.add(
         new Sample(
-            System.nanoTime(), flow.received(), cpuNanos, withoutCompiler, flow.secondsBehind()));
+            System.nanoTime(),
+            flow.received(),
+            cpuNanos,
+            withoutCompiler,
+            Long.parseLong(Files.readString(LOOPBACK_BYTES).strip()),
+            flow.secondsBehind()));
   }
 
   private void print() throws InterruptedException {
@@ -192,13 +207,14 @@ final class Paced {
     }
     return String.format(
         Locale.ROOT,
-        "RESULT %.2f %.2f %.0f %s %.2f %d %.1f%n",
+        "RESULT %.2f %.2f %.0f %s %.2f %d %.1f %.0f%n",
         measured.cpuNanos() / (records * SIZE),
         measured.cpuNanosWithoutCompiler() / (records * SIZE),
         records / (measured.nanos() / 1e9),
         flow.takeLatencies().percentiles(),
         busy,
         warmedSeconds,
-        measured.secondsBehind());
+        measured.secondsBehind(),
+        measured.loopbackBytes() / records);
   }
 }
