@@ -6,7 +6,7 @@ import tls from 'node:tls';
 const [TEXT, CLOSE, PING, PONG] = [1, 8, 9, 10];
 const [CONNECTING, OPEN] = [0, 1];
 export const CLOSED = 3;
-const ABNORMAL_CLOSURE = 1006;
+const [NO_STATUS, ABNORMAL_CLOSURE] = [1005, 1006];
 
 const secureContext = tls.createSecureContext({
   ca: [],
@@ -52,7 +52,7 @@ export class BrowserSocket {
 
   #end(code, reason) {
     if (this.readyState === CLOSED) return;
-    if (this.readyState === OPEN && code !== ABNORMAL_CLOSURE) this.#write(CLOSE, Buffer.from([code >> 8, code]));
+    if (this.readyState === OPEN && code !== ABNORMAL_CLOSURE) this.#write(CLOSE, Buffer.from(code === NO_STATUS ? [] : [code >> 8, code]));
     this.readyState = CLOSED;
     this.#socket.destroy();
     this.onclose?.({ code, reason });
@@ -96,7 +96,7 @@ export class BrowserSocket {
     const opcode = bytes[0] - 0x80;
     if (opcode === TEXT) this.onmessage?.({ data: bytes.toString('utf8', start, end) });
     else if (opcode === PING) this.#write(PONG, bytes.subarray(start, end));
-    else if (opcode === CLOSE) this.#end(bytes.readUInt16BE(start), bytes.toString('utf8', start + 2, end));
+    else if (opcode === CLOSE) this.#end(end > start ? bytes.readUInt16BE(start) : NO_STATUS, bytes.toString('utf8', start + 2, end));
     else throw new Error(`a frame begins with byte ${bytes[0]}; expected text that is neither compressed nor fragmented`);
     return end;
   }
