@@ -27,6 +27,7 @@ release() {
   long_run 86-upgrade 15 RELEASE=$LAST_RELEASE
   long_run 86-behavior 10
   long_run 84-full-disks 10
+  long_run 80-split 15
   long_run 70-cluster-kills 10 FULL_CLUSTER_KILLS=8 FULL_CLUSTER_SECONDS=0
   long_run 30-kills 10 FULL_KILLS=10 FULL_KILLS_SEED=2
   client python
