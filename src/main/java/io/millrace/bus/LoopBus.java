@@ -74,6 +74,11 @@ public final class LoopBus implements AutoCloseable {
     return address;
   }
 
+  /** The number of this loop, which is unique on its node. */
+  public int number() {
+    return number;
+  }
+
   /** A future that completes after this delay. */
   public Future<Long> later(long delayMs) {
     Promise<Long> promise = Promise.promise();

@@ -131,6 +131,8 @@ public enum Feature {
   STORED_DISCONNECTS(13),
   /** Leaders send the feeds of other nodes only the keys that their readers want. */
   SIEVES(13),
+  /** A node takes forwarded requests at several addresses, which its event loops share. */
+  GATEWAYS(13),
 
   /** Topics split, and batches name the partition count by which their keys were placed. */
   SPLITS(13);

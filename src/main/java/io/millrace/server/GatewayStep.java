@@ -49,17 +49,18 @@ final class GatewayStep implements StartStep {
     if (node == null) {
       return;
     }
-    NodeGateway gateway =
-        new NodeGateway(
-            new GatewayEnvironment(
-                identity.self(),
-                shards.bus(),
-                limits,
-                shards.admissions(),
-                metadata.latest(),
-                node::follow,
-                TimeSource.SYSTEM));
-    deploy(gateway);
+    GatewayEnvironment environment =
+        new GatewayEnvironment(
+            identity.self(),
+            shards.bus(),
+            limits,
+            shards.admissions(),
+            metadata.latest(),
+            node::follow,
+            TimeSource.SYSTEM);
+    for (NodeGateway gateway : NodeGateway.forLoops(environment, loops.loops())) {
+      deploy(gateway);
+    }
     deploy(new ReplicationVerticle(shards.bus(), identity.self(), shards.shards()));
   }
 

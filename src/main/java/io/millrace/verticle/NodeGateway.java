@@ -7,26 +7,51 @@ import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.request.Addresses;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The verticle that receives other nodes' requests to this node's shards. Not deployed on a
- * single-node cluster; otherwise deployed once the shards run.
+ * A verticle that receives other nodes' requests to this node's shards. A node has one for each
+ * event loop, and each serves all shards. A sender stays with one gateway, so its requests keep
+ * their order. Not deployed on a single-node cluster; otherwise deployed once the shards run.
  */
 public final class NodeGateway extends VerticleBase {
   /** The sieves of all other nodes may take a sixteenth of the heap. */
   private static final int HEAP_PER_SIEVES = 16;
 
   private final GatewayEnvironment environment;
+  private final int index;
+  private final int count;
+  private final AtomicLong sieveBytes;
+  private final List<TypedBus.Registration> registrations = new ArrayList<>();
   private @Nullable LoopBus loop;
   private @Nullable Relay relay;
   private @Nullable PeerOutbox peerOutbox;
   private @Nullable PeerRequests requests;
-  private TypedBus.@Nullable Registration registration;
 
+  /** A node's only gateway. */
   public NodeGateway(GatewayEnvironment environment) {
+    this(environment, 0, 1, new AtomicLong());
+  }
+
+  private NodeGateway(GatewayEnvironment environment, int index, int count, AtomicLong sieveBytes) {
     this.environment = environment;
+    this.index = index;
+    this.count = count;
+    this.sieveBytes = sieveBytes;
+  }
+
+  /** The gateways of a node with so many event loops. */
+  public static List<NodeGateway> forLoops(GatewayEnvironment environment, int loops) {
+    int count = Math.min(loops, Addresses.GATEWAY_ADDRESSES);
+    AtomicLong sieveBytes = new AtomicLong();
+    return IntStream.range(0, count)
+        .mapToObj(index -> new NodeGateway(environment, index, count, sieveBytes))
+        .toList();
   }
 
   @Override
@@ -51,15 +76,20 @@ public final class NodeGateway extends VerticleBase {
                 later,
                 this::onWorker,
                 environment.time(),
+                sieveBytes,
                 Runtime.getRuntime().maxMemory() / HEAP_PER_SIEVES),
             new Outbox(toPeers),
             environment.time());
     requests = taken;
-    opened.onImage(changed -> environment.onImage().accept(changed.image()));
-    environment.onImage().accept(environment.latest().get());
-    registration = bus.consume(Addresses.shards(environment.self()), taken::handle);
-    relay =
-        Relay.open(vertx, bus, environment.self(), environment.latest()::get, environment.time());
+    if (index == 0) {
+      opened.onImage(changed -> environment.onImage().accept(changed.image()));
+      environment.onImage().accept(environment.latest().get());
+      relay =
+          Relay.open(vertx, bus, environment.self(), environment.latest()::get, environment.time());
+    }
+    for (int number = index; number < Addresses.GATEWAY_ADDRESSES; number += count) {
+      registrations.add(bus.consume(Addresses.shards(environment.self(), number), taken::handle));
+    }
     return Future.succeededFuture();
   }
 
@@ -69,9 +99,7 @@ public final class NodeGateway extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    if (registration != null) {
-      registration.close();
-    }
+    registrations.forEach(TypedBus.Registration::close);
     if (requests != null) {
       requests.close();
     }

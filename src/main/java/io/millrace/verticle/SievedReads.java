@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,7 @@ public final class SievedReads {
   private final PeerOutbox.Later later;
   private final Workers workers;
   private final TimeSource time;
+  private final AtomicLong heapBytes;
   private final long maxHeapBytes;
 
   /** By their ids, the least recently used first. */
@@ -71,7 +73,6 @@ public final class SievedReads {
   /** The reads that have skipped offsets. */
   private final Set<Read> advanced = new LinkedHashSet<>();
 
-  private long heapBytes;
   private boolean isTimerSet;
 
   /** The threads for tasks that take long. */
@@ -118,6 +119,7 @@ public final class SievedReads {
 
   /**
    * @param partitions those of this node
+   * @param heapBytes the heap of all sieves, which the gateways of a node share
    * @param maxHeapBytes the limit of all sieves; a node whose sieve does not fit gets all records
    */
   public SievedReads(
@@ -126,12 +128,14 @@ public final class SievedReads {
       PeerOutbox.Later later,
       Workers workers,
       TimeSource time,
+      AtomicLong heapBytes,
       long maxHeapBytes) {
     this.partitions = partitions;
     this.outbox = outbox;
     this.later = later;
     this.workers = workers;
     this.time = time;
+    this.heapBytes = heapBytes;
     this.maxHeapBytes = maxHeapBytes;
   }
 
@@ -148,9 +152,10 @@ public final class SievedReads {
     sieve.keys.change(change.added(), change.removed(), change.withEncoded());
     sieve.version = change.version();
     sieve.usedNanos = time.monotonicNanos();
-    if (heapBytes + bytesOf(sieve) <= maxHeapBytes) {
+    if (heapBytes.addAndGet(bytesOf(sieve)) <= maxHeapBytes) {
       sieves.put(change.sieveId(), sieve);
-      heapBytes += bytesOf(sieve);
+    } else {
+      heapBytes.addAndGet(-bytesOf(sieve));
     }
     // A reply has one version.
     advanced.stream().filter(read -> read.sieve == sieve).toList().forEach(this::answerSkipped);
@@ -162,7 +167,7 @@ public final class SievedReads {
 
   private void remove(long sieveId) {
     Sieve removed = sieves.remove(sieveId);
-    heapBytes -= removed == null ? 0 : bytesOf(removed);
+    heapBytes.addAndGet(removed == null ? 0 : -bytesOf(removed));
   }
 
   private void removeUnused() {

@@ -51,6 +51,7 @@ class RowsTest {
               Feature.NEW_TOPICS,
               Feature.STORED_LOCKS,
               Feature.SIEVES,
+              Feature.GATEWAYS,
               TopicSettings.ERASURE_HIDE_KEYLESS_MARKERS,
               Feature.TICKET_CONDITIONS,
               Feature.PERSONAL_TICKETS,

@@ -60,11 +60,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -110,17 +113,17 @@ class NodeGatewayIT {
 
   private void openGateway(int node) {
     TestNode on = nodes.get(node);
-    TestNode.get(
-        on.vertx.deployVerticle(
-            new NodeGateway(
-                new GatewayEnvironment(
-                    on.self,
-                    on.bus,
-                    BusLimits.of(BrokerSettings.of(Map.of())),
-                    on.admissions,
-                    on.latest,
-                    image -> {},
-                    TimeSource.SYSTEM))));
+    GatewayEnvironment environment =
+        new GatewayEnvironment(
+            on.self,
+            on.bus,
+            BusLimits.of(BrokerSettings.of(Map.of())),
+            on.admissions,
+            on.latest,
+            image -> {},
+            TimeSource.SYSTEM);
+    NodeGateway.forLoops(environment, 3)
+        .forEach(gateway -> TestNode.get(on.vertx.deployVerticle(gateway)));
   }
 
   @AfterEach
@@ -438,6 +441,84 @@ class NodeGatewayIT {
 
     // then
     assertThat(TestNode.get(sent).results().get(0).error()).isEqualTo(ErrorCode.UNKNOWN_OUTCOME);
+  }
+
+  /** Publishes a topic that node ONE leads, in a cluster of this metadata version. */
+  private PartitionId publishAt(int metadataVersion) {
+    TopicImage topic = topic(ONE);
+    var image = TestImage.of(0, "c", List.of(), List.of(topic));
+    nodes.forEach(node -> TestNode.get(node.publish(image.withMetadataVersion(metadataVersion))));
+    return topic.partitionId(0);
+  }
+
+  @Test
+  void shouldAnswerAtEachGatewayAddress() {
+    // given
+    PartitionId partition = publishAt(Feature.GATEWAYS.version());
+    openGateway(ONE);
+    TestNode two = nodes.get(TWO);
+    var entry = new OffsetsRequest.Entry(partition, OffsetsRequest.LATEST);
+
+    for (int i = 0; i < Addresses.GATEWAY_ADDRESSES; i++) {
+      // when
+      LoopBus loop = loopWithStoppedClock();
+      var request =
+          new OffsetsRequest(List.of(entry), two.version(), loop.nowNanos() + 30_000_000_000L);
+      Future<OffsetsReply> asked =
+          two.call(
+              () ->
+                  BusPartitionClient.ofCluster(loop, two.admissions, two.self, two.latest)
+                      .offsets(request));
+
+      // then
+      assertThat(TestNode.get(asked).results().get(0).error()).isEqualTo(ErrorCode.NONE);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"12, 1", "13, 16"})
+  void shouldSpreadLoopsOverTheGatewaysThatAllReleasesHave(int metadataVersion, int gateways) {
+    // given
+    Queue<Integer> used = new ConcurrentLinkedQueue<>();
+    List<TypedBus.Registration> silent = listenAsGateways(used);
+    PartitionId partition = publishAt(metadataVersion);
+
+    // when
+    IntStream.range(0, Addresses.GATEWAY_ADDRESSES).forEach(loop -> latestAtDeadline(partition));
+    BusNode.until(() -> used.size() == Addresses.GATEWAY_ADDRESSES);
+    silent.forEach(TypedBus.Registration::close);
+
+    // then
+    assertThat(Set.copyOf(used)).hasSize(gateways).contains(0);
+  }
+
+  @Test
+  void shouldKeepItsGatewayThroughAnUpgradeWhileAWriteIsUnanswered() {
+    // given
+    Queue<Integer> used = new ConcurrentLinkedQueue<>();
+    List<TypedBus.Registration> silent = listenAsGateways(used);
+    PartitionId[] only = {publishAt(Feature.GATEWAYS.version() - 1)};
+    TestNode two = nodes.get(TWO);
+    var first = two.produce(Acks.ALL, TestNode.FAR_MS, two.version(), only, TestBatches.of(1));
+
+    // when
+    publishAt(Feature.GATEWAYS.version());
+    var second = two.produce(Acks.ALL, TestNode.FAR_MS, two.version(), only, TestBatches.of(1));
+    BusNode.until(() -> used.size() == 2);
+    silent.forEach(TypedBus.Registration::close);
+
+    // then
+    assertThat(used).containsExactly(0, 0);
+    TestNode.get(two.publish(topic(TWO)));
+    TestNode.get(CompletableFuture.allOf(first, second));
+  }
+
+  /** Notes the number of each address of node ONE at which a request arrives, and answers none. */
+  private List<TypedBus.Registration> listenAsGateways(Queue<Integer> used) {
+    TestNode one = nodes.get(ONE);
+    return IntStream.range(0, Addresses.GATEWAY_ADDRESSES)
+        .mapToObj(at -> one.bus.consume(Addresses.shards(one.self, at), request -> used.add(at)))
+        .toList();
   }
 
   @Test

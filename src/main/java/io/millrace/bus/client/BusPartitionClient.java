@@ -118,7 +118,7 @@ public final class BusPartitionClient implements PartitionClient {
     if (loop.bus().selfKey().isEmpty()) {
       return new BusPartitionClient(loop, local, version);
     }
-    ShardPorts leading = new LeadingShards(loop.bus(), local, self, latest::get, localOnly);
+    ShardPorts leading = new LeadingShards(loop, local, self, latest::get, localOnly);
     BusPartitionClient client = new BusPartitionClient(loop, local, leading, version, !localOnly);
     loop.onImage(changed -> client.onImage());
     return client;

@@ -39,7 +39,7 @@ public final class ReplicaStartClient {
             Stream.generate(() -> new Admission(Integer.MAX_VALUE, Long.MAX_VALUE))
                 .limit(shards)
                 .toList());
-    this.all = new LeadingShards(loop.bus(), local, self, image, false);
+    this.all = new LeadingShards(loop, local, self, image, false);
   }
 
   /**

@@ -11,6 +11,9 @@ import io.millrace.model.ReplyRoute;
  * {@code d-<directory id>} while it has no id.
  */
 public final class Addresses {
+  /** The addresses of a node's gateways. The count is fixed, so senders need not know its loops. */
+  public static final int GATEWAY_ADDRESSES = 16;
+
   private static final String NODE_PREFIX = "node.";
 
   private Addresses() {}
@@ -66,11 +69,20 @@ public final class Addresses {
   }
 
   /**
-   * Requests of other nodes for the partitions of a node, in any shard; consumed by its
+   * Requests of other nodes for the partitions of a node, in any shard; consumed by its first
    * NodeGateway.
    */
   public static Address<ShardRequest> shards(NodeId node) {
-    return node(keyOf(node), "shards", ShardRequest.class);
+    return shards(node, 0);
+  }
+
+  /**
+   * The same for any of its gateways. Earlier releases have only the first of these addresses.
+   *
+   * @param number below {@link #GATEWAY_ADDRESSES}
+   */
+  public static Address<ShardRequest> shards(NodeId node, int number) {
+    return node(keyOf(node), number == 0 ? "shards" : "shards." + number, ShardRequest.class);
   }
 
   /** Requests to another node's coordinators of one kind; consumed by their CoordinatorHost. */

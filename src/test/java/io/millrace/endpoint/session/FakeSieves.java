@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -67,6 +68,7 @@ public final class FakeSieves implements SieveClient {
             clock.loop::after,
             clock.tasks::onWorker,
             clock,
+            new AtomicLong(),
             maxHeapBytes);
   }
 
