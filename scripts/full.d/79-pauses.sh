@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The pauses of Java and JavaScript clients under faults: three seeds, and then a freeze and an isolation behind HAProxy. Needs root on Linux.
+# The pauses of Java and JavaScript clients under faults: three seeds, five nodes with three loops each, and then a freeze and an isolation
+# behind HAProxy. Needs root on Linux.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 # shellcheck source=scripts/lib/prerequisites.sh
@@ -7,5 +8,6 @@ source scripts/lib/prerequisites.sh
 
 scripts/class-archive.sh --if-needed
 for seed in 1 2 3; do FAULTS_SEED=$seed scripts/faults.sh --pauses; done
+FAULTS_NODES=5 MILLRACE_EVENT_LOOPS=3 scripts/faults.sh --pauses
 can_run 'pauses behind HAProxy' haproxy || exit 0
 FAULTS_PROXY=yes scripts/faults.sh --pauses freeze isolation

@@ -75,9 +75,10 @@ start_proxy() {
 }
 
 start_pause_clients() {
-  local http java jar
-  http=$(addresses http 1 2 3)
-  java=("$(bootstrap 1 2 3)" tcp)
+  local nodes http java jar
+  mapfile -t nodes < <(seq 1 "$SIZE")
+  http=$(addresses http "${nodes[@]}")
+  java=("$(bootstrap "${nodes[@]}")" tcp)
   jar=$(readlink -f "$CLIENT_JAR")
   : >"$NODES_DIR/commands"
   if [[ ${FAULTS_PROXY:-no} == yes ]]; then
@@ -102,13 +103,17 @@ open_team() {
   heal "$SIZE"
 }
 
-# is_settled: all nodes vote, all replicas are in sync, and each node leads a partition of the topic.
+# preferred_leaders I: the three nodes that lead the topic's partitions without a fault, as node I knows them.
+preferred_leaders() { topic_field "$1" 'replicas[0]' | sort -u; }
+
+# is_settled: the quorum is complete, all replicas are in sync, and each partition of the topic has another leader.
 is_settled() {
-  ask 1 /v1/cluster | jq -e '(.voters | length) == 3 and .offlinePartitionCount + .underReplicatedPartitionCount == 0' >/dev/null &&
-    [[ $(topic_field 1 leader | sort | tr -d '\n') == 123 ]]
+  ask 1 /v1/cluster | jq -e --argjson voters $((SIZE < 5 ? 3 : 5)) \
+    '(.voters | length) == $voters and .offlinePartitionCount + .underReplicatedPartitionCount == 0' >/dev/null &&
+    [[ $(topic_field 1 leader | sort -u | grep -cxF "$(preferred_leaders 1)") == 3 ]]
 }
 
-has_all_nodes() { [[ $(ask 1 /v1/cluster | jq '[.brokers[] | select(.fenced | not)] | length') == 3 ]]; }
+has_all_nodes() { [[ $(ask 1 /v1/cluster | jq '[.brokers[] | select(.fenced | not)] | length') == "$SIZE" ]]; }
 is_caught_up() { ask "$1" /health/caught-up --fail >/dev/null; }
 is_fenced() { [[ $(ask "$(others "$1" | sed -n 1p)" /v1/cluster | jq ".brokers[] | select(.nodeId == $1) | .fenced" 2>/dev/null) == true ]]; }
 
@@ -141,6 +146,8 @@ pause_kill() {
   before=$(epochs)
   kill_node "$VICTIM"
   sleep "$HOLD_SECONDS"
+  # With more than three nodes, the controller may lead no partition.
+  if [[ $(preferred_leaders "$(others "$VICTIM" | sed -n 1p)") != *"$VICTIM"* ]] && is_fenced "$VICTIM"; then EVIDENCE='the node was fenced'; fi
   elected "$before" "$VICTIM"
   restart "$VICTIM"
 }
@@ -171,7 +178,7 @@ await_deliveries() {
 run_pause() {
   local fault=$1 role=$2 teams=("on$SEED-$3" "beside$SEED-$3") offset
   VICTIM=$(controller_node)
-  [[ $role == controller ]] || VICTIM=$(others "$VICTIM" | sed -n "$(((SEED + $3) / 2 % 2 + 1))p")
+  [[ $role == controller ]] || VICTIM=$(preferred_leaders 1 | grep -vx "$VICTIM" | sed -n "$(((SEED + $3) / 2 % 2 + 1))p")
   open_team "${teams[1]}" "$VICTIM"
   # shellcheck disable=SC2046  # a list of words
   open_team "${teams[0]}" $(others "$VICTIM")
