@@ -34,6 +34,7 @@ final class ConsumerGroup implements Group, ClassicProtocol, OffsetRules {
   private final ConsumerHeartbeats heartbeats;
   private final ClassicMembership classic;
   private final AssignmentWaiters news;
+  private final SplitAnchors anchors;
 
   ConsumerGroup(String groupId, GroupContext context, GroupDowngrade downgrade) {
     this.groupId = groupId;
@@ -42,7 +43,7 @@ final class ConsumerGroup implements Group, ClassicProtocol, OffsetRules {
     this.assignors = context.assignors();
     this.timers = new MemberTimers(groupId, context.timers(), this::onTimeout);
     this.removal = new MemberRemoval(this, downgrade);
-    SplitAnchors anchors = new SplitAnchors(groupId, context);
+    this.anchors = new SplitAnchors(groupId, context);
     MemberUpdate update =
         new MemberUpdate(
             groupId,
@@ -100,6 +101,11 @@ final class ConsumerGroup implements Group, ClassicProtocol, OffsetRules {
   @Override
   public boolean isSubscribedTo(TopicName topic) {
     return state.memberValues().stream().anyMatch(member -> subscriptions.wants(member, topic));
+  }
+
+  /** True if a partition of a split topic is known to be older than the subscription to it. */
+  boolean foundAtSubscription(PartitionId partition) {
+    return anchors.foundAtSubscription(partition);
   }
 
   @Override

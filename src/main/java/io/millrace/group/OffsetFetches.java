@@ -86,7 +86,7 @@ final class OffsetFetches {
           stored.offset() == NONE
               && !stored.error().isError()
               && isNewChild(image, request.groupId(), one);
-      found.add(startsAtZero ? new CommittedOffset(one, 0, NONE, "", GroupError.NONE) : stored);
+      found.add(startsAtZero ? atZero(one) : stored);
     }
     return found;
   }
@@ -107,7 +107,8 @@ final class OffsetFetches {
         return (group != null
                 && group.hasMembers()
                 && group.isSubscribedTo(topic.name())
-                && ages.precedes(groupId, topic.id(), split))
+                && ages.precedes(groupId, topic.id(), split)
+                && !hasAddedLater(group, topic.partitionId(child)))
             || offsets.of(groupId).entrySet().stream()
                 .anyMatch(
                     each ->
@@ -117,6 +118,13 @@ final class OffsetFetches {
       }
     }
     return false;
+  }
+
+  /** True if a group that has committed elsewhere took up the topic when the child existed. */
+  private boolean hasAddedLater(Group group, PartitionId child) {
+    return group instanceof ConsumerGroup consumers
+        && consumers.foundAtSubscription(child)
+        && offsets.hasAny(group.groupId());
   }
 
   private List<CommittedOffset> all(ClusterImage image, FetchOffsets request) {
@@ -133,7 +141,36 @@ final class OffsetFetches {
           .map(topic -> new TopicPartition(topic.name(), partition.partition()))
           .ifPresent(name -> found.add(find(request, name, partition)));
     }
+    found.addAll(unreadChildren(image, request.groupId(), partitions));
     return found;
+  }
+
+  /**
+   * The starts of the children that splits have added to a group's partitions. Its lag and its
+   * backup need them while it is stopped.
+   */
+  private List<CommittedOffset> unreadChildren(
+      ClusterImage image, String groupId, Set<PartitionId> stored) {
+    List<TopicImage> splitTopics =
+        stored.stream()
+            .map(PartitionId::topicId)
+            .distinct()
+            .flatMap(id -> image.topic(id).stream())
+            .filter(topic -> !topic.splits().isEmpty())
+            .toList();
+    List<CommittedOffset> starts = new ArrayList<>();
+    for (TopicImage topic : splitTopics) {
+      for (int child = 0; child < topic.partitions().size(); child++) {
+        TopicPartition name = new TopicPartition(topic.name(), child);
+        if (!stored.contains(topic.partitionId(child))
+            && topic.splits().ancestorsOf(child).stream()
+                .anyMatch(each -> stored.contains(topic.partitionId(each.partition())))
+            && isNewChild(image, groupId, name)) {
+          starts.add(atZero(name));
+        }
+      }
+    }
+    return starts;
   }
 
   private CommittedOffset find(
@@ -149,6 +186,10 @@ final class OffsetFetches {
         ? none(name, GroupError.NONE)
         : new CommittedOffset(
             name, value.offset(), value.leaderEpoch(), value.metadata(), GroupError.NONE);
+  }
+
+  private static CommittedOffset atZero(TopicPartition name) {
+    return new CommittedOffset(name, 0, NONE, "", GroupError.NONE);
   }
 
   private static CommittedOffset none(TopicPartition name, GroupError error) {

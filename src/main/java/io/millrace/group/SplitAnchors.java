@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -28,6 +29,12 @@ final class SplitAnchors {
 
   /** The anchors of each split topic at the last look. */
   private final Map<TopicId, Map<Integer, Integer>> seen = new HashMap<>(0);
+
+  /**
+   * The partition counts of the topics that were split before the group subscribed to them. They
+   * are not stored: without one, a child is read from its first record, which skips nothing.
+   */
+  private final Map<TopicId, Integer> initialCounts = new HashMap<>(0);
 
   SplitAnchors(String groupId, GroupContext context) {
     this.groupId = groupId;
@@ -67,6 +74,20 @@ final class SplitAnchors {
   boolean haveChanged(Set<TopicId> topics) {
     return splitAmong(topics).stream()
         .anyMatch(topic -> !rootsIn(topic).equals(seen.get(topic.id())));
+  }
+
+  /** Notes the split topics that the last assignment has added to the group's target. */
+  void onTarget(Predicate<TopicId> wasInTarget) {
+    initialCounts.keySet().retainAll(seen.keySet());
+    for (TopicImage topic : splitAmong(seen.keySet())) {
+      if (!wasInTarget.test(topic.id())) {
+        initialCounts.put(topic.id(), topic.partitions().size());
+      }
+    }
+  }
+
+  boolean foundAtSubscription(PartitionId partition) {
+    return partition.partition() < initialCounts.getOrDefault(partition.topicId(), 0);
   }
 
   /** Keeps a child from its member while another one still has its anchor. */

@@ -56,6 +56,9 @@ final class TargetAssignment {
       Map<String, ConsumerMemberValue> members,
       @Nullable HandOver handOver) {
     Map<String, AssignedPartitions> targets = assign(batch, members, handOver);
+    anchors.onTarget(
+        topic ->
+            state.memberIds().stream().anyMatch(id -> state.target(id).topics().contains(topic)));
     for (String memberId : members.keySet()) {
       AssignedPartitions target = targets.getOrDefault(memberId, AssignedPartitions.EMPTY);
       if (!target.equals(state.target(memberId))) {

@@ -184,6 +184,42 @@ final class TopicSplitIT {
   }
 
   @Test
+  void shouldCountTheChildrenInTheLagOfAStoppedGroup() throws Exception {
+    // given
+    broker.done("topic", "create", "unread");
+    send("unread", 0);
+    broker.values("unread", "--group", "stopped");
+
+    // when
+    broker.done("topic", "split", "unread");
+    broker.done("topic", "split", "unread");
+    send("unread", 1);
+
+    // then
+    assertThat(broker.web().get("/v1/groups/stopped").getString("lag"))
+        .isEqualTo(String.valueOf(KEYS));
+  }
+
+  @Test
+  void shouldReplayNoChildToAnOlderGroupThatAddsTheTopicAtItsEnd() throws Exception {
+    // given
+    broker.done("topic", "create", "first", "added");
+    send("first", 0);
+    broker.values("first", "--group", "growing");
+    broker.done("topic", "split", "added");
+    send("added", 0);
+
+    // when
+    String atFirst = broker.values("added", "--group", "growing", "--from", "latest");
+
+    // then
+    assertThat(atFirst).isEmpty();
+    broker.done("topic", "split", "added");
+    send("added", 1);
+    assertThat(broker.values("added", "--group", "growing", "--from", "latest")).hasLineCount(KEYS);
+  }
+
+  @Test
   void shouldPageAHistoryByBoundariesAndEraseItEverywhere() throws Exception {
     // given
     writeAroundTwoSplits("past");
