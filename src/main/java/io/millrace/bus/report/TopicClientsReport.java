@@ -1,6 +1,7 @@
 package io.millrace.bus.report;
 
 import io.millrace.bus.client.NodeReportClient;
+import io.millrace.bus.client.Retry;
 import io.millrace.model.TopicId;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -33,6 +34,23 @@ public record TopicClientsReport(
                 texts(json, "kafkaGroups"),
                 texts(json, "orderedQueues"),
                 json.getBoolean("complete")));
+  }
+
+  /**
+   * Asks again until the deadline while a report is incomplete, as when a node loads its groups.
+   */
+  public static Future<Reports<TopicClientsReport>> askUntilComplete(
+      NodeReportClient nodes, TopicId topic, Retry retry, long deadlineNanos) {
+    return ask(nodes, topic)
+        .compose(
+            reports ->
+                reports.byNode().values().stream().allMatch(TopicClientsReport::isComplete)
+                        || deadlineNanos - retry.nowNanos().getAsLong() <= 0
+                    ? Future.succeededFuture(reports)
+                    : retry
+                        .later()
+                        .apply(retry.delayMs())
+                        .compose(now -> askUntilComplete(nodes, topic, retry, deadlineNanos)));
   }
 
   private static List<String> texts(JsonObject json, String name) {

@@ -35,6 +35,7 @@ public final class SplitAdmin {
       Needs.to(Operation.ALTER, ResourceType.TOPIC).and(Operation.DESCRIBE, ResourceType.GROUP);
 
   private static final long POLL_MS = 20;
+  private static final long EXAMINE_AGAIN_MS = 200;
   private static final int MAX_NAMED = 50;
   private static final List<String> NEVER_SEEN =
       List.of(
@@ -63,11 +64,11 @@ public final class SplitAdmin {
       String name, int parents, boolean dryRun, boolean force, int timeoutMs) {
     TopicImage topic = access.requireTopic(Operation.ALTER, name);
     services.image().require(Feature.SPLITS, "split a topic");
-    long deadlineNanos =
-        services.inMs(Math.min(timeoutMs, services.requestTimeoutMs().getAsLong()));
+    long waitMs = Math.min(timeoutMs, services.requestTimeoutMs().getAsLong());
+    long deadlineNanos = services.inMs(waitMs);
     Future<TopicImage> planned = begin(topic, parents, true);
     return planned
-        .compose(valid -> TopicClientsReport.ask(services.clients().reports(), topic.id()))
+        .compose(valid -> examine(topic, waitMs / 3))
         .compose(
             clients -> {
               boolean hasBegun = latest(topic).splits().outdating(parents).isPresent();
@@ -81,6 +82,14 @@ public final class SplitAdmin {
                       : begun.compose(done -> awaitEnd(topic, parents, deadlineNanos)))
                   .map(result -> report(result, parents, clients));
             });
+  }
+
+  private Future<Reports<TopicClientsReport>> examine(TopicImage topic, long waitMs) {
+    return TopicClientsReport.askUntilComplete(
+        services.clients().reports(),
+        topic.id(),
+        new Retry(EXAMINE_AGAIN_MS, services.time()::monotonicNanos, services::later),
+        services.inMs(waitMs));
   }
 
   private Future<TopicImage> begin(TopicImage topic, int parents, boolean validateOnly) {

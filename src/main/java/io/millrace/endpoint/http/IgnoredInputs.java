@@ -180,7 +180,7 @@ final class IgnoredInputs implements RouteInputs.Check {
       throw refusal(
           name,
           place,
-          "for a dry run see GET /v1/topics/{topic}/deletion-preview, a GET of a drain or forget, or \"validateOnly\" in the body of a PATCH");
+          "for a dry run see GET /v1/topics/{topic}/deletion-preview, a GET of a drain or forget, \"dryRun\" in the body of a split, or \"validateOnly\" in the body of a PATCH");
     }
     boolean matters =
         MEANINGFUL.contains(word)
