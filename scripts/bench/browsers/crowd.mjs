@@ -78,11 +78,11 @@ function fail(problem) {
   process.exit(1);
 }
 
-/** @type {(what: string, holds: () => unknown) => Promise<void>} */
-async function awaitThat(what, holds) {
+/** @type {(what: string, holds: () => unknown, patienceMs?: number) => Promise<void>} */
+async function awaitThat(what, holds, patienceMs = PATIENCE_MS) {
   const [beganMs, cpuBefore] = [Date.now(), cpuTimes()];
   for (; !(await holds()); await sleep(100)) {
-    assert(Date.now() - beganMs < PATIENCE_MS, `not seen: ${what}; ${behind.size} are behind, and ${received} of ${sent} records have arrived`);
+    assert(Date.now() - beganMs < patienceMs, `not seen: ${what}; ${behind.size} are behind, and ${received} of ${sent} records have arrived`);
   }
   console.log(`${what} after ${((Date.now() - beganMs) / 1000).toFixed(1)} s; ${cpuSince(cpuBefore)}`);
 }
@@ -180,7 +180,8 @@ tickets.forEach((ticket, key) => pace(key, () => {
   read(ticket, key);
   if (key % 1000 === 999) console.log(`${key + 1} clients have started`);
 }));
-await awaitThat('all are connected', () => waiting.size === 0 && behind.size === 0);
+// Three times as many clients connect here as after the kill.
+await awaitThat('all are connected', () => waiting.size === 0 && behind.size === 0, urls.length * PATIENCE_MS);
 const writes = write();
 await sleep(5_000);
 
