@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The production rehearsal, in up to twenty minutes. Three nodes with TLS and authentication are a round trip of 10 ms apart. They serve:
+# The production rehearsal, in up to twenty minutes. Three nodes from "millrace cluster setup" are a round trip of 10 ms apart. They serve:
 #
 #   tabs (Chromium) <-> nginx <-> the example chat's backend, and its topics
 #   shop (Python) -> orders -> shipping (Java, a group) -> mails -> mailer (JavaScript, a queue)
@@ -8,10 +8,11 @@
 #   bank (Java, event sourcing) <-> accounts
 #   old-prices, new-prices (verticles, Avro) -> prices -> nginx -> pages (a crowd of JavaScript clients)
 #
-# The cluster begins with 300 partitions of old records. It goes through a crowd, a change of schema, a frozen node, a rolling restart,
-# two minutes without a killed node, a replaced disk, a fourth node, and a quiet period that outlasts its expirations. Then come an
-# erasure, a backup, the loss of all disks and a restore.
+# The cluster begins with 300 partitions of old records. It goes through a crowd, a change of schema, a split, a frozen node, a rolling
+# restart, two minutes without a killed node, a replaced disk, a fourth node, and a quiet period that outlasts its expirations. Then come
+# an erasure, a backup, the loss of all disks and a restore.
 # No application may exit or see a call fail, each record is stored once and reaches its consumer, and "why" ends with no problem.
+# The prices of each product keep their order through the split. With SHORT=yes, the run ends before the rolling restart.
 #
 # Each application prints a journal, with lines of "EVENT ID [DETAIL]". Except for prices, producers write only while the file "busy" exists.
 # It needs root on Linux, the jar and the tests' classes (mvn package -DskipTests). All runs in namespaces that end with the script.
@@ -39,40 +40,43 @@ if [[ ${1:-} != --inside ]]; then
   exec unshare --net --pid --mount-proc --kill-child scripts/full.d/99-rehearsal.sh --inside
 fi
 
-BASE_PORT=8000
 source scripts/lib/local-run.sh
 source scripts/lib/netlab.sh
 trap end_run EXIT
 trap 'exit 130' INT TERM HUP
 cd "$NODES_DIR"
 
-readonly QUIET_SECONDS=70 DOWN_SECONDS=120 FROZEN_SECONDS=20 PAGES=500 SECRET=address-of-carol
+readonly QUIET_SECONDS=70 DOWN_SECONDS=120 FROZEN_SECONDS=20 PAGES=500 PRICE_PARTITIONS=3 SECRET=address-of-carol
 expirations=(producer.id.expiration.ms=45s connections.max.idle.ms=30s offsets.retention.minutes=1 offsets.retention.check.interval.ms=1s)
 PASSWORD=$(openssl rand -hex 16)
-export PASSWORD TICKET_SECONDS=30 NODE_EXTRA_CA_CERTS=$PWD/ca.pem
+export PASSWORD TICKET_SECONDS=30 NODE_EXTRA_CA_CERTS=$PWD/clients/ca.pem
 # The machine's few cores are better spent on four nodes and a browser than on the second compiler.
 export MILLRACE_JAVA_OPTS="-XX:TieredStopAtLevel=1 ${MILLRACE_JAVA_OPTS:-}"
 declare -A pids=()
 ulimit -n "$(ulimit -Hn)" # nginx has two connections for each page.
 
 node_host() { lab_host "$1"; }
-node_command() { lab_enter "$1"; }
+node_port() { sed -n "s/^$2\.port: //p" "secure/node-$1/server.yaml"; }
 client_command() { lab_enter "$LAB_CLIENT"; }
-node_settings() {
-  printf '%s\n' security.mode=enforce security.admin.password.file=password {tcp,http,kafka}.tls.enable=true \
-    "tls.certificate.file=node$1.pem" "tls.key.file=node$1.key" "cluster.tls.certificate=$1.pem" "cluster.tls.key=$1.key" cluster.tls.ca=nodes-ca.pem \
-    cluster.private.network=true "http.trusted.proxies=$(lab_host "$LAB_CLIENT")" http.allowed.hosts=chat.example.org "${expirations[@]}" \
-    "remote.storage.url=$NODES_DIR/store" topic.defaults.remote.storage.enable=true
+
+# start_node I: with its generated settings, in place of those that nodes.sh would give it.
+start_node() {
+  local words
+  mapfile -t words < <(lab_enter "$1")
+  printf -- '---- start\n' >>"$1.log"
+  detach "$1.log" "${words[@]}" "$root/scripts/millrace" serve --data "$(node_data "$1")" --config "secure/node-$1/server.yaml" \
+    "${expirations[@]/#/--set=}"
+  echo $! >"$1.pid"
 }
 
+# set_up ARGUMENT...: creates or extends the folder "secure".
+set_up() { "$root/scripts/millrace" cluster setup --out secure "$@" >>setup.log || fail "the setup has failed: $(tail -n 3 setup.log)"; }
+
 url() { echo "https://$(addresses http "$1")"; }
-ask() { client_run curl -fs -m 10 --noproxy '*' --cacert ca.pem -u "admin:$PASSWORD" "$(url "$1")$2"; }
+ask() { client_run curl -fs -m 10 --noproxy '*' --cacert clients/ca.pem -u "admin:$(<secure/admin.password)" "$(url "$1")$2"; }
 answers() { [[ $(ask "$1" "$2" | jq "$3") == true ]]; }
 cluster_says() { answers "$1" /v1/cluster "$2"; }
-login() { echo "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username=\"$1\" password=\"$PASSWORD\";"; }
-millrace() {
-  client_run "$root/scripts/millrace" "$@" -b "$(bootstrap 1 2 3)" --login admin.properties --property tls.enabled=true --property tls.trust.pem=ca.pem
-}
+millrace() { client_run "$root/scripts/millrace" "$@" -b "$(bootstrap 1 2 3)" --login secure/admin.properties; }
 
 # operate ARGUMENT...: runs a command of millrace that must succeed.
 operate() { millrace "$@" || give_up "'millrace $*' has exited with $?"; }
@@ -101,35 +105,23 @@ make_network() {
   done
 }
 
-# certify NAME [AUTHORITY OPTION...]: makes NAME.key and NAME.pem.
-certify() {
-  local signed=(-addext keyUsage=keyCertSign)
-  [[ $# -eq 1 ]] || signed=(-CA "$2.pem" -CAkey "$2.key" -addext basicConstraints=CA:FALSE "${@:3}")
-  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj "/CN=$1" -keyout "$1.key" -out "$1.pem" "${signed[@]}" \
-    2>openssl.log || fail "$(<openssl.log)"
-}
-
 start_empty_nodes() {
   start_nodes 3 1 2 3
   expect 60 'three nodes vote' cluster_says 1 '(.voters | length) == 3 and all(.brokers[]; .fenced | not)'
 }
 
 start_cluster() {
-  local i round_trip_ms
-  certify ca
-  certify nodes-ca
-  for i in 1 2 3 4; do
-    certify "$i" nodes-ca
-    certify "node$i" ca -addext "subjectAltName=DNS:millrace,IP:$(node_host "$i")"
-  done
-  echo "$PASSWORD" >password
-  printf '%s\n' sasl.mechanism=SCRAM-SHA-256 "$(login admin)" >admin.properties
+  local round_trip_ms
+  set_up --set "http.trusted.proxies=$(lab_host "$LAB_CLIENT")" --set http.allowed.hosts=chat.example.org \
+    --set "remote.storage.url=$NODES_DIR/store" --set topic.defaults.remote.storage.enable=true "$(node_host 1)" "$(node_host 2)" "$(node_host 3)"
+  cp -r secure/clients clients # The applications keep this copy, so none is configured with the fourth node.
   mkdir store
   start_empty_nodes
-  round_trip_ms=$(lab_on 1 curl -fsS --noproxy '*' --cacert ca.pem -o /dev/null -w '%{time_connect}' "$(url 2)/health/live" | jq '. * 1000 | floor')
+  round_trip_ms=$(lab_on 1 curl -fsS --noproxy '*' --cacert clients/ca.pem -o /dev/null -w '%{time_connect}' "$(url 2)/health/live" | jq '. * 1000 | floor')
   say "node 1 connects to node 2 in $round_trip_ms ms"
   ((round_trip_ms >= 10)) || fail 'the network has no delay'
   operate apply "$programs/cluster.yaml" >apply.log
+  operate cluster require-login
 }
 
 # archive COUNT AGE-IN-DAYS: writes records of 500 bytes, whose keys spread them over all partitions.
@@ -160,9 +152,11 @@ start_application() {
 
 # start_service NAME CLASS [ARGUMENT]...
 start_service() {
+  local settings
+  mapfile -t settings < <(grep -v '^#' clients/millrace.properties)
   start_application "$1" "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
     -cp "$root/target/millrace.jar:$root/target/test-classes" "io.millrace.process.$2" \
-    "bootstrap.servers=$(bootstrap 1 2 3)" tls.enabled=true tls.trust.pem=ca.pem "$(login "$1")" "${@:3}"
+    "${settings[@]}" "sasl.username=$1" "sasl.password=$PASSWORD" "${@:3}"
 }
 
 has_exited() { ! kill -0 "$1" 2>/dev/null; }
@@ -178,10 +172,11 @@ stop_applications() {
   done
 }
 
-# The manual's configuration, with TLS to the nodes.
+# The manual's configuration, with TLS to the nodes. nginx verifies one name for all, and each generated certificate has localhost.
 nginx_configuration() {
   echo 'daemon off; master_process off; pid nginx-pid; events { worker_connections 8192; } http { access_log off; ssl_protocols TLSv1.2 TLSv1.3;'
-  echo 'proxy_ssl_verify on; proxy_ssl_trusted_certificate ca.pem;' {client_body,proxy,fastcgi,uwsgi,scgi}'_temp_path tmp;'
+  echo 'proxy_ssl_verify on; proxy_ssl_name localhost; proxy_ssl_trusted_certificate clients/ca.pem;'
+  echo {client_body,proxy,fastcgi,uwsgi,scgi}'_temp_path tmp;'
   sed -e "s/10.0.2.1:8080/$(addresses http 1)/; s/10.0.2.2:8080/$(addresses http 2)/; s/10.0.2.3:8080/$(addresses http 3)/" \
     -e "s|http://millrace|https://millrace|; s|/etc/ssl|$chat|" "$root/docs/examples/nginx.conf"
   echo '}'
@@ -193,13 +188,13 @@ start_applications() {
   : >board.journal # It reads all orders again.
   touch tabs.journal
   joined=$(count tabs joined)
-  urls=$(url 1),$(url 2),$(url 3)
+  urls=$(jq -r 'join(",")' clients/urls.json)
   cp "$programs"/*.mjs "$chat" # Beside the packages that they import.
   nginx_configuration >nginx.conf
   start_application nginx nginx -p "$PWD" -c nginx.conf -e stderr
   start_application backend env BROKERS="$urls" BROKER_USER=chat BROKER_PASSWORD="$PASSWORD" EVENTS_URL=/events/ \
     node --experimental-websocket "$chat/start.js"
-  start_application shop "$python/bin/python" "$programs/shop.py" "$(addresses kafka 1 2 3)"
+  start_application shop "$python/bin/python" "$programs/shop.py" "$(sed -n 's/^bootstrap\.servers=//p' clients/kafka.properties)"
   start_service shipping ShippingService
   start_service bank BankService
   start_service billing BillingService
@@ -329,6 +324,20 @@ expect_same() {
   fi
 }
 
+# read_prices FILE: a line of "PARTITION RELEASE-PRODUCT-ROUND" for each price, in the order of their delivery.
+read_prices() { millrace consume prices --select id --template '%p %s\n' | sed 's/{"id":"\(.*\)"}$/\1/' >"$1"; }
+
+# expect_prices_in_order STAGE: the pages were hardly behind at the split. This reader starts before it, with a backlog in all partitions.
+expect_prices_in_order() {
+  local moved
+  expect 120 'the prices can be read' read_prices "$1.prices"
+  moved=$(awk -v parents="$PRICE_PARTITIONS" '$1 >= parents' "$1.prices" | cut -d- -f2 | sort -u | wc -l)
+  ((moved > 0)) || find_fault 'the split has moved no product to a new partition'
+  cut -d' ' -f2 "$1.prices" >"$1.ids"
+  expect_same "a reader from the beginning gets each product's prices once and in order; $moved products have moved" \
+    <(noted pages saw | sort -u -t- -k1,1 -k2,2n -k3,3n - "$1.ids") <(sort -s -t- -k1,1 -k2,2n "$1.ids") "$1-prices.diff"
+}
+
 # expect_stored_once STAGE TOPIC PRODUCER
 expect_stored_once() {
   # Erasure markers have no value.
@@ -386,6 +395,11 @@ expect_erased() {
     find_fault "the erased account's history is not empty: $(ask 1 /v1/topics/accounts/history/carol)"
 }
 
+expect_no_fault() {
+  [[ ! -f faults ]] || fail "$(<faults)"
+  run_held=yes
+}
+
 make_network
 start_cluster
 write_the_past
@@ -397,10 +411,17 @@ start_crowd
 start_prices new
 expect_prices 'after the change of schema' old-prices new-prices
 expect_new_schema
+operate topic split prices --from "$PRICE_PARTITIONS"
+expect_prices 'after the split' old-prices new-prices
 freeze_a_node
 expect_prices 'after the freeze' old-prices new-prices
 expect_service 'after the freeze'
 stop_applications pages old-prices new-prices
+expect_prices_in_order original
+if [[ ${SHORT:-no} == yes ]]; then
+  expect_no_fault
+  exit 0
+fi
 
 for node in 1 2 3; do
   expect 60 "node $node can stop" answers "$node" "/v1/cluster/brokers/$node/can-stop" .canStop
@@ -426,6 +447,7 @@ rm -r "$(node_data "$node")"
 bring_back "$node"
 expect_service "after node $node has got an empty disk"
 
+set_up "$(node_host 4)"
 start_nodes 3 4
 expect 240 'node 4 has its share of the replicas' has_its_share
 expect 120 'node 4 has taken clients' cluster_says 4 'any(.brokers[]; .nodeId == 4 and .clients > 0)'
@@ -462,6 +484,7 @@ expect 180 'the restored partitions are in sync' is_whole 1
 expect 120 'the restored topics can be read' read_all restored.records
 expect_same "all $(wc -l <original.records) records are back at their offsets" original.records restored.records restored.diff
 expect_new_schema
+expect_prices_in_order restored
 
 start_applications
 touch busy
@@ -470,5 +493,4 @@ expect_erased
 expect_all_stored continued
 operate cluster backup --timeout 180
 expect_no_problem
-[[ ! -f faults ]] || fail "$(<faults)"
-run_held=yes
+expect_no_fault

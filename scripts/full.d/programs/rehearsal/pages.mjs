@@ -1,5 +1,6 @@
 // The rehearsal's crowd: pages.mjs COUNT NODE-URL PROXY-URL. Each page connects from an address of its own. A page reads
-// one product's prices as version 1 of their schema. The journal has a price once all pages of its product have it.
+// one product's prices as version 1 of their schema, and checks their order.
+// The journal has a price once all pages of its product have it.
 import { once } from 'node:events';
 import { Millrace } from '../../../../src/main/resources/io/millrace/javascript/millrace.js';
 import { BrowserSocket } from '../../../bench/browsers/socket.mjs';
@@ -41,10 +42,14 @@ async function openPages(ticket, product) {
 /** @type {(page: number, millrace: Millrace) => Promise<never>} */
 async function show(page, millrace) {
   const onGap = ({ cause }) => console.log(`failed page ${page} has a gap: ${cause}`);
+  /** @type {Record<string, number>} the next round of each producer */
+  const rounds = { old: 0, new: 0 };
   for await (const { key, value, valueJson } of millrace.subscribe({ topics: ['prices'], start: 'earliest', schemaVersion: 1, onGap })) {
     if (key !== `product${page % PRODUCTS}/` || Object.keys(valueJson ?? {}).join() !== 'id') throw new Error(`page ${page} has got ${key} ${value}`);
+    const [release] = valueJson.id.split('-');
+    const expected = `${release}-${page % PRODUCTS}-${rounds[release]++}`;
+    if (valueJson.id !== expected) throw new Error(`page ${page} has got ${valueJson.id} in place of ${expected}`);
     const pages = readers.get(valueJson.id) ?? new Set();
-    if (pages.has(page)) throw new Error(`page ${page} has got ${value} twice`);
     readers.set(valueJson.id, pages.add(page));
     if (pages.size === pagesPerProduct) console.log(`saw ${valueJson.id}`);
   }

@@ -14,7 +14,7 @@ def note(event, order, detail=""):
 
 logging.basicConfig(level=logging.WARNING, format="%(asctime)s %(message)s")
 # kafka-python 2 defaults to acks=1 without idempotence, with which a failover loses and duplicates records on any broker.
-producer = KafkaProducer(bootstrap_servers=sys.argv[1], enable_idempotence=True, security_protocol="SASL_SSL", ssl_cafile="ca.pem",
+producer = KafkaProducer(bootstrap_servers=sys.argv[1], enable_idempotence=True, security_protocol="SASL_SSL", ssl_cafile="clients/ca.pem",
                          sasl_mechanism="SCRAM-SHA-256", sasl_plain_username="shop", sasl_plain_password=os.environ["PASSWORD"])
 while True:
     if os.path.exists("busy"):

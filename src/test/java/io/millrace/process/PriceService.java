@@ -10,7 +10,6 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import java.util.Map;
-import java.util.UUID;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaBuilder;
 import org.apache.avro.generic.GenericRecord;
@@ -18,7 +17,8 @@ import org.apache.avro.generic.GenericRecordBuilder;
 
 /**
  * The Avro producer of the production rehearsal, in two releases. Each registers its schema, writes
- * the products' prices in turn, and prints its journal.
+ * the products' prices in turn, and prints its journal. A price's id is {@code
+ * RELEASE-PRODUCT-ROUND}, so that readers can check the order of each key.
  */
 public final class PriceService extends VerticleBase {
   private static final int PRODUCTS = 50;
@@ -38,22 +38,24 @@ public final class PriceService extends VerticleBase {
                   .requiredString("id")
                   .endRecord());
 
+  private final String release;
   private final Schema schema;
   private final Map<String, String> settings;
   private int sent;
 
-  private PriceService(Schema schema, Map<String, String> settings) {
-    this.schema = schema;
+  private PriceService(String release, Map<String, String> settings) {
+    this.release = release;
+    this.schema = SCHEMAS.get(release);
     this.settings = settings;
   }
 
   /** The arguments are the settings of the connection, and {@code release=old} or {@code new}. */
   public static void main(String[] arguments) {
     Map<String, String> settings = ShippingService.settings(arguments);
-    Schema schema = SCHEMAS.get(settings.remove("release"));
+    String release = settings.remove("release");
     Vertx.vertx()
         .exceptionHandler(BillingService::noteFailure)
-        .deployVerticle(new PriceService(schema, settings))
+        .deployVerticle(new PriceService(release, settings))
         .onFailure(BillingService::noteFailure);
   }
 
@@ -69,11 +71,12 @@ public final class PriceService extends VerticleBase {
   }
 
   private void send(Producer producer, Serde<GenericRecord> serde) {
-    String id = UUID.randomUUID().toString();
+    int product = sent % PRODUCTS;
+    String id = release + "-" + product + "-" + sent++ / PRODUCTS;
     GenericRecord price = new GenericRecordBuilder(schema).set("id", id).build();
     System.out.println("sent " + id);
     producer
-        .send(ProducerRecord.of("prices", "product" + sent++ % PRODUCTS + "/", price, serde))
+        .send(ProducerRecord.of("prices", "product" + product + "/", price, serde))
         .onFailure(BillingService::noteFailure);
   }
 }
