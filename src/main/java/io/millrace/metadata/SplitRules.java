@@ -67,7 +67,18 @@ final class SplitRules {
                 .formatted(partition.partition(), name));
       }
     }
-    return topics.addPartitions(image, name, 2 * parents);
+    RuleResult<TopicImage> added = topics.addPartitions(image, name, 2 * parents);
+    if (added instanceof Deny<TopicImage> denied
+        && denied.code() == ErrorCode.INVALID_REPLICATION_FACTOR) {
+      return new Deny<>(
+          denied.code(),
+          "topic '%s' cannot be split now: the replicas of its new partitions need %s nodes, and only %s are available; see 'millrace cluster nodes'"
+              .formatted(
+                  name,
+                  topic.partitions().get(0).targetReplicas().size(),
+                  ReplicaPlacement.candidates(image).size()));
+    }
+    return added;
   }
 
   /** The promise of a topic that a split would break, with the alternative. */
