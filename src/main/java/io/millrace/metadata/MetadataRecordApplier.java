@@ -475,13 +475,10 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   }
 
   private static void checkVersion(int version) {
-    check(
-        version >= 1 && version <= MetadataState.SUPPORTED_VERSION,
-        "its version is "
-            + version
-            + ", this server reads 1 to "
-            + MetadataState.SUPPORTED_VERSION
-            + "; run the newer release that wrote it");
+    check(version >= 1, "its version is " + version + ", expected at least 1");
+    if (version > MetadataState.SUPPORTED_VERSION) {
+      throw new LaterVersionException(version);
+    }
   }
 
   private TopicImage topic(TopicId id) {

@@ -1,6 +1,7 @@
 package io.millrace.metadata.raft;
 
 import io.millrace.metadata.AppliedState;
+import io.millrace.metadata.LaterVersionException;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataState;
@@ -177,6 +178,8 @@ public final class ObserverMetadataLog implements MetadataLog {
     }
     try {
       applied.apply(proposal);
+    } catch (LaterVersionException e) {
+      throw new IOException(e.getMessage(), e);
     } catch (IllegalStateException e) {
       // A voter has applied this entry, so it had another state.
       throw new IOException(OTHER_HISTORY + " (" + e.getMessage() + ")", e);
