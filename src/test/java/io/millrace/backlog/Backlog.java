@@ -1,6 +1,8 @@
 package io.millrace.backlog;
 
 import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -66,13 +68,25 @@ record Backlog(
 
   /** The size of this topic's segments in a node's data directory. */
   long segmentBytes(Path data) {
+    return segments(data).stream().mapToLong(File::length).sum();
+  }
+
+  /** Forces this topic's segments in a node's data directory to disk. */
+  void fsync(Path data) throws IOException {
+    for (File segment : segments(data)) {
+      try (FileChannel channel = FileChannel.open(segment.toPath())) {
+        channel.force(false);
+      }
+    }
+  }
+
+  private List<File> segments(Path data) {
     return IntStream.range(0, partitions)
         .mapToObj(partition -> data.resolve(topic + "-" + partition).toFile())
         .map(folder -> folder.listFiles(file -> file.getName().endsWith(".log")))
         .filter(Objects::nonNull)
         .flatMap(Arrays::stream)
-        .mapToLong(File::length)
-        .sum();
+        .toList();
   }
 
   Backlog inTopic(String name) {

@@ -4,6 +4,7 @@ package io.millrace.backlog;
 enum Figure {
   RATE("MB/s"),
   COPY_RATE("MB/s until the last copy"),
+  DISK_RATE("MB/s until on disk"),
   SECONDS("seconds"),
   CPU("broker CPU s/GB"),
   READ_PER_DELIVERED("bytes read per byte delivered"),

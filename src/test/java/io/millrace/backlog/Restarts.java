@@ -1,6 +1,7 @@
 package io.millrace.backlog;
 
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.Map;
 
 /** The cases that begin when a node's process has just been started again. */
@@ -16,7 +17,8 @@ final class Restarts {
   }
 
   /**
-   * The rate at which a node copies what it has missed, from its first 2 MB until it is in sync.
+   * The rate at which a node copies what it has missed, from its first 2 MB until it is in sync,
+   * and until its copies are on disk.
    */
   static Map<Figure, Double> catchUp(Brokers brokers, Path data) throws Exception {
     long storedBytes = segmentBytes(data);
@@ -26,7 +28,11 @@ final class Restarts {
           long firstBytes = segmentBytes(data);
           Meter meter = brokers.meter();
           Stopwatch.await("in-sync replicas", 300, () -> brokers.isInSync(Backlog.MISSED.topic()));
-          return meter.delivered(segmentBytes(data) - firstBytes);
+          long copiedBytes = segmentBytes(data) - firstBytes;
+          Map<Figure, Double> figures = new EnumMap<>(meter.delivered(copiedBytes));
+          Backlog.MISSED.fsync(data);
+          figures.put(Figure.DISK_RATE, copiedBytes / 1e6 / meter.seconds());
+          return figures;
         });
   }
 
