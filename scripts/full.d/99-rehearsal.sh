@@ -76,7 +76,9 @@ url() { echo "https://$(addresses http "$1")"; }
 ask() { client_run curl -fs -m 10 --noproxy '*' --cacert clients/ca.pem -u "admin:$(<secure/admin.password)" "$(url "$1")$2"; }
 answers() { [[ $(ask "$1" "$2" | jq "$3") == true ]]; }
 cluster_says() { answers "$1" /v1/cluster "$2"; }
-millrace() { client_run "$root/scripts/millrace" "$@" -b "$(bootstrap 1 2 3)" --login secure/admin.properties; }
+
+# millrace ARGUMENT...: in a session of its own, like an application. In this script's, it would wait behind the network's delays.
+millrace() { client_run setsid --wait "$root/scripts/millrace" "$@" -b "$(bootstrap 1 2 3)" --login secure/admin.properties; }
 
 # operate ARGUMENT...: runs a command of millrace that must succeed.
 operate() { millrace "$@" || give_up "'millrace $*' has exited with $?"; }
