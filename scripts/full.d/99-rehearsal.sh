@@ -40,6 +40,8 @@ if [[ ${1:-} != --inside ]]; then
   exec unshare --net --pid --mount-proc --kill-child scripts/full.d/99-rehearsal.sh --inside
 fi
 
+# Each loop has an HTTP loop beside it, and connections of its own to the other nodes. Four of each are too many for two cores.
+export MILLRACE_EVENT_LOOPS=${MILLRACE_EVENT_LOOPS:-2}
 source scripts/lib/local-run.sh
 source scripts/lib/netlab.sh
 trap end_run EXIT
