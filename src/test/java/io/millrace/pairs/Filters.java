@@ -3,12 +3,15 @@ package io.millrace.pairs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.pairs.Client.Read;
+import io.millrace.pairs.Message.Header;
 import io.millrace.pairs.Message.Stored;
 import io.millrace.pairs.Way.Can;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -17,6 +20,10 @@ import java.util.stream.Stream;
 
 /** The filtered reads and the tables of a {@link Trial}. */
 final class Filters {
+  private static final Header SCHEMA_ERROR =
+      new Header(
+          "__schema_error", Buffer.buffer("it cannot be decoded with the schema that it names"));
+
   private final Trial trial;
   private final Messages messages;
 
@@ -141,7 +148,22 @@ final class Filters {
   }
 
   private Message sizeOnly(Message message) {
-    String json = messages.sizeOf(message).map("{\"size\":%d}"::formatted).orElse("{}");
-    return message.value() == null ? message : message.withValue(Buffer.buffer(json));
+    if (message.value() == null) {
+      return message;
+    }
+    Optional<Integer> size = messages.sizeOf(message);
+    List<Header> headers = new ArrayList<>(message.headers());
+    // Only documents can be decoded with the schema that they name.
+    if (size.isEmpty() && namesSchema(message.value())) {
+      headers.add(SCHEMA_ERROR);
+    }
+    String json = size.map("{\"size\":%d}"::formatted).orElse("{}");
+    return new Message(message.key(), Buffer.buffer(json), headers, message.timestampMs());
+  }
+
+  /** True if a value begins with 0 and an id of four bytes, or with 1 and a GUID of sixteen. */
+  private static boolean namesSchema(Buffer value) {
+    return (value.length() > 4 && value.getByte(0) == 0)
+        || (value.length() > 16 && value.getByte(0) == 1);
   }
 }
