@@ -28,6 +28,8 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -188,10 +190,14 @@ enum Row {
     @Override
     void act(Trial trial) throws Exception {
       ErrorCode denied = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+      // A reader of an empty partition is done before the answer to its first fetch.
+      Model fullest =
+          Collections.max(
+              trial.models(), Comparator.comparingLong(each -> each.end(true) - each.start()));
       try (Client writer = trial.drawn().writer().open(trial, trial.newUser("stranger"));
           Client reader = trial.drawn().reader().open(trial, trial.bystander().login)) {
         Trial.assertRefused(() -> writer.write(0, trial.messages().some()), denied);
-        Trial.assertRefused(() -> reader.read(new Read(0, -1, 0, true)), denied);
+        Trial.assertRefused(() -> reader.read(new Read(fullest.partition(), -1, 0, true)), denied);
         trial.findings().expect(Trial.client(writer.login), Kind.CLIENT_REFUSED);
         trial.findings().expect(Trial.client(reader.login), Kind.CLIENT_REFUSED);
       }
