@@ -39,7 +39,7 @@ read_at_once() {
     prints_record ask "$1" "/v1/topics/$2/records?partition=$((reader % 3))&offset=0" -f -m 60 --retry 8 &
     readers+=($!)
   done
-  for reader in "${readers[@]}"; do wait "$reader"; done
+  for reader in "${readers[@]}"; do wait "$reader" || fail "a reader got no record of $2 over HTTP"; done
   say "eight readers got a record of $2 over HTTP"
 }
 

@@ -11,6 +11,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PeerTraffic;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
+import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -39,7 +40,8 @@ public final class TypedBus {
   private final Vertx vertx;
   private final BusCodec codec;
   private final @Nullable PeerLinks links;
-  private final Set<String> consumed = ConcurrentHashMap.newKeySet();
+  private final Map<String, Context> consumed = new ConcurrentHashMap<>();
+  private final ArrivedReads arrived = new ArrivedReads(Runtime.getRuntime().maxMemory());
   private final Map<Address<ReplyBatch>, HeldReplies> loops = new ConcurrentHashMap<>();
   private final Set<Runnable> lossListeners = ConcurrentHashMap.newKeySet();
   private final AtomicInteger nextLoop = new AtomicInteger();
@@ -129,7 +131,7 @@ public final class TypedBus {
    * @throws IllegalStateException if the address already has a consumer
    */
   public <M extends BusMessage> Registration consume(Address<M> address, Consumer<M> consumer) {
-    if (!consumed.add(address.value())) {
+    if (consumed.putIfAbsent(address.value(), vertx.getOrCreateContext()) != null) {
       throw new IllegalStateException("address " + address + " already has a consumer");
     }
     MessageConsumer<Object> registered;
@@ -165,7 +167,14 @@ public final class TypedBus {
   /** Passes an encoded message of another node to its consumer; the message keeps the buffer. */
   public void deliver(String address, Buffer encoded) {
     try {
-      vertx.eventBus().send(address, codec.decodeFromWire(0, encoded), options(true));
+      BusMessage message = codec.decodeFromWire(0, encoded);
+      Consumer<BusMessage> send = passed -> vertx.eventBus().send(address, passed, options(true));
+      Context consumer = consumed.get(address);
+      if (consumer != null && message instanceof ReplyBatch mail) {
+        arrived.pass(mail, send::accept, task -> consumer.runOnContext(now -> task.run()));
+      } else {
+        send.accept(message);
+      }
     } catch (StreamException e) {
       onUnreadable(address, e);
     }
@@ -203,7 +212,7 @@ public final class TypedBus {
 
   /** The addresses that have a consumer now. */
   public Set<String> consumedAddresses() {
-    return Set.copyOf(consumed);
+    return Set.copyOf(consumed.keySet());
   }
 
   /** The addresses of all open loops, which receive every new image. */

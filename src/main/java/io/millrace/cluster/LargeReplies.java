@@ -42,7 +42,7 @@ final class LargeReplies {
     BusFrameCheck.Unfinished frame = frames.unfinished();
     if (frame != null
         && frame.missingBytes() >= MIN_BYTES
-        && ReplyRoute.of(frames.address()).flatMap(ReplyRoute::leader).isPresent()) {
+        && ReplyRoute.carriesRecords(frames.address())) {
       int arrivedBytes = read.writerIndex() - frame.bodyIndex();
       address = frames.address();
       body =

@@ -45,6 +45,11 @@ public record ReplyRoute(String connection, Optional<NodeId> leader) {
         : Optional.of(new ReplyRoute(found.group(1), Optional.of(new NodeId((int) leader))));
   }
 
+  /** True for the address of replies to a follower's fetches, or to forwarded requests. */
+  public static boolean carriesRecords(String address) {
+    return address.endsWith(".mail") && !address.endsWith(CONTROL.addressSuffix());
+  }
+
   public boolean isCatchUp() {
     return connection.equals(CATCH_UP);
   }

@@ -51,10 +51,19 @@ class BusFrameCheckTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"7, 0", "1000, 2", "65536, 2", "350000, 1", "1000000, 0"})
-  void shouldLetLargeRepliesBeCollectedAndLeaveOtherFramesWhole(int piece, int collected) {
+  @CsvSource({
+    "7, 0, .via.catch-up.from.1",
+    "1000, 2, .via.catch-up.from.1",
+    "65536, 2, .via.catch-up.from.1",
+    "350000, 1, .via.catch-up.from.1",
+    "1000000, 0, .via.catch-up.from.1",
+    "65536, 2, ''",
+    "65536, 0, .via.control"
+  })
+  void shouldLetLargeRepliesBeCollectedAndLeaveOtherFramesWhole(
+      int piece, int collected, String route) {
     // given
-    String address = "node.2.loop.7.via.catch-up.from.1.mail";
+    String address = "node.2.loop.7" + route + ".mail";
     byte[] message = new byte[300_000];
     new Random(1).nextBytes(message);
     Buffer reply = frame("millrace", address, 0, message.length);

@@ -1,5 +1,6 @@
 package io.millrace.bus.client;
 
+import io.millrace.bus.ArrivedReads;
 import io.millrace.bus.HeldReplies;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.FetchReply;
@@ -37,6 +38,9 @@ final class FetchCall implements PartitionClient.Waiting {
 
   /** The size to which a partition may exceed a smaller limit, with default settings. */
   private static final int LARGE_BATCH_BYTES = 1 << 20;
+
+  /** The pause before records that had no room on this node are fetched again. */
+  private static final long NO_ROOM_DELAY_MS = 200;
 
   private final LoopBus loop;
   private final ShardPorts ports;
@@ -332,15 +336,31 @@ final class FetchCall implements PartitionClient.Waiting {
 
   private void afterTurns(FetchTurns turns, FetchReply reply, Consumer<FetchReply> callback) {
     sequel = null;
-    if (!turns.hasReadLessThan(lastRound ? 1 : minBytes)) {
+    boolean awaitsRoom = reply.results().contains(ArrivedReads.NO_ROOM) && canAwaitRoom();
+    if (!awaitsRoom && !turns.hasReadLessThan(lastRound ? 1 : minBytes)) {
       callback.accept(reply);
       return;
     }
-    // So few records fit without turns, and the shards have to watch for more.
     reply.results().forEach(ReadResult::releaseRecords);
     FetchCall again = new FetchCall(loop, ports, request, session, callback);
     sequel = again;
-    again.firstRound(waitingFetches);
+    if (awaitsRoom) {
+      loop.later(NO_ROOM_DELAY_MS).onSuccess(timer -> again.startUnlessCancelled(waitingFetches));
+    } else {
+      // So few records fit without turns, and the shards have to watch for more.
+      again.firstRound(waitingFetches);
+    }
+  }
+
+  private boolean canAwaitRoom() {
+    long leftMs = TimeUnit.NANOSECONDS.toMillis(hardDeadlineNanos() - loop.nowNanos());
+    return leftMs > NO_ROOM_DELAY_MS && !loop.isClosed();
+  }
+
+  private void startUnlessCancelled(Set<FetchCall> waiting) {
+    if (!isDone()) {
+      start(waiting);
+    }
   }
 
   private static List<ReadResult> complete(List<@Nullable ReadResult> results, boolean isInVain) {

@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -239,7 +240,7 @@ final class RecordReads {
       }
     }
 
-    private void onRecords(ReadResult result, @Nullable RecordSlice visible) throws IOException {
+    private void onRecords(ReadResult result, @Nullable RecordSlice visible) {
       if (visible != null && visible.sizeBytes() == 0) {
         offset = Math.max(offset, visible.nextOffset());
         if (waits || offset < result.lastStableOffset()) {
@@ -247,10 +248,16 @@ final class RecordReads {
           return;
         }
       }
-      memory.requireRoom();
-      ByteBuffer batches = visible == null ? ByteBuffer.allocate(0) : visible.readAll();
       long end = visible == null ? offset : visible.nextOffset();
-      answer.complete(json(head(result), result, batches, offset, end));
+      complete(
+          visible == null ? 0 : visible.sizeBytes(),
+          () -> json(head(result), result, batchesOf(visible), offset, end));
+    }
+
+    /** Answers with the JSON of so many bytes of records, once the node has the heap for it. */
+    private void complete(int sizeBytes, Supplier<Buffer> json) {
+      memory.requireRoom();
+      answer.complete(sessions.services().decodeMemory().decode(sizeBytes, json));
     }
 
     private void scan(FilteredRead read, ReadResult result, RecordSlice block) {
@@ -273,11 +280,12 @@ final class RecordReads {
     private void answer(FilteredRead read, ReadResult result) {
       isScanning = true;
       try {
-        memory.requireRoom();
+        ByteBuffer batches = read.batches();
         ByteBuf json = head(result);
         ByteBufUtil.writeAscii(json, ",\"undecodableRecords\":\"" + read.undecodable() + "\"");
         appendGaps(read.gaps(), json);
-        answer.complete(json(json, result, read.batches(), read.firstOffset(), offset));
+        complete(
+            batches.remaining(), () -> json(json, result, batches, read.firstOffset(), offset));
       } catch (UnparsedSchemaException e) {
         e.whenParsed(() -> answer(read, result));
       } catch (RuntimeException e) {
@@ -307,6 +315,14 @@ final class RecordReads {
             json);
       }
       return BufferInternal.buffer(json);
+    }
+  }
+
+  private static ByteBuffer batchesOf(@Nullable RecordSlice slice) {
+    try {
+      return slice == null ? ByteBuffer.allocate(0) : slice.readAll();
+    } catch (IOException e) {
+      throw unreadable(e);
     }
   }
 

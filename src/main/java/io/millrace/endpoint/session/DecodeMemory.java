@@ -4,9 +4,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
- * The node's limit on the heap for decoding large JSON messages, which takes several times their
- * size. An event loop that finds no room waits for the others. Those only compute meanwhile, so it
- * waits no longer than a single loop would have worked on the same messages.
+ * The node's limit on the heap for decoding or writing large JSON messages, which takes several
+ * times their size. An event loop that finds no room waits for the others. Those only compute
+ * meanwhile, so it waits no longer than a single loop would have worked on the same messages.
  *
  * <p>Threading: thread-safe.
  */

@@ -17,6 +17,9 @@ final class JsonText {
   private static final byte[] SMALLEST_LONG =
       Long.toString(Long.MIN_VALUE).getBytes(StandardCharsets.US_ASCII);
 
+  /** The bytes that are encoded at a time. A multiple of three needs no padding. */
+  private static final int BASE64_PIECE_BYTES = 3 << 14;
+
   private JsonText() {}
 
   /**
@@ -86,8 +89,12 @@ final class JsonText {
 
   /** Writes bytes as a quoted base64 string. */
   static void writeBase64(ByteBuf target, byte[] bytes, int from, int to) {
-    ByteBuffer encoded = Base64.getEncoder().encode(ByteBuffer.wrap(bytes, from, to - from));
-    target.writeByte('"').writeBytes(encoded).writeByte('"');
+    target.ensureWritable((to - from + 2) / 3 * 4 + 2).writeByte('"');
+    for (int at = from; at < to; at += BASE64_PIECE_BYTES) {
+      ByteBuffer piece = ByteBuffer.wrap(bytes, at, Math.min(BASE64_PIECE_BYTES, to - at));
+      target.writeBytes(Base64.getEncoder().encode(piece));
+    }
+    target.writeByte('"');
   }
 
   /** Writes a 64-bit number as a quoted string. */

@@ -3,6 +3,7 @@ package io.millrace.bus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.Admission;
+import io.millrace.bus.ArrivedReads;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
@@ -541,6 +542,46 @@ class BusPartitionClientIT {
     answerInSession(1, new HeldSlice(6));
     assertThat(TestLoop.get(reply).results()).map(FetchCall::sizeBytes).containsExactly(5, 6);
     assertNothingPending();
+  }
+
+  @Test
+  void shouldFetchAgainIfTheRecordsHadNoRoom() {
+    // given
+    start(1);
+    CompletableFuture<FetchReply> reply = fetch(0, 1, List.of(on(0)));
+
+    // when
+    answerWithNoRoom();
+
+    // then
+    ShardRequest.Read again = shards.get(0).next(ShardRequest.Read.class);
+    shards.get(0).reply(again, readDone(again, false, new HeldSlice(5)));
+    assertThat(TestLoop.get(reply).results()).map(FetchCall::sizeBytes).containsExactly(5);
+    assertNothingPending();
+  }
+
+  @Test
+  void shouldNotWaitForRoomBeyondTheDeadline() {
+    // given
+    start(1);
+    CompletableFuture<FetchReply> reply = fetch(0, 1, List.of(on(0)));
+    advanceMs(GRACE_MS - 1);
+
+    // when
+    answerWithNoRoom();
+
+    // then
+    assertThat(TestLoop.get(reply).results()).containsExactly(ArrivedReads.NO_ROOM);
+    assertNothingPending();
+  }
+
+  private void answerWithNoRoom() {
+    ShardRequest.Read read = shards.get(0).next(ShardRequest.Read.class);
+    shards
+        .get(0)
+        .reply(
+            read,
+            new ShardReply.ReadDone(read.correlationId(), List.of(ArrivedReads.NO_ROOM), false));
   }
 
   /** Runs a fetch of both shards that the first one wakes; returns the read at the second. */

@@ -12,9 +12,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -63,6 +65,21 @@ final class JsonRecordsTest {
 
     // then
     assertThat(body.substring(0, 200)).contains("\"key\":", "\"valueBase64\":\"AAAA");
+  }
+
+  @Test
+  void shouldWriteALongBinaryValueAsOneBase64Text() {
+    // given
+    byte[] value = new byte[200_000];
+    new Random(1).nextBytes(value);
+    RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 100);
+    builder.append(5, bytes(0), ByteBuffer.wrap(value), List.of());
+
+    // when
+    String body = body(at(0, builder), 0, 1);
+
+    // then
+    assertThat(body).contains('"' + Base64.getEncoder().encodeToString(value) + '"');
   }
 
   @Test
