@@ -13,8 +13,13 @@ source scripts/lib/local-run.sh
 readonly TOPIC=flights PARTITION=0 LAG_MS=4000
 SETTINGS=("replica.lag.time.max.ms=$LAG_MS")
 
-# ruined I: what says of which topic and partition a log is.
-ruined() { echo "$(node_data "$1")/$TOPIC-$PARTITION/partition.meta"; }
+# break_log I: makes each read of one file fail, as on a bad disk. If the file were only corrupt, the node would copy the log again.
+break_log() {
+  local file
+  file=$(node_data "$1")/$TOPIC-$PARTITION/leader-epoch
+  rm "$file"
+  mkdir "$file"
+}
 
 # partition_says I FILTER: whether a jq filter holds of the partition as node I sees it.
 partition_says() { ask "$1" "/v1/topics/$TOPIC" | jq -e ".partitions[$PARTITION] | $2" >/dev/null 2>&1; }
@@ -43,7 +48,7 @@ await_that 60 'three nodes, whole' is_whole 2
 declare -A before
 for i in 2 3; do before[$i]=$(lines "$i"); done
 kill_node 1
-echo 'of something else' >"$(ruined 1)"
+break_log 1
 await_that 30 'the others lead everything' cluster_says 2 '.offlinePartitionCount == 0 and ([.brokers[] | select(.fenced) | .nodeId] == [1])'
 start_nodes 3 1
 await_that 60 'node 1 is back, without one partition' is_without_first
