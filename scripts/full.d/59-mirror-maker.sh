@@ -26,6 +26,7 @@ start_millrace
 # A pair of offsets is stored for each record, so that those of groups can be checked exactly.
 start_mirror_maker clusters=kafka,millrace "kafka.bootstrap.servers=$kafka" "millrace.bootstrap.servers=$bootstrap" \
   {'kafka->millrace','millrace->kafka'}.enabled=true {kafka,millrace}.consumer.isolation.level=read_committed \
+  'kafka->millrace.groups=kafka-.*' 'millrace->kafka.groups=millrace-.*' \
   sync.group.offsets.enabled=true offset.lag.max=0 offset.flush.interval.ms=1000 \
   {refresh.{topics,groups},sync.{topic.{configs,acls},group.offsets},emit.checkpoints}.interval.seconds=2
 

@@ -139,6 +139,18 @@ final class MirrorMakerChecks {
     NewTopic topic = new NewTopic(TOPIC, 3, (short) 1).configs(settings);
     source.admin().createTopics(List.of(topic)).all().get();
     await(SETTINGS, this::settingsOfCopy);
+    createGroups();
+  }
+
+  /**
+   * Creates the groups before there are offsets to copy. MirrorMaker restarts its task for each new
+   * group, and logs an error if that interrupts a copy.
+   */
+  private void createGroups() throws Exception {
+    var start = Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(0));
+    for (String protocol : PROTOCOLS) {
+      source.admin().alterConsumerGroupOffsets(group(protocol), start).all().get();
+    }
   }
 
   private void copiesRecords() throws Exception {
