@@ -74,9 +74,11 @@ for protocol in SASL_PLAINTEXT SASL_SSL; do
     start_check "kcat: OAUTHBEARER with $protocol, token for others" \
       kcat_says 'the token is for another audience' "${tokens_of[@]}" -X "sasl.oauthbearer.token.endpoint.url=$endpoint/other"
   fi
+  # Without the right issuer, the token would be refused before its signature is checked.
   start_check "kcat: OAUTHBEARER with $protocol, unsigned token" \
     kcat_says 'not a JWT that its issuer has signed' \
-    -X sasl.mechanisms=OAUTHBEARER -X enable.sasl.oauthbearer.unsecure.jwt=true -X sasl.oauthbearer.config=principal=ann
+    -X sasl.mechanisms=OAUTHBEARER -X enable.sasl.oauthbearer.unsecure.jwt=true \
+    -X 'sasl.oauthbearer.config=principalClaimName=iss principal=https://issuer.test'
   for mechanism in scram-sha-256 scram-sha-512 plain; do
     start_check "KafkaJS: $mechanism with $protocol" \
       timeout 60 node "$modules/log-in.cjs" "$bootstrap" "$ca" "$mechanism" ann:secret ann:guess nobody:secret
