@@ -53,6 +53,8 @@ consumer.on(consumer.events.REBALANCING, () => letGo('revoked'));
 consumer.on(consumer.events.CRASH, ({ payload }) => {
   say(`remark crash: ${payload.error.message}`.replace(/\n/g, ' '));
   letGo('revoked');
+  // KafkaJS does not restart if it loses its only broker while it asks for the coordinator.
+  if (!payload.restart && payload.error.message === 'Failed to find group coordinator') consume().catch(exitWith);
 });
 consumer.on(consumer.events.COMMIT_OFFSETS, ({ payload }) => {
   const positions = payload.topics.flatMap(({ partitions }) => partitions.map((p) => `${p.partition}:${p.offset}`));
@@ -66,7 +68,7 @@ process.stdin.on('end', async () => {
   process.exit(0);
 });
 
-(async () => {
+async function consume() {
   await consumer.connect();
   await consumer.subscribe({ topic, fromBeginning: true });
   await consumer.run({
@@ -78,7 +80,11 @@ process.stdin.on('end', async () => {
       say(`read ${batch.partition} ${batch.firstOffset()} ${batch.lastOffset()}`);
     },
   });
-})().catch((error) => {
+}
+
+function exitWith(error) {
   say(`remark ${error.message}`.replace(/\n/g, ' '));
   process.exit(1);
-});
+}
+
+consume().catch(exitWith);
