@@ -207,6 +207,10 @@ final class SimulatedVertx {
     return switch (method) {
       case "consumer", "localConsumer" -> consumer((String) arguments[0]);
       case "sender" -> sender((String) arguments[0], (DeliveryOptions) arguments[1]);
+      case "send" -> {
+        write((String) arguments[0], last(arguments), (BusMessage) arguments[1]);
+        yield bus;
+      }
       default -> only("registerCodec", method, bus);
     };
   }
@@ -227,7 +231,10 @@ final class SimulatedVertx {
   private MessageProducer<?> sender(String address, DeliveryOptions options) {
     return fake(
         MessageProducer.class,
-        (method, arguments) -> only("write", method, write(address, options, last(arguments))));
+        (method, arguments) ->
+            method.equals("address")
+                ? address
+                : only("write", method, write(address, options, last(arguments))));
   }
 
   private Future<Void> write(String address, DeliveryOptions options, BusMessage message) {
