@@ -100,7 +100,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a cut journal passes for a torn write",
             CUT_METADATA,
-            251,
+            482,
             piece(
                 "node/NodeDisk",
                 "intact >= synced.bytes()",
@@ -108,7 +108,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a single node's cut metadata passes for a torn write",
             CUT_METADATA,
-            119,
+            152,
             piece(
                 "node/NodeDisk",
                 "intact >= synced.bytes()",
@@ -165,11 +165,11 @@ class OperatorMutationSimulationTest {
   private static Stream<Mistake> inPartitions() {
     return Stream.of(
         mistake(
-            "a folder that the metadata lacks is deleted", CUT_METADATA, 119, UNKNOWN_IS_DELETED),
+            "a folder that the metadata lacks is deleted", CUT_METADATA, 350, UNKNOWN_IS_DELETED),
         mistake(
             "offsets in a topic that the metadata lacks are deleted",
             CUT_METADATA,
-            119,
+            350,
             piece(
                 "group/Offsets",
                 "image.deletedTopics().contains(partition.topicId())",
@@ -177,7 +177,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a folder in the way of a new topic is deleted",
             CUT_METADATA,
-            86,
+            53,
             piece(
                 "partition/storage/StoredPartitions",
                 "Kept waiting = occupant == null &&",
@@ -185,12 +185,12 @@ class OperatorMutationSimulationTest {
         mistake(
             "a missing folder becomes an empty log",
             LOSE_FOLDER,
-            313,
+            148,
             piece("partition/storage/Losses", "if (known != null && (", "if (false && (")),
         mistake(
             "a missing first segment passes for retention",
             LOSE_SEGMENT,
-            215,
+            50,
             piece(
                 "partition/storage/Losses",
                 "isStartKnown && directory.areLogStartsExact()",
@@ -198,7 +198,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "without checkpoints, a bad batch passes for a torn write",
             LOSE_CHECKPOINTS,
-            216,
+            513,
             piece(
                 "partition/storage/StoredPartitions",
                 "isUnknown ? LastStop.PROCESS_DIED : lastStop",
@@ -214,12 +214,12 @@ class OperatorMutationSimulationTest {
         mistake(
             "a replica that is added again keeps its old files",
             MOVE_WHILE_DOWN,
-            695,
+            431,
             piece("partition/storage/StoredPartitions", "isAdded && hasRecords(id)", "false")),
         mistake(
             "a node deletes by its own settings and date",
             MISCONFIGURE,
-            10,
+            43,
             piece(
                 "model/image/ClusterRetention", "isClockInDoubt ? NO_EXPIRY", "false ? NO_EXPIRY"),
             piece(
@@ -242,7 +242,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the leader forgets a removed replica, but trusts its late fetch",
             MOVE_THERE_AND_BACK,
-            4323,
+            1221,
             REMOVAL_KEEPS_EPOCH,
             OLD_FETCHES_COUNT),
         mistake(
@@ -257,7 +257,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "voters are removed whether they answer or not",
             LOSE_MACHINE,
-            80,
+            476,
             piece(
                 "metadata/raft/MembershipPlan",
                 "|| !changesVoters(change, now)",
@@ -265,7 +265,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the replication factor is not restored",
             DRAIN,
-            4,
+            37,
             piece(
                 "metadata/Balancer",
                 "image.supports(Feature.SAFE_OPERATIONS) ? topic.replicationFactor() : 0",
@@ -273,7 +273,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a move completes with too few replicas in sync",
             DRAIN,
-            268,
+            70,
             piece("metadata/Reassignment", "inSync.size() < inSyncNeeded(draft)", "false")));
   }
 
@@ -302,12 +302,12 @@ class OperatorMutationSimulationTest {
         mistake(
             "a forgotten node stays a fenced broker",
             LOSE_MACHINE,
-            47,
+            80,
             piece("metadata/BrokerRules", "records.add(new BrokerForgotten(node));", "")),
         mistake(
             "a restarted replica leads without a comparison",
             RESTORE_BACKUP,
-            46,
+            409,
             piece("metadata/ReplicaComparison", "lacksCommitted(position(node))", "false"),
             piece(
                 "metadata/ReplicaComparison",
@@ -320,12 +320,12 @@ class OperatorMutationSimulationTest {
         mistake(
             "a longer log leads without the deletion that it missed",
             DELETE_RECORDS,
-            5995,
+            5533,
             piece("partition/ReplicaRole", "leads && start > log.startOffset()", "false")),
         mistake(
             "an empty follower skips offsets that were given again",
             DELETE_RECORDS,
-            418,
+            2893,
             piece(
                 "replication/FollowerReplica", "isStartInDoubt && log.startOffset() > 0", "false")),
         mistake(
@@ -352,7 +352,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "tiering ends while a replica begins behind the uploads",
             TIER_OFF,
-            620,
+            752,
             piece("metadata/TierRemovalGuard", "byStart.size() > 1", "false")),
         mistake(
             "retention goes past the trash",
@@ -369,15 +369,15 @@ class OperatorMutationSimulationTest {
         mistake(
             "a move completes before the new copy is synced",
             MOVE_THERE_AND_BACK,
-            0,
+            99,
             piece(
                 "verticle/replication/ReplicaFetcher",
                 "steps.flushForMove(partition.hosted())",
                 "false")),
         mistake(
             "a cut on a full disk takes its replica offline for good",
-            ROT,
-            118,
+            MOVE_THERE_AND_BACK,
+            66,
             piece("partition/PartitionReplication", "shortage = Optional.of(cause);", "")));
   }
 
