@@ -111,9 +111,14 @@ final class GroupCommand extends CommandGroup {
                   "The settings, such as consumer.session.timeout.ms=10000. An empty value restores the default.")
           Map<String, String> changes)
       throws InterruptedException {
-    Map<String, String> own =
-        AdminSession.ask(client, admin -> admin.queues().alter(group, changes));
-    print("settings of " + Escapes.show(group) + ": " + (own.isEmpty() ? "defaults" : own));
+    try (AdminSession session = new AdminSession(client)) {
+      Map<String, String> own = AdminSession.await(session.admin().queues().alter(group, changes));
+      print("settings of " + Escapes.show(group) + ": " + (own.isEmpty() ? "defaults" : own));
+      if (!own.isEmpty()) {
+        GroupSettingNotes.ask(session.admin(), group, own.keySet())
+            .forEach(note -> print("note: " + note));
+      }
+    }
   }
 
   @Command(

@@ -87,6 +87,23 @@ class GroupCommandsIT {
   }
 
   @Test
+  void shouldSayWhenNoMemberUsesASetting() throws Exception {
+    // given
+    String timeout = "consumer.session.timeout.ms=10000";
+    broker.done("topic", "create", "tuned");
+    broker.pass(utf8(numbers(0, 1)), "produce", "tuned");
+    broker.values("tuned", "--group", "tuners", "--max", "1");
+
+    // when // then
+    assertThat(broker.done("group", "set", "tuners", timeout))
+        .isEqualTo("settings of tuners: {" + timeout + "}\n");
+    assertThat(broker.done("group", "set", "tunres", timeout))
+        .endsWith("note: this group does not exist yet\n");
+    assertThat(broker.done("group", "set", "tuners", "share.auto.offset.reset=earliest"))
+        .endsWith("note: share.auto.offset.reset has no effect while this is a consumer group\n");
+  }
+
+  @Test
   void shouldRefuseToResetOrDeleteAGroupThatHasMembers() throws Exception {
     // given
     broker.done("topic", "create", "busy", "--partitions", "2");

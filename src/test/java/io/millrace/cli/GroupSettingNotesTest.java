@@ -1,0 +1,34 @@
+package io.millrace.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.GroupDetails;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class GroupSettingNotesTest {
+  private static final String TIMEOUT = "consumer.session.timeout.ms";
+  private static final String CLASSIC =
+      "classic members use their own session.timeout.ms and heartbeat.interval.ms";
+
+  private static List<String> notes(String groupType, String memberType, String... names) {
+    var member = new GroupDetails.Member("m", null, "", "", memberType, 1, List.of(), List.of());
+    return GroupSettingNotes.of(
+        new GroupDetails("g", groupType, "Stable", 1, "", "", List.of(member)), List.of(names));
+  }
+
+  @Test
+  void shouldSayNothingOfSettingsThatApply() {
+    assertThat(notes("consumer", "consumer", TIMEOUT)).isEmpty();
+    assertThat(notes("streams", "streams", "streams.num.standby.replicas")).isEmpty();
+    assertThat(notes("share", "share", "share.order", "errors.deadletterqueue.topic.name"))
+        .isEmpty();
+  }
+
+  @Test
+  void shouldSayThatClassicMembersHaveTheirOwnTimeouts() {
+    assertThat(notes("classic", "classic", TIMEOUT))
+        .containsExactly(TIMEOUT + " has no effect while this is a classic group", CLASSIC);
+    assertThat(notes("consumer", "classic", TIMEOUT)).containsExactly(CLASSIC);
+  }
+}
