@@ -2,6 +2,7 @@ package io.millrace.model.config;
 
 import io.millrace.model.Feature;
 import java.util.List;
+import java.util.Optional;
 
 /** The settings of the controller, and of each broker's connection to it. */
 public final class ControllerSettings {
@@ -80,6 +81,17 @@ public final class ControllerSettings {
   static final List<Setting<?>> ALL = Setting.constantsOf(ControllerSettings.class);
 
   private ControllerSettings() {}
+
+  /** The warning for a {@code metadata.version.max} above every version that this release has. */
+  public static Optional<String> uselessPin(SettingValues settings) {
+    int most = settings.get(METADATA_VERSION_MAX);
+    return most <= Feature.latestVersion()
+        ? Optional.empty()
+        : Optional.of(
+            ("metadata.version.max=%s pins nothing, because the latest version is %s; use the"
+                    + " \"metadata version for upgrades\" that cluster status shows")
+                .formatted(most, Feature.latestVersion()));
+  }
 
   /** The metadata version that a node with these settings registers as its highest. */
   public static int highestMetadataVersion(SettingValues settings) {
