@@ -32,6 +32,7 @@ import io.millrace.endpoint.schema.StreamRegistry;
 import io.millrace.endpoint.session.ClientBalancer;
 import io.millrace.endpoint.session.CrowdLimits;
 import io.millrace.endpoint.session.DecodeMemory;
+import io.millrace.endpoint.session.FilterMemory;
 import io.millrace.endpoint.session.LoopScheduler;
 import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.NodeSessions;
@@ -115,6 +116,7 @@ final class Endpoints {
   private final NodeProducers producers;
   private final NodePresence presence;
   private final DecodeMemory decodeMemory = new DecodeMemory(Runtime.getRuntime().maxMemory());
+  private final FilterMemory filterMemory = new FilterMemory(Runtime.getRuntime().maxMemory());
   private final SchemaParser schemaParser;
   private final SchemaLookups schemaLookups = new SchemaLookups();
   private final RecordSchemas recordSchemas;
@@ -348,6 +350,7 @@ final class Endpoints {
         new ConsumerProtocolCodec(),
         recordSchemas,
         decodeMemory,
+        filterMemory,
         access.logins(),
         access.quotas(),
         access.logins().journal(),

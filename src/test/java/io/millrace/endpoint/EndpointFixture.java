@@ -15,6 +15,7 @@ import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.session.CrowdLimits;
 import io.millrace.endpoint.session.DecodeMemory;
+import io.millrace.endpoint.session.FilterMemory;
 import io.millrace.endpoint.session.LoopScheduler;
 import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.RecordSchemas;
@@ -148,6 +149,7 @@ public abstract class EndpointFixture implements AutoCloseable {
             topic -> Optional.empty(),
             task -> Future.succeededFuture(task.get())),
         new DecodeMemory(1 << 28),
+        new FilterMemory(1 << 28),
         listener.logins(),
         listener.quotas(),
         listener.logins().journal(),

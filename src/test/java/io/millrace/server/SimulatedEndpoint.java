@@ -20,6 +20,7 @@ import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.CrowdLimits;
 import io.millrace.endpoint.session.DecodeMemory;
+import io.millrace.endpoint.session.FilterMemory;
 import io.millrace.endpoint.session.LoopScheduler;
 import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.RecordSchemas;
@@ -177,6 +178,7 @@ final class SimulatedEndpoint extends VerticleBase implements LoopTasks {
             topic -> Optional.empty(),
             parse -> onWorker(parse::get)),
         new DecodeMemory(MEMORY_BYTES),
+        new FilterMemory(MEMORY_BYTES),
         null,
         new TestQuotas().node(node.time()),
         new AccessJournal(AuditTrail.NONE),

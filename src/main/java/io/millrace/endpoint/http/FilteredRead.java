@@ -133,6 +133,11 @@ final class FilteredRead {
     return gaps;
   }
 
+  int sizeBytes() {
+    return batches.size();
+  }
+
+  /** A copy of the matches. */
   ByteBuffer batches() {
     return ByteBuffer.wrap(batches.toByteArray());
   }

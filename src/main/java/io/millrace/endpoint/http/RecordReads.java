@@ -6,6 +6,7 @@ import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.OutgoingMemory;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.FilterMemory;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
@@ -19,6 +20,7 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.JsonRecords;
+import io.millrace.record.BufferSlice;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
@@ -144,6 +146,11 @@ final class RecordReads {
     /** Together they outlast a failover, or the start of a detour around a dead link. */
     private static final int MAX_TIMEOUTS = 3;
 
+    /** The pause before a block that had no room is fetched again. */
+    private static final int NO_ROOM_DELAY_MS = 200;
+
+    private final long roomDeadlineNanos;
+    private final FilterMemory.Share share = sessions.services().filterMemory().newShare();
     private final Promise<Buffer> answer = Promise.promise();
     private final ReadQuery query;
     private final ClientAccess access;
@@ -153,7 +160,7 @@ final class RecordReads {
     private PartitionClient.@Nullable Waiting fetch;
     private Isolation readAs;
     private final @Nullable FilteredRead filtered;
-    private boolean isScanning;
+    private boolean isBetweenFetches;
     private int timeouts;
 
     Reading(ReadQuery query, ClientAccess access, long offset, int waitMs) {
@@ -167,6 +174,8 @@ final class RecordReads {
       this.waits = waitMs > 0;
       this.readAs = query.isolation();
       this.deadlineNanos = deadline(Math.max(waitMs, 1));
+      this.roomDeadlineNanos = deadline(waitMs + ReadQuery.MAX_WAIT_MS);
+      answer.future().onComplete(done -> share.release());
     }
 
     void fetch() {
@@ -190,6 +199,7 @@ final class RecordReads {
     }
 
     private void fetchAgain() {
+      isBetweenFetches = false;
       deadlineNanos = Math.max(deadlineNanos, deadline(1));
       fetch();
     }
@@ -197,7 +207,7 @@ final class RecordReads {
     void end() {
       waits = false;
       deadlineNanos = deadline(1);
-      if (!isScanning) {
+      if (!isBetweenFetches) {
         if (fetch != null) {
           fetch.cancel();
         }
@@ -225,8 +235,12 @@ final class RecordReads {
           onRecords(result, visible);
         } else if (visible == null) {
           answer(filtered, result);
-        } else {
+        } else if (share.tryHoldForScan(filtered.sizeBytes() + heapBytes(slice))) {
           scan(filtered, result, visible.retain());
+        } else if (filtered.isEmpty() && !closed) {
+          awaitRoom();
+        } else {
+          answer(filtered, result);
         }
       } catch (UnparsedSchemaException e) {
         e.whenParsed(this::fetchAgain);
@@ -240,6 +254,17 @@ final class RecordReads {
       }
     }
 
+    private void awaitRoom() {
+      if (time.monotonicNanos() - roomDeadlineNanos > 0) {
+        throw new StreamException(
+            ErrorCode.THROTTLED, "memory for filtered reads is used up; try again later");
+      }
+      isBetweenFetches = true;
+      sessions
+          .tasks()
+          .afterReading(TimeUnit.MILLISECONDS.toNanos(NO_ROOM_DELAY_MS), this::fetchAgain);
+    }
+
     private void onRecords(ReadResult result, @Nullable RecordSlice visible) {
       if (visible != null && visible.sizeBytes() == 0) {
         offset = Math.max(offset, visible.nextOffset());
@@ -249,27 +274,30 @@ final class RecordReads {
         }
       }
       long end = visible == null ? offset : visible.nextOffset();
+      memory.requireRoom();
+      Supplier<ByteBuffer> batches = batchesOf(visible);
       complete(
           visible == null ? 0 : visible.sizeBytes(),
-          () -> json(head(result), result, batchesOf(visible), offset, end));
+          () -> json(head(result), result, batches.get(), offset, end));
     }
 
     /** Answers with the JSON of so many bytes of records, once the node has the heap for it. */
     private void complete(int sizeBytes, Supplier<Buffer> json) {
-      memory.requireRoom();
       answer.complete(sessions.services().decodeMemory().decode(sizeBytes, json));
     }
 
     private void scan(FilteredRead read, ReadResult result, RecordSlice block) {
-      isScanning = true;
+      isBetweenFetches = true;
       read.scan(result, block)
           .onFailure(answer::fail)
           .onSuccess(
               scanned -> {
                 offset = read.nextOffset();
                 waits &= read.isEmpty() && deadlineNanos - time.monotonicNanos() > 0;
-                if (!read.isOver() && !closed && (waits || offset < result.lastStableOffset())) {
-                  isScanning = false;
+                if (!read.isOver()
+                    && !closed
+                    && (waits || offset < result.lastStableOffset())
+                    && share.tryHoldForFetch(read.sizeBytes())) {
                   fetchAgain();
                 } else {
                   answer(read, result);
@@ -278,14 +306,14 @@ final class RecordReads {
     }
 
     private void answer(FilteredRead read, ReadResult result) {
-      isScanning = true;
+      isBetweenFetches = true;
       try {
-        ByteBuffer batches = read.batches();
+        memory.requireRoom();
         ByteBuf json = head(result);
         ByteBufUtil.writeAscii(json, ",\"undecodableRecords\":\"" + read.undecodable() + "\"");
         appendGaps(read.gaps(), json);
         complete(
-            batches.remaining(), () -> json(json, result, batches, read.firstOffset(), offset));
+            read.sizeBytes(), () -> json(json, result, read.batches(), read.firstOffset(), offset));
       } catch (UnparsedSchemaException e) {
         e.whenParsed(() -> answer(read, result));
       } catch (RuntimeException e) {
@@ -318,7 +346,26 @@ final class RecordReads {
     }
   }
 
-  private static ByteBuffer batchesOf(@Nullable RecordSlice slice) {
+  /**
+   * The bytes of a slice. A file is read at once, so that no other event loop waits for the disk.
+   * Memory is copied only when the bytes are needed.
+   */
+  private static Supplier<ByteBuffer> batchesOf(@Nullable RecordSlice slice) {
+    if (slice == null || slice instanceof BufferSlice) {
+      return () -> readAll(slice);
+    }
+    ByteBuffer batches = readAll(slice);
+    return () -> batches;
+  }
+
+  /** The heap that a block counts for. The few workers limit ordinary blocks from files. */
+  private static long heapBytes(@Nullable RecordSlice slice) {
+    return slice == null || (slice.file() != null && slice.sizeBytes() <= Scan.BLOCK_BYTES)
+        ? 0
+        : slice.sizeBytes();
+  }
+
+  private static ByteBuffer readAll(@Nullable RecordSlice slice) {
     try {
       return slice == null ? ByteBuffer.allocate(0) : slice.readAll();
     } catch (IOException e) {

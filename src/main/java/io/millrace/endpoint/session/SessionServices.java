@@ -57,6 +57,7 @@ public record SessionServices(
     SubscriptionCodec subscriptions,
     RecordSchemas schemas,
     DecodeMemory decodeMemory,
+    FilterMemory filterMemory,
     ClientLogins logins,
     NodeQuotas quotas,
     AccessJournal journal,

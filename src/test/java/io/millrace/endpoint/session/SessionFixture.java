@@ -164,6 +164,7 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
                 new RecordSchemas(
                     schemas, new SchemaParser(), topic -> Optional.empty(), this::parseLater),
                 new DecodeMemory(1 << 28),
+                new FilterMemory(1 << 28),
                 null,
                 quotas.node(this),
                 new AccessJournal(AuditTrail.NONE),
