@@ -4,6 +4,7 @@ import io.millrace.client.Admin;
 import io.millrace.client.GroupDetails;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.group.GroupType;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,7 +32,9 @@ final class GroupSettingNotes {
   static List<String> of(GroupDetails group, Collection<String> names) {
     List<String> notes = new ArrayList<>();
     for (String name : names) {
-      if (!typeOf(name).equals(group.type())) {
+      if (OwnGroupSettings.isOnlyStored(name)) {
+        notes.add(name + " has no effect; it is only stored for Kafka's tools");
+      } else if (!typeOf(name).equals(group.type())) {
         notes.add("%s has no effect while this is a %s group".formatted(name, group.type()));
       }
     }

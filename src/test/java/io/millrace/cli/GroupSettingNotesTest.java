@@ -26,6 +26,17 @@ final class GroupSettingNotesTest {
   }
 
   @Test
+  void shouldSayThatASettingIsOnlyStored() {
+    String stored = " has no effect; it is only stored for Kafka's tools";
+    assertThat(notes("consumer", "consumer", "consumer.assignment.interval.ms", TIMEOUT))
+        .containsExactly("consumer.assignment.interval.ms" + stored);
+    assertThat(notes("streams", "streams", "streams.num.warmup.replicas"))
+        .containsExactly("streams.num.warmup.replicas" + stored);
+    assertThat(notes("consumer", "consumer", "share.assignor.offload.enable"))
+        .containsExactly("share.assignor.offload.enable" + stored);
+  }
+
+  @Test
   void shouldSayThatClassicMembersHaveTheirOwnTimeouts() {
     assertThat(notes("classic", "classic", TIMEOUT))
         .containsExactly(TIMEOUT + " has no effect while this is a classic group", CLASSIC);

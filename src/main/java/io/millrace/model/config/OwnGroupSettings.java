@@ -28,6 +28,15 @@ public final class OwnGroupSettings {
       GroupSettings.GROUP_STREAMS_INITIAL_REBALANCE_DELAY_MS.renamed(
           "streams.initial.rebalance.delay.ms");
 
+  private static final List<Setting<?>> USED_BY_READERS =
+      List.of(
+          CONSUMER_SESSION_TIMEOUT_MS,
+          CONSUMER_HEARTBEAT_INTERVAL_MS,
+          STREAMS_SESSION_TIMEOUT_MS,
+          STREAMS_HEARTBEAT_INTERVAL_MS,
+          STREAMS_NUM_STANDBY_REPLICAS,
+          STREAMS_INITIAL_REBALANCE_DELAY_MS);
+
   private static final Setting<Integer> CONSUMER_ASSIGNMENT_INTERVAL_MS =
       Setting.integer("consumer.assignment.interval.ms", 1_000, 0, 15_000)
           .doc("Minimum time between two assignments.");
@@ -81,6 +90,14 @@ public final class OwnGroupSettings {
   /** The settings of a group without any value of its own. */
   public static SettingValues none() {
     return NONE;
+  }
+
+  /** Tells whether a setting is one of Kafka's that is stored, but has no effect here. */
+  public static boolean isOnlyStored(String name) {
+    Stream<Setting<?>> ofReaders =
+        OF_READERS.stream().filter(setting -> !USED_BY_READERS.contains(setting));
+    return Stream.concat(ofReaders, OwnShareSettings.ONLY_STORED.stream())
+        .anyMatch(setting -> setting.name().equals(name));
   }
 
   /** The name of the broker setting that applies to groups without a value of their own. */

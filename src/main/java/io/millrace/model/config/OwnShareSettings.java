@@ -57,6 +57,8 @@ public final class OwnShareSettings {
   public static final String REQUEUE_SUFFIX = ".requeue";
 
   static final List<Setting<?>> ALL = Setting.constantsOf(OwnShareSettings.class);
+  static final List<Setting<?>> ONLY_STORED =
+      List.of(ASSIGNMENT_INTERVAL_MS, ASSIGNOR_OFFLOAD_ENABLE);
 
   private OwnShareSettings() {}
 
