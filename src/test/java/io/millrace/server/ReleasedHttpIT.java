@@ -70,8 +70,14 @@ class ReleasedHttpIT {
 
   @Test
   void shouldHaveEveryReleasedMetricWithItsType() throws Exception {
+    // given: Vert.x adds this counter when the first client abandons a response
+    int port = server.port(Listener.HTTP);
+    String resets = "vertx_http_server_request_resets_total counter";
+    assertThat(isStream("/v1/topics/t?from=latest", "text/event-stream")).isTrue();
+    Await.until("there is " + resets, () -> ScrapedMetrics.types(port).contains(resets));
+
     // when
-    List<String> today = ScrapedMetrics.types(server.port(Listener.HTTP));
+    List<String> today = ScrapedMetrics.types(port);
 
     // then
     Released.assertKept("metrics.txt", today);
