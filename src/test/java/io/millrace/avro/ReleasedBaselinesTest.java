@@ -78,6 +78,7 @@ class ReleasedBaselinesTest {
         released.stream()
             .filter(line -> line.matches("bus/\\w+Ask\\.avsc .*"))
             .map(line -> line.substring("bus/".length(), line.indexOf('.')))
+            .distinct() // Releases spell one schema in different ways.
             .toList();
 
     // then

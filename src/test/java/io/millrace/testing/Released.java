@@ -23,7 +23,8 @@ public final class Released {
   /** The released commits, oldest first. Each names a folder of resources. */
   public static final List<String> COMMITS =
       List.of(
-          "190c16c", "95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7");
+          "190c16c", "95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7",
+          "c41b5cb");
 
   private Released() {}
 

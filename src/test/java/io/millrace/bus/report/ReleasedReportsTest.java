@@ -33,7 +33,7 @@ class ReleasedReportsTest {
   @BeforeAll
   static void readReleased() throws IOException {
     released =
-        Files.readAllLines(Path.of("src/test/resources/released/abc47a7/reports.txt")).stream()
+        Files.readAllLines(Path.of("src/test/resources/released/c41b5cb/reports.txt")).stream()
             .map(line -> line.split("\t", 2))
             .collect(Collectors.toMap(line -> line[0], line -> line[1]));
   }

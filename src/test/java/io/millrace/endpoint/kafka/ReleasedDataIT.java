@@ -77,7 +77,9 @@ class ReleasedDataIT {
   @LongRun
   @ParameterizedTest
   @ValueSource(
-      strings = {"95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7"})
+      strings = {
+        "95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7", "c41b5cb"
+      })
   void shouldShowTheDataOfThreeNodes(String commit) {
     // given
     Released.unpack(commit, "three-nodes/", folder);
