@@ -202,6 +202,11 @@ public final class Query {
     return select == null && where.fields().allMatch(Field.STORED_KEY::equals);
   }
 
+  /** Whether the condition of the reader or of its ticket reads the key. */
+  public boolean testsKeys() {
+    return where.fields().anyMatch(Field::isOfKey);
+  }
+
   /** Whether the condition reads nothing but the key. */
   public boolean testsOnlyKeys() {
     return where.fields().allMatch(Field::isOfKey);

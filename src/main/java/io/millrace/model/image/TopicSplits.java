@@ -1,13 +1,18 @@
 package io.millrace.model.image;
 
+import io.millrace.model.OffsetResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The splits of a topic, oldest first. A split doubles the partitions: a key stays in its
  * <i>parent</i> {@code p}, or moves to the <i>child</i> {@code p + parents}. All earlier records of
  * a moved key lie before the parent's <i>boundary</i>.
+ *
+ * <p>A key's records are those in its ancestors before their boundaries, followed by those in its
+ * own partition.
  *
  * <p>Invariants: each split has at least twice the parents of the one before; only the last can be
  * unfinished.
@@ -37,7 +42,12 @@ public record TopicSplits(List<Split> all) {
   }
 
   /** The committed end of a parent at a split, and the epoch of the leader that reported it. */
-  public record Boundary(int partition, long offset, int leaderEpoch) {}
+  public record Boundary(int partition, long offset, int leaderEpoch) {
+    /** True if an open transaction hides records before it from a reader with this end. */
+    public boolean isHiddenAt(OffsetResult end) {
+      return end.offset() < Math.min(offset, end.highWatermark());
+    }
+  }
 
   public TopicSplits {
     all = List.copyOf(all);
@@ -82,6 +92,17 @@ public record TopicSplits(List<Split> all) {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * True if a split has moved a key into this child. A later one may have moved it on.
+   *
+   * @param placement the key's partition for each partition count
+   */
+  public boolean hasMovedTo(int child, IntUnaryOperator placement) {
+    return originOf(child)
+        .filter(by -> placement.applyAsInt(2 * by.parents()) == child)
+        .isPresent();
   }
 
   /**

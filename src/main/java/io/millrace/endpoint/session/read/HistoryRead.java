@@ -254,11 +254,7 @@ public final class HistoryRead {
   /** True if an open transaction hides records of an ancestor that precede all of this child. */
   private boolean awaitsTransaction(int child) {
     return ancestors.get(child).stream()
-        .anyMatch(
-            boundary -> {
-              OffsetResult end = ends.get(boundary.partition());
-              return end.offset() < Math.min(boundary.offset(), end.highWatermark());
-            });
+        .anyMatch(boundary -> boundary.isHiddenAt(ends.get(boundary.partition())));
   }
 
   private void proceed(MatchSearch search) {

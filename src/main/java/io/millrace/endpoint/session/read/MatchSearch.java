@@ -14,7 +14,9 @@ import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.model.access.Operation;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.ReadResult;
@@ -142,6 +144,12 @@ final class MatchSearch {
                       reply.results().forEach(end -> requireNone(end.error(), end.reason()));
                       return reply.results();
                     }));
+  }
+
+  /** The splits through which it follows keys; none if its query does not test the key. */
+  TopicSplits splitsOf(PartitionId partition) {
+    TopicImage topic = query.testsKeys() ? access.topic(Operation.READ, partition.topicId()) : null;
+    return topic == null ? TopicSplits.NONE : topic.splits();
   }
 
   boolean isIndexed(SearchedPartition partition) {
