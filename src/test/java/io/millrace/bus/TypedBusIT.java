@@ -6,23 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.bus.request.Addresses;
 import io.millrace.bus.request.ReplyBatch;
 import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(VertxExtension.class)
 class TypedBusIT {
-  private final Vertx vertx = Vertx.vertx();
-  private final TypedBus bus = new TypedBus(vertx);
-
-  @AfterEach
-  void stop() throws Exception {
-    vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
-  }
-
   @Test
-  void shouldRefuseASecondConsumerOfAnAddress() {
+  void shouldRefuseASecondConsumerOfAnAddress(Vertx vertx) {
     // given
+    TypedBus bus = new TypedBus(vertx);
     TypedBus.Registration first = bus.consume(Addresses.shard(0), request -> {});
 
     // when // then
@@ -39,8 +33,9 @@ class TypedBusIT {
   }
 
   @Test
-  void shouldSayWhenNobodyIsThere() {
+  void shouldSayWhenNobodyIsThere(Vertx vertx) {
     // when // then
-    assertThat(bus.sender(Addresses.loop(3)).send(new ReplyBatch(List.of()))).isFalse();
+    assertThat(new TypedBus(vertx).sender(Addresses.loop(3)).send(new ReplyBatch(List.of())))
+        .isFalse();
   }
 }

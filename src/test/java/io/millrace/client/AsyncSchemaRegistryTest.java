@@ -5,18 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.StreamException;
 import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(VertxExtension.class)
 final class AsyncSchemaRegistryTest {
   @Test
-  void shouldHoldNoRecordBackForASerdeThatWasNotMade() throws Exception {
+  void shouldHoldNoRecordBackForASerdeThatWasNotMade(Vertx vertx) throws Exception {
     // given
-    Vertx vertx = Vertx.vertx();
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
       String address = "127.0.0.1:" + silent.getLocalPort();
       AsyncSchemaRegistry registry =
@@ -32,8 +34,6 @@ final class AsyncSchemaRegistryTest {
 
       // then
       assertThat(registry.fetch(List.of(record)).succeeded()).isTrue();
-    } finally {
-      vertx.close().await();
     }
   }
 }

@@ -61,7 +61,7 @@ public abstract class EndpointFixture implements AutoCloseable {
 
   public final InMemoryPartitions partitions = new InMemoryPartitions();
   public final InMemoryMetadata metadata = new InMemoryMetadata(partitions);
-  public final Vertx vertx = Vertx.vertx();
+  public final Vertx vertx;
   public final TestUsers users = new TestUsers(metadata::changeAccess);
   public final TestQuotas quotas = new TestQuotas();
 
@@ -82,6 +82,11 @@ public abstract class EndpointFixture implements AutoCloseable {
   public ListenerVerticle deployed;
 
   protected EndpointFixture(Metrics metrics, Map<String, String> given) {
+    this(Vertx.vertx(), metrics, given);
+  }
+
+  protected EndpointFixture(Vertx vertx, Metrics metrics, Map<String, String> given) {
+    this.vertx = vertx;
     settings = BrokerSettings.of(given);
     limits = new ConnectionLimits(() -> settings);
     ConnectionMemory connections = ConnectionMemory.of(settings);

@@ -167,6 +167,21 @@ public final class TestNode implements AutoCloseable {
         Metrics.NONE);
   }
 
+  /** The environment of a single node's only shard. */
+  static ShardEnvironment shard(TypedBus bus, PartitionLogs logs, SettingValues settings) {
+    return shards(
+            1,
+            SELF,
+            bus,
+            logs,
+            settings,
+            Metrics.NONE,
+            ReplicationEnvironment.ALONE,
+            new SlowTransactions(),
+            NoTiers.environment())
+        .get(0);
+  }
+
   /** What the shards of a node are made of. */
   public static List<ShardEnvironment> shards(
       int count,
