@@ -6,7 +6,11 @@ import io.millrace.model.StreamException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,6 +120,9 @@ final class PartitionSender {
   private @Nullable ProduceBatch next(long nowNanos) {
     if (isStale(inFlight.peek()) && !placeAgain(nowNanos)) {
       return null;
+    } else if (isLeftBehind(inFlight.peek())) {
+      leaveGonePartition();
+      return null;
     }
     for (ProduceBatch batch : inFlight) {
       if (!batch.isSent()) {
@@ -137,7 +144,7 @@ final class PartitionSender {
     if (first == null
         || (!inFlight.isEmpty() && inFlight.getLast().partitionCount() != first.partitionCount())) {
       return null;
-    } else if (family.awaitsParent(queue.partition())) {
+    } else if (!isGone && (family.awaitsParent(queue.partition()) || family.awaitsGone())) {
       checkAgainSoon(nowNanos);
       return null;
     }
@@ -168,16 +175,67 @@ final class PartitionSender {
       return false;
     }
     startOver(List.copyOf(inFlight));
+    family.putBack(
+        divide(
+            queue.takePlacedBelow(count),
+            count,
+            record -> record.key() == null ? queue.partition() : Partitioner.byKey(record, count)));
+    return true;
+  }
+
+  private List<ProduceBatch> divide(
+      List<ProduceBatch> batches, int count, ToIntFunction<ProducerRecord> placement) {
     List<ProduceBatch> pieces = new ArrayList<>();
-    for (ProduceBatch refused : queue.takePlacedBelow(count)) {
-      for (ProduceBatch piece : refused.divide(count)) {
+    for (ProduceBatch refused : batches) {
+      for (ProduceBatch piece : refused.divide(count, placement)) {
         memory.reserveAnyway(piece.reservedBytes());
         pieces.add(piece);
       }
       releaseMemory(refused);
     }
-    family.putBack(pieces);
-    return true;
+    return pieces;
+  }
+
+  /** True if the broker has refused a batch because the topic no longer has this partition. */
+  private boolean isLeftBehind(@Nullable ProduceBatch batch) {
+    StreamException refusal = batch == null ? null : batch.lastFailure();
+    return refusal != null && mayLeave(refusal.code());
+  }
+
+  private boolean mayLeave(ErrorCode refusal) {
+    return isGone
+        && refusal == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+        && inFlight.stream().noneMatch(ProduceBatch::isOutcomeUnknown);
+  }
+
+  /** Places all records again, once no answer is awaited. Those that name this partition fail. */
+  private void leaveGonePartition() {
+    if (inFlight.stream().anyMatch(ProduceBatch::isSent)) {
+      return;
+    }
+    StreamException refusal = Objects.requireNonNull(inFlight.element().lastFailure());
+    startOver(List.copyOf(inFlight));
+    Map<Boolean, List<ProduceBatch>> byStaying =
+        divide(queue.takeBegunBefore(loop.nanoTime() + 1), family.count(), this::partitionNow)
+            .stream()
+            .collect(Collectors.partitioningBy(piece -> piece.partition() == queue.partition()));
+    family.putBack(byStaying.getOrDefault(false, List.of()));
+    byStaying.getOrDefault(true, List.of()).forEach(piece -> fail(piece, refusal));
+  }
+
+  /** The partitioner's new choice. If it fails, the record stays, and fails with this partition. */
+  private int partitionNow(ProducerRecord record) {
+    try {
+      int chosen = family.choose(record);
+      return chosen == ProducerRecord.ANY_PARTITION ? queue.partition() % family.count() : chosen;
+    } catch (RuntimeException e) {
+      loop.report(e);
+      return queue.partition();
+    }
+  }
+
+  boolean hasBatches() {
+    return !inFlight.isEmpty() || queue.peek() != null;
   }
 
   /** See {@link TopicSenders#putBack}. */
@@ -273,6 +331,8 @@ final class PartitionSender {
       checkAgainSoon(loop.nanoTime());
     } else if (code == ErrorCode.UNKNOWN_PRODUCER_ID && !batch.isOutcomeUnknown()) {
       startOver(List.copyOf(inFlight));
+    } else if (mayLeave(code)) {
+      batch.onRetry(failure, false);
     } else if (mayRetry(batch, code)) {
       batch.onRetry(failure, unknown);
       waitBeforeRetry(batch, code);

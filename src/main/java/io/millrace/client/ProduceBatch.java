@@ -4,7 +4,6 @@ import io.millrace.model.Buffers;
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressionType;
-import io.millrace.record.KeyHash;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordReader;
@@ -17,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,16 +128,15 @@ final class ProduceBatch {
   /**
    * Moves the records into a batch for each of their partitions under another count. This batch is
    * done when all of those are.
+   *
+   * @param placement the partition of a record that names none
    */
-  List<ProduceBatch> divide(int count) {
+  List<ProduceBatch> divide(int count, ToIntFunction<ProducerRecord> placement) {
     List<ProducerRecord> records = readRecords();
     Map<Integer, List<Integer>> byPartition = new LinkedHashMap<>();
     for (int i = 0; i < records.size(); i++) {
-      ByteBuffer key = records.get(i).key();
-      int target =
-          key == null || records.get(i).partition() == partition
-              ? partition
-              : KeyHash.partitionFor(key, count);
+      ProducerRecord record = records.get(i);
+      int target = record.partition() == partition ? partition : placement.applyAsInt(record);
       byPartition.computeIfAbsent(target, first -> new ArrayList<>()).add(i);
     }
     List<ProduceBatch> pieces = new ArrayList<>();
@@ -151,7 +150,7 @@ final class ProduceBatch {
               new ProduceBatch(
                   topic,
                   target,
-                  count,
+                  partitionCount == 0 ? 0 : count,
                   compression,
                   new byte[(int) sizeBytes],
                   sizeBytes,

@@ -142,7 +142,7 @@ final class ProducerTopics {
         && before.senders().countAfter(partitions) != null) {
       return; // The answer is from a node with older metadata.
     }
-    TopicSenders family = before == null ? new TopicSenders() : before.senders();
+    TopicSenders family = before == null ? new TopicSenders(queues) : before.senders();
     List<PartitionSender> senders = family.partitions();
     if (before != null && !before.topicId().equals(topicId)) {
       senders.forEach(PartitionSender::onTopicRecreated);

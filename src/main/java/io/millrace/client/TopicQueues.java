@@ -131,7 +131,12 @@ final class TopicQueues {
 
   /** The partition of a record of this topic, which must be known; may be ANY_PARTITION. */
   int choose(ProducerRecord record) {
-    return choose(record, Objects.requireNonNull(queues).size());
+    return choose(record, count());
+  }
+
+  /** The number of partitions of this topic, which must be known. */
+  int count() {
+    return Objects.requireNonNull(queues).size();
   }
 
   private int choose(ProducerRecord record, int partitionCount) {

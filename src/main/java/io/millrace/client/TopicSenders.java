@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * partition sends nothing while its parent has batches of an older partition count. If the parent's
  * leader refuses those, their records go to the front of their new queues.
  *
- * <p>Invariant: the partition counts of a queue's batches never decrease.
+ * <p>A topic can be created again with fewer partitions. The remaining ones then send nothing new
+ * until the records of the others have moved to the front of their queues.
+ *
+ * <p>Invariant: the partition counts of a queue's batches decrease only with such a new topic.
  *
  * <p>Threading: the loop.
  */
@@ -20,6 +23,32 @@ final class TopicSenders {
 
   /** The partition counts by which records have been placed. */
   private final TreeSet<Integer> counts = new TreeSet<>();
+
+  private final TopicQueues queues;
+
+  TopicSenders(TopicQueues queues) {
+    this.queues = queues;
+  }
+
+  /** The number of partitions that the topic has now. */
+  int count() {
+    return queues.count();
+  }
+
+  /** See {@link TopicQueues#choose}. */
+  int choose(ProducerRecord record) {
+    return queues.choose(record);
+  }
+
+  /** True if a partition that the topic no longer has still has batches. */
+  boolean awaitsGone() {
+    for (int gone = count(); gone < partitions.size(); gone++) {
+      if (partitions.get(gone).hasBatches()) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   /** The senders by partition; the caller adds new ones. */
   List<PartitionSender> partitions() {

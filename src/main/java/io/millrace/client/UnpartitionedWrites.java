@@ -92,7 +92,16 @@ final class UnpartitionedWrites {
       write.promise().fail(ClientExceptions.of(e));
       return;
     }
+    write.promise().future().onFailure(cause -> refreshIfShrunk(waiting, cause));
     write.send().accept(partitioned);
+  }
+
+  /** A topic that was created again may lack the chosen partition. Later writes need its count. */
+  private void refreshIfShrunk(Waiting waiting, Throwable cause) {
+    if (cause instanceof StreamException refusal
+        && refusal.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+      loop.execute(() -> waiting.topics().keySet().forEach(topics::refresh));
+    }
   }
 
   private ProducerRecord partition(ProducerRecord record, Waiting waiting) {

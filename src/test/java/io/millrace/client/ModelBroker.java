@@ -39,6 +39,10 @@ final class ModelBroker implements Wire.Opener {
   private final EventLoop loop;
   private final Random random;
   private final Map<String, List<ModelLog>> topics = new TreeMap<>();
+
+  /** The ids of the topics that were created again. */
+  private final Map<String, String> laterIds = new TreeMap<>();
+
   private Faults faults = Faults.NONE;
   private ModelWire current;
   private final List<ModelWire> wires = new ArrayList<>();
@@ -64,7 +68,9 @@ final class ModelBroker implements Wire.Opener {
     for (int i = 0; i < partitions; i++) {
       logs.add(new ModelLog());
     }
-    topics.put(name, logs);
+    if (topics.put(name, logs) != null) {
+      laterIds.put(name, "id-" + laterIds.getOrDefault(name, ""));
+    }
   }
 
   ModelLog log(String topic, int partition) {
@@ -232,7 +238,9 @@ final class ModelBroker implements Wire.Opener {
 
     private void produce(long id, String topic, int partition, int acks, ByteBuffer batch) {
       int delayMs = ackDelayMs < 0 ? random.nextInt(8) : ackDelayMs;
-      if (happens(faults.cut())) {
+      if (partition >= topics.get(topic).size()) {
+        answer(id, failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION), delayMs, acks);
+      } else if (happens(faults.cut())) {
         if (random.nextBoolean()) {
           appendQuietly(topic, partition, batch);
         }
@@ -339,7 +347,8 @@ final class ModelBroker implements Wire.Opener {
       for (int i = 0; logs != null && i < logs.size(); i++) {
         partitions.add(new PartitionDescription(i, 0, 0, List.of(0), List.of(0)));
       }
-      found.add(new TopicDescription(name, "AAAAAAAAAAAAAAAAAAAAAA", error, partitions, Map.of()));
+      String id = laterIds.getOrDefault(name, "AAAAAAAAAAAAAAAAAAAAAA");
+      found.add(new TopicDescription(name, id, error, partitions, Map.of()));
     }
     return new MetadataReply(request.getRequestId(), "model", found);
   }

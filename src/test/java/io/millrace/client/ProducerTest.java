@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProducerTest {
   private static final String TOPIC = "events";
@@ -107,6 +110,51 @@ class ProducerTest {
 
     // then
     assertThat(code(sent)).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, default, true", "3, default, true", "3, default, false", "3, custom, true"})
+  void shouldPlaceRecordsAgainInOrderWhenTheTopicHasShrunk(
+      int count, String partitioner, String isIdempotent) {
+    // given
+    Producer producer =
+        producer(
+            partitioner.equals("custom")
+                ? (record, partitions) -> Partitioner.byKey(record, partitions)
+                : Partitioners.BY_KEY,
+            "batch.size",
+            "200",
+            "enable.idempotence",
+            isIdempotent);
+    settled(producer.send(ProducerRecord.ofText(TOPIC, "first", "v")));
+
+    // when
+    broker.createTopic(TOPIC, count);
+    Future<RecordMetadata> named =
+        producer.send(ProducerRecord.ofText(TOPIC, "named", "v").withPartition(PARTITIONS - 1));
+    List<Future<RecordMetadata>> sent = new ArrayList<>();
+    for (int i = 0; i < 2_100; i++) {
+      sent.add(producer.send(ProducerRecord.ofText(TOPIC, i % 21 == 0 ? null : "k" + i % 21, "v")));
+      if (i % 7 == 0) {
+        loop.runUntil(() -> false, 1);
+      }
+    }
+    settled(producer.flush());
+
+    // then
+    assertThat(code(named)).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    assertThat(sent.stream().filter(Future::succeeded).count()).isEqualTo(sent.size());
+    assertThat(IntStream.range(0, count).map(each -> broker.log(TOPIC, each).values().size()).sum())
+        .isEqualTo(sent.size());
+    for (int key = 1; key < 21; key++) {
+      int partition = KeyHash.partitionFor(StandardCharsets.UTF_8.encode("k" + key), count);
+      List<RecordMetadata> ofKey =
+          IntStream.iterate(key, i -> i < sent.size(), i -> i + 21)
+              .mapToObj(i -> sent.get(i).result())
+              .toList();
+      assertThat(ofKey).map(RecordMetadata::partition).containsOnly(partition);
+      assertThat(ofKey).map(RecordMetadata::offset).isSorted();
+    }
   }
 
   @Test
