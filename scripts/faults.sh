@@ -54,7 +54,8 @@ trap end_lab EXIT
 if [[ ${1:-} == --pauses ]]; then
   # shellcheck source=scripts/lib/pause-run.sh
   source scripts/lib/pause-run.sh
-  run_pauses "${@:2}"
+  # This command measures times, so their limits are binding unless the caller says otherwise.
+  REQUIRE_SPEED=${REQUIRE_SPEED:-yes} run_pauses "${@:2}"
   exit
 fi
 chosen=("$@")

@@ -27,7 +27,8 @@ NODES_ALONE=yes
 # Large segments keep compaction from taking the CPU that fills the heap.
 SETTINGS=(offsets.topic.segment.bytes=1073741824 offsets.topic.num.partitions=4
   group.initial.rebalance.delay.ms=0 group.consumer.session.timeout.ms=1800000)
-javac -J-XX:TieredStopAtLevel=1 -nowarn -proc:none -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/full.d/programs/StateGrowth.java
+javac -J-XX:TieredStopAtLevel=1 -nowarn -proc:none -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/full.d/programs/StateGrowth.java \
+  src/test/java/io/millrace/testing/Speed.java
 for collector in "$@"; do
   echo "$collector, with a heap of ${HEAP:=8g}:"
   export MILLRACE_JAVA_OPTS="-XX:+Use${collector}GC -Xmx$HEAP -XX:-ExplicitGCInvokesConcurrent -Xlog:gc:file=$NODES_DIR/$collector.gc"

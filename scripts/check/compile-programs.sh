@@ -15,7 +15,7 @@ mvn --batch-mode --quiet ${flags[@]+"${flags[@]}"} -f scripts/check/pom.xml gene
 
 programs=()
 while IFS= read -r program; do programs+=("$program"); done < <(find scripts docs/examples "$work/generated" -name '*.java' ! -path 'docs/*/target/*' ! -path 'docs/*/src/test/*')
-# ConsoleLoad drives the browser with a class of the tests.
+# Two classes of the tests drive the browser, and judge speeds.
 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -J-XX:TieredStopAtLevel=1 -nowarn -proc:none -encoding UTF-8 -d "$work" \
-  -cp "target/millrace.jar:$(<"$work/libraries")" "${programs[@]}" src/test/java/io/millrace/testing/BrowserPage.java
+  -cp "target/millrace.jar:$(<"$work/libraries")" "${programs[@]}" src/test/java/io/millrace/testing/{BrowserPage,Speed}.java
 echo "ok      ${#programs[@]} files compile"

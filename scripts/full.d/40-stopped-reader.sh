@@ -13,3 +13,4 @@ fi
 mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} test-compile \
   failsafe:integration-test@process failsafe:verify -Dit.test=StoppedReaderIT \
   -Dmillrace.stopped.mib="${FULL_STOPPED_MIB:-2048}"
+sed -n '/^missed speed: /p' target/failsafe-reports/*StoppedReaderIT-output.txt

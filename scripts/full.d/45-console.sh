@@ -16,7 +16,8 @@ mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} test -Dtest=ConsoleTask
 NODES_ALONE=yes
 start_nodes 1 1
 mkdir "$NODES_DIR/classes"
-javac -nowarn -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/full.d/programs/ConsoleLoad.java scripts/bench/load/CpuTime.java src/test/java/io/millrace/testing/BrowserPage.java
+javac -nowarn -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/full.d/programs/ConsoleLoad.java scripts/bench/load/CpuTime.java \
+  src/test/java/io/millrace/testing/{BrowserPage,Speed}.java
 java -Xmx512m -cp "$NODES_DIR/classes:target/millrace.jar" ConsoleLoad "127.0.0.1:$(node_port 1 tcp)" "127.0.0.1:$(node_port 1 http)" \
   "${SECONDS_WATCHED:-60}" "$NODES_DIR/profile" "$(node_pid 1)"
 run_held=yes

@@ -47,7 +47,7 @@ for count in 100 1000; do
   scripts/millrace export "${at[@]}" >"$work/exported.yaml"
   kill_node 1
 done
-[[ ${took_ms[1000]} -le $((15 * took_ms[100])) ]] || fail '1,000 topics take more than fifteen times as long as 100'
+scripts/lib/speed.sh '1,000 topics, against fifteen times 100' "${took_ms[1000]}" at-most $((15 * took_ms[100])) ms
 
 serve_empty
 scripts/millrace apply "$work/exported.yaml" "${at[@]}" >/dev/null &

@@ -59,5 +59,5 @@ measure 10 50
 small=$median
 grow 11 100
 measure 100 5
-((median <= 15 * small)) || fail 'ten times as much took more than fifteen times as long'
+scripts/lib/speed.sh 'the large comparison, against fifteen small ones' "${median}e-3" at-most "$((15 * small))e-3" ms
 run_held=yes

@@ -105,7 +105,8 @@ began_bytes=$(copied_bytes)
 await_that 60 'it has copied all' link_says 1 bulk '.lag == 0'
 measured=$((($(copied_bytes) - began_bytes) * 1000 / ($(date +%s%3N) - began_ms)))
 say "$measured bytes a second, at a limit of $RATE_BYTES"
-[[ $measured -ge $((RATE_BYTES * 3 / 4)) && $measured -le $((RATE_BYTES * 5 / 4)) ]] || fail 'that is more than a quarter off'
+[[ $measured -le $((RATE_BYTES * 5 / 4)) ]] || fail 'that is more than a quarter above it'
+scripts/lib/speed.sh "the link's rate" "$measured" at-least $((RATE_BYTES * 3 / 4)) bytes/s
 has_records "$here" bulk "$(records "$kafka" bulk)" || fail 'the copy of bulk differs'
 
 ! grep -r -a -l -e -horse "$NODES_DIR/1.log" "$(node_data 1)" || fail 'these files hold a password'

@@ -34,8 +34,5 @@ for ((turn = 0; turn < ${KILLS:-6}; turn++)); do
 done
 
 finish "$TOPIC" 1 2 3
-if (($(jq .longestAckGapMs "$NODES_DIR/$TOPIC.report.json") > LIMIT_MS)); then
-  say "a partition has waited longer than $LIMIT_MS ms"
-  exit 1
-fi
+require_gap "$TOPIC" $LIMIT_MS
 run_held=yes

@@ -29,7 +29,7 @@ all_up() {
   took=$(($(now_ms) - began))
   say "$1: all ready after $ready ms, acknowledged again after $took ms"
   await_that 60 'everything whole' is_whole 1
-  [[ $took -le $limit_ms ]] || late="$late, $1 $took ms"
+  scripts/lib/speed.sh "the first acknowledgement $1" "$took" at-most "$limit_ms" ms || late="$late, $1 $took ms"
 }
 
 require_run

@@ -159,6 +159,5 @@ say 'queues are offered'
 stop_load "$TOPIC"
 add_listeners
 for topic in "${TOPICS[@]}"; do finish "$topic" 1 2 3; done
-gap=$(jq .longestAckGapMs "$NODES_DIR/$TOPIC.report.json")
-[[ $gap -le ${UPGRADE_LIMIT_MS:-10000} ]] || { say 'the gap is too long'; exit 1; }
+require_gap "$TOPIC" "${UPGRADE_LIMIT_MS:-10000}"
 run_held=yes

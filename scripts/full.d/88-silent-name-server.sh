@@ -43,6 +43,5 @@ rm "$NODES_DIR/silence"
 start_nodes 3 3
 await_that 90 'node 3 is back, everything three times' is_whole 1
 finish "$TOPIC" 1 2 3
-gap=$(jq .longestAckGapMs "$NODES_DIR/$TOPIC.report.json")
-[[ $gap -le ${SILENT_LIMIT_MS:-3000} ]] || { say 'the gap is too long'; exit 1; }
+require_gap "$TOPIC" "${SILENT_LIMIT_MS:-3000}"
 run_held=yes

@@ -70,11 +70,12 @@ figures() { cut -d' ' -f"$2" "$1" | sort -n | awk '{ ms[NR] = $1 } END { print m
 
 # timed USE LIMIT
 timed() {
-  local median least most closing
+  local median least most closing code=0
   read -r median least most < <(figures "$work/$1.ms" 1)
   read -r closing _ < <(figures "$work/$1.ms" 2)
   echo "$1 use: the first answer after $median ms ($least to $most), closed in $closing ms; load $(cut -d' ' -f1 /proc/loadavg)"
-  check "at $1 use the broker answers within $2 ms" test "$median" -le "$2"
+  scripts/lib/speed.sh "the first answer at $1 use" "$median" at-most "$2" ms || code=$?
+  tell "the broker starts at $1 use" "$code" /dev/null
 }
 
 four_at_once() {

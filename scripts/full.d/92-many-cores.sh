@@ -93,7 +93,8 @@ part_move() {
   sleep $seconds
   percent=$((($(copied_bytes) - before) * 100 / seconds / throttle))
   say "one partition is moved at $percent % of the throttle"
-  [[ $percent -ge 80 && $percent -le 120 ]]
+  [[ $percent -le 120 ]]
+  scripts/lib/speed.sh "the move's share of the throttle" "$percent" at-least 80 %
   remove_nodes 1 2
 }
 

@@ -16,7 +16,8 @@ kinds=("$@")
 [[ $# -gt 0 ]] || kinds=(offsets groups classic-groups queues transactions schemas topics partitions keys cluster)
 NODES_ALONE=yes
 mkdir "$NODES_DIR/classes"
-javac -nowarn -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/full.d/programs/StateGrowth.java
+javac -nowarn -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/full.d/programs/StateGrowth.java \
+  src/test/java/io/millrace/testing/Speed.java
 
 # restart SETTING...: kills the broker if it runs, and starts it. Members stay without heartbeats.
 restart() {

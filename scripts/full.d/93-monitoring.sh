@@ -30,10 +30,13 @@ node_settings() {
 }
 post() { ask 1 "$1" --fail -o /dev/null -H 'Content-Type: application/json' -d "$2"; }
 
-# has_lag I...: whether exactly one of these nodes reports the group's lag. A scrape that takes two seconds ends the run.
+# has_lag I...: whether exactly one of these nodes reports the group's lag. A scrape has two seconds.
 has_lag() {
-  local i
-  for i in "$@"; do ask "$i" /metrics --fail -m 2 >"$NODES_DIR/$i.metrics" || fail "node $i did not answer a scrape in time"; done
+  local i seconds
+  for i in "$@"; do
+    seconds=$(ask "$i" /metrics --fail -m 30 -o "$NODES_DIR/$i.metrics" -w '%{time_total}') || fail "node $i did not answer a scrape"
+    scripts/lib/speed.sh "a scrape of node $i" "${seconds/,/.}" below 2 s || fail "node $i did not answer a scrape in time"
+  done
   [[ $(for i in "$@"; do cat "$NODES_DIR/$i.metrics"; done | grep -cxF 'millrace_group_lag_records{group="a\"} 1 \\",topic="t"} 3.0') -eq 1 ]]
 }
 

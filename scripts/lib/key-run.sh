@@ -5,7 +5,8 @@
 key_java=(java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$NODES_DIR/key-classes:target/millrace.jar")
 
 compile_key_programs() {
-  javac -J-XX:TieredStopAtLevel=1 -nowarn -proc:none -cp target/millrace.jar -d "$NODES_DIR/key-classes" scripts/full.d/programs/keys/*.java
+  javac -J-XX:TieredStopAtLevel=1 -nowarn -proc:none -cp target/millrace.jar -d "$NODES_DIR/key-classes" scripts/full.d/programs/keys/*.java \
+    src/test/java/io/millrace/testing/Speed.java
 }
 
 # key_program CLASS ARGUMENT...: runs one; what its clients log is shown only if it fails.

@@ -112,3 +112,8 @@ finish() {
   say "$topic: ${result:-clean}; $(load_counts "$topic")"
   return "$code"
 }
+
+# require_gap TOPIC LIMIT_MS: judges the longest time in which a partition of a finished load acknowledged nothing.
+require_gap() {
+  scripts/lib/speed.sh "the longest wait for an acknowledgement" "$(jq .longestAckGapMs "$NODES_DIR/$1.report.json")" at-most "$2" ms
+}

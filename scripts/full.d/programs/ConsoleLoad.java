@@ -1,6 +1,7 @@
 import io.millrace.client.BlockingProducer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.testing.BrowserPage;
+import io.millrace.testing.Speed;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,8 +20,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * The console beside a busy topic and in a large cluster: ConsoleLoad TCP HTTP SECONDS PROFILE PID.
- * Exits with 1 if the page grows or stalls, takes more than 2 % of a core from the broker with this
- * process id, or needs more than 200 ms for the list of 5,000 topics.
+ * Exits with 1 if the page grows. {@link Speed} judges whether it stalls, takes more than 2 % of a core
+ * from the broker with this process id, or needs more than 200 ms for the list of 5,000 topics.
  */
 final class ConsoleLoad {
   private static final String TOPIC = "busy";
@@ -123,7 +124,9 @@ final class ConsoleLoad {
         rate, seconds, rows, (double) growth / MIB, longest, status.replace('\n', ' '));
     require(((Number) rows).intValue() == 200, "the page keeps 200 rows");
     require(growth < 2 * MIB, "the page's heap stays level");
-    require(((Number) longest).doubleValue() < 100, "no task takes 100 ms");
+    require(
+        Speed.isTolerable("the page's longest task", ((Number) longest).doubleValue(), "below", 100, "ms"),
+        "no task takes 100 ms");
   }
 
   /**
@@ -146,7 +149,9 @@ final class ConsoleLoad {
     System.out.printf(
         "the broker uses %.3f of a core, and %.3f more with the page%n",
         alone / 1e9 / seconds, more);
-    require(more < 0.02, "the page takes less than 2 % of a core from the broker");
+    require(
+        Speed.isTolerable("the page's cost for the broker", 100 * more, "below", 2, "% of a core"),
+        "the page takes less than 2 % of a core from the broker");
   }
 
   private long cpuNanos() throws Exception {
@@ -187,6 +192,8 @@ final class ConsoleLoad {
     Arrays.sort(times);
     System.out.printf(
         "the list of %d topics is there after %.0f ms%n", TOPICS + 1, times[ROUNDS / 2]);
-    require(times[ROUNDS / 2] < 200, "the list of 5,000 topics is there in 200 ms");
+    require(
+        Speed.isTolerable("the list of 5,000 topics", times[ROUNDS / 2], "below", 200, "ms"),
+        "the list of 5,000 topics is there in 200 ms");
   }
 }

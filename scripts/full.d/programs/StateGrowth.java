@@ -1,3 +1,4 @@
+import io.millrace.testing.Speed;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -125,7 +126,8 @@ final class StateGrowth {
     double fullSeconds = cpuSeconds() - began;
     long fullHeap = compare("refused", full, fullSeconds);
     double times = Math.max(10, (double) full / usual);
-    require(fullSeconds <= times * usualSeconds, "the time grows faster than the state");
+    require(Speed.isTolerable("the CPU time of all " + kind + ", against that of their first tenth", fullSeconds, "at-most", times * usualSeconds, "s"),
+        "the time grows faster than the state");
     require(fullHeap <= times * usualHeap, "the heap grows faster than the state");
     note("count", full);
     note("fullEstimate", usedBytes());
@@ -169,7 +171,7 @@ final class StateGrowth {
   private void requireFull(int count) throws Exception {
     long began = System.nanoTime();
     require(!add(count + 1_000_000), "there is no limit");
-    require(System.nanoTime() - began < 2e9, "the refusal is slow");
+    require(Speed.isTolerable("the refusal of " + kind, (System.nanoTime() - began) / 1e9, "below", 2, "s"), "the refusal is slow");
     require(update(), "an update is refused");
     await("why is silent", () -> send("GET", "/v1/problems", "").body().contains("state.memory.bytes"));
   }

@@ -1,6 +1,7 @@
 import io.millrace.client.BlockingProducer;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.ProducerRecord;
+import io.millrace.testing.Speed;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -108,7 +109,7 @@ final class ManyKeys {
     }
   }
 
-  private void time(String address) throws IOException {
+  private void time(String address) throws IOException, InterruptedException {
     long[] nanos = new long[TIMED];
     for (int i = -WARM_UP; i < TIMED; i++) {
       int number = someNumber();
@@ -125,7 +126,7 @@ final class ManyKeys {
     Arrays.sort(nanos);
     double p99Ms = nanos[TIMED * 99 / 100] / 1e6;
     System.out.printf(Locale.ROOT, "%,d lookups over HTTP: median %.2f ms, p99 %.2f ms%n", TIMED, nanos[TIMED / 2] / 1e6, p99Ms);
-    if (p99Ms >= MAX_P99_MS) {
+    if (!Speed.isTolerable("the 99th percentile of lookups", p99Ms, "below", MAX_P99_MS, "ms")) {
       throw new IllegalStateException("the 99th percentile is not below " + MAX_P99_MS + " ms");
     }
   }

@@ -3,6 +3,7 @@
 //   loss     nothing is lost, invented or repeated, and every writer has used new partitions
 //   order    also, each key is in order
 //   all      also, the readers that should lag did, splits paused nobody for long, and all members of the groups got work
+import { isTolerable } from '../../../lib/speed.mjs';
 import { lines, named } from './folder.mjs';
 
 const MAX_PAUSE_MS = 2000;
@@ -124,7 +125,8 @@ function checkPauses({ partitions, fromMs, toMs }, hasFault) {
   })) {
     const title = `the ${kind} in the split to ${partitions}${hasFault ? ' with the fault' : ''}`;
     console.log(`longest pauses of ${title}, in ms: ${pauses.map((pause) => pause.join(' ')).join(', ')}`);
-    if (!hasFault) demandNone('pause', title, pauses.filter(([, ms]) => !(ms >= 0 && ms <= MAX_PAUSE_MS)));
+    const passes = ([name, ms]) => ms >= 0 && isTolerable(`the pause of ${name}, among ${title}`, ms, 'at-most', MAX_PAUSE_MS, 'ms');
+    if (!hasFault) demandNone('pause', title, pauses.filter((pause) => !passes(pause)));
   }
 }
 

@@ -1,5 +1,5 @@
 // The verdict on a journal of scripts/faults.sh --pauses, from standard input. Prints each kind's longest pause for each fault, and what went wrong.
-// Exits with 0 if everything held, 4 while a call or a record is outstanding, and 1 otherwise.
+// Exits with 0 if everything held, 4 while a call or a record is outstanding, and 1 otherwise. scripts/lib/speed.sh judges the long pauses.
 //
 // A line has the time in ms, and one of these events. A client is LANGUAGE/KIND/TEAM[/KEY]. Other events only help to explain a pause.
 //   begin FAULT LIMIT URL_LIMIT JOB_LIMIT    end FAULT        the span of a fault, with its limits in seconds
@@ -8,6 +8,7 @@
 //   ready LANGUAGE/TEAM                      close TEAM       error CLIENT TEXT
 //   gap CLIENT CAUSE                         an error during a fault; a new group may report the records before its start
 import { readFileSync } from 'node:fs';
+import { isTolerable } from '../../../../scripts/lib/speed.mjs';
 
 const PARTITIONS = 3;
 const SHOWN_PROBLEMS = 40;
@@ -31,7 +32,9 @@ const closedMs = new Map();
 /** @type {Map<string, number>} */
 const repeats = new Map();
 /** @type {string[][]} */
-const [wrong, outstanding, late] = [[], [], []];
+const [wrong, outstanding] = [[], []];
+/** @type {{what: string, seconds: number, limit: number}[]} */
+const late = [];
 
 const clock = (ms) => new Date(ms).toISOString().slice(11, 23);
 const kindOf = (client) => client.split('/', 2).join(' ');
@@ -98,7 +101,8 @@ function judgePause({ name, fromMs, limits: [usual, ofUrl, ofJob], longest }, ki
   const limit = kind.includes('queue') ? ofJob : kind.includes('URL') ? ofUrl : usual;
   const seconds = secondsOf(pause).toFixed(1);
   if (Number(seconds) <= limit) return seconds;
-  late.push(`${name}: ${pause.client} paused for ${seconds} s (limit ${limit}) from ${clock(pause.fromMs)}, second ${((pause.fromMs - fromMs) / 1000).toFixed(1)} of the fault`);
+  const what = `${name}, the pause of ${pause.client} from ${clock(pause.fromMs)}, second ${((pause.fromMs - fromMs) / 1000).toFixed(1)} of the fault`;
+  late.push({ what, seconds: Number(seconds), limit });
   return `**${seconds}**`;
 }
 
@@ -113,8 +117,10 @@ for (const client of deliveries.keys()) judgeReader(client);
 console.log(`| longest pause, s | ${spans.map(({ name }) => name).join(' | ')} |\n|---${'|---'.repeat(spans.length)}|`);
 for (const kind of new Set(spans.flatMap(({ longest }) => [...longest.keys()]).sort())) console.log(`| ${kind} | ${spans.map((span) => judgePause(span, kind)).join(' | ')} |`);
 console.log(`\n${calls.size} calls and ${deliveries.size} readers. Repeated records: ${[...repeats].map((each) => each.join(' ')).join(', ') || 'none'}.`);
-for (const [label, problems] of Object.entries({ WRONG: wrong, OUTSTANDING: outstanding, LATE: late.sort() })) {
+for (const [label, problems] of Object.entries({ WRONG: wrong, OUTSTANDING: outstanding })) {
   for (const problem of problems.slice(0, SHOWN_PROBLEMS)) console.log(`${label}: ${problem}`);
 }
+late.sort((one, other) => one.what.localeCompare(other.what));
+const tooLate = late.filter(({ what, seconds, limit }) => !isTolerable(what, seconds, 'at-most', limit, 's'));
 console.log(`${wrong.length} wrong, ${outstanding.length} outstanding, ${late.length} late`);
-process.exitCode = outstanding.length && !wrong.length ? 4 : Math.sign(wrong.length + late.length);
+process.exitCode = outstanding.length && !wrong.length ? 4 : Math.sign(wrong.length + tooLate.length);

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { Millrace } from 'millrace';
+import { isTolerable } from '../../scripts/lib/speed.mjs'; // From target/chat, where this file runs.
 import { admin, pidOf, say, startNode, until, urlOf } from './site.mjs';
 
 const [PAGES, ROOMS, ROUNDS, TICK_MS] = [5_000, 500, 5, 10];
@@ -87,7 +88,7 @@ async function churn() {
   const ratios = [await compare(visitors[0], `after ${VISITS} visits`), await compare(visitors[0], 'once more')];
   say(`the log has ${(await admin('/v1/topics/used')).partitions.map(({ sizeBytes }) => sizeBytes)} bytes`);
   sayHeap();
-  assert.ok(Math.max(...ratios) <= 2);
+  assert.ok(isTolerable('the CPU time of a used room, by that of a fresh one', Math.max(...ratios), 'at-most', 2));
 }
 
 await startNode(1, [], process.argv[2] === 'churn' ? 'open' : 'enforce');

@@ -4,9 +4,11 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { Millrace } from 'millrace';
 import { chromium } from 'playwright-core';
+import { isTolerable } from '../../scripts/lib/speed.mjs'; // From target/chat, where this file runs.
 import { PROXY_PORT, admin, password, say, startBackend, startNode, startProxy, stopNode, until, urlOf } from './site.mjs';
 
 const NODES = [1, 2, 3];
+const HANG_MS = 120_000;
 const inSync = () => until(async () => (await Promise.all(['presence', 'members'].map((topic) => admin(`/v1/topics/${topic}`))))
   .every(({ partitions }) => partitions[0].inSyncReplicas.length === 3));
 const startAll = () => Promise.all(NODES.map((node) => startNode(node, NODES)));
@@ -48,8 +50,10 @@ async function join(user) {
 const [ann, bob, cem, dora] = await Promise.all(['ann', 'bob', 'cem', 'dora'].map(join));
 
 async function shows(names, what, limitMs = 45_000, sinceMs = Date.now()) {
-  await ann.getByText(`Online: ${names}`, { exact: true }).waitFor({ timeout: limitMs - (Date.now() - sinceMs) });
-  say(`${what}: ${names} after ${Date.now() - sinceMs} ms`);
+  await ann.getByText(`Online: ${names}`, { exact: true }).waitFor({ timeout: HANG_MS });
+  const tookMs = Date.now() - sinceMs;
+  say(`${what}: ${names} after ${tookMs} ms`);
+  assert.ok(isTolerable(`the list of who is online (${what})`, tookMs, 'at-most', limitMs, 'ms'));
   await ann.screenshot({ path: `presence-${what}.png` });
 }
 

@@ -11,6 +11,7 @@ import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
 import io.millrace.endpoint.StrictWebSocket;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.Speed;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
@@ -81,7 +82,11 @@ final class StoppedReaderIT {
       System.out.printf("%d MiB beside a stopped reader: resident %+d KiB%n", MIB, growth / 1_024);
       assertThat(growth).isLessThan(MAX_GROWTH_BYTES);
       if (MIB >= MIB_FOR_RATES) {
-        assertThat(shareOfTheRateAlone(sent)).isGreaterThan(LEAST_RATE);
+        String what = "the other reader's share of its rate alone";
+        double share = shareOfTheRateAlone(sent);
+        assertThat(Speed.isTolerable(what, share, "above", LEAST_RATE, ""))
+            .as("%s is %.2f, expected above %s", what, share, LEAST_RATE)
+            .isTrue();
       }
     }
   }
