@@ -8,17 +8,20 @@
 # reports and the jar there, and leaves other files alone.
 #
 #   scripts/check.sh             about 17 minutes on two 2.0 GHz Xeon cores
-#   scripts/check.sh --release   then upgrades, more clients, kills, packages, the manual and the production rehearsal: over an hour in all
-#   scripts/check.sh --full      then every long run in scripts/full.d, with searches for new seeds and soak tests: half a day
+#   scripts/check.sh --short     instead, the short form of every long run in scripts/full.d: some hours
+#   scripts/check.sh --release   the check, then upgrades, more clients, kills, packages, the manual and the production rehearsal: over an hour in all
+#   scripts/check.sh --full      the check, then every long run at full size, with searches for new seeds and soak tests: half a day
 #
-# These two end with a table of their steps, and keep results and logs in .check. Add --resume to run only the steps that have not passed,
-# or name the steps to run.
+# These three end with a table of their steps, and keep results and logs in .check. They continue where an earlier call on the same commit
+# has stopped. Add --resume to keep the passed steps of other commits too, or --restart to run all again, or name the steps to run.
 #
 # Settings, as environment variables:
 #   CHECK_ALL_FILES  with "yes", the formatter and the linters also read the files that the last release had; --release sets it
 #   CHECK_SEED       the seed of the property tests (default 1; --full takes a random one)
+#   CHECK_SHARD      a part of the runs of --short, such as 2/4
 #   FUZZ_SECONDS     how long each fuzzer also searches (default 0)
 #   MAVEN_FLAGS      more arguments for Maven, for instance "--offline"
+#   REQUIRE_SPEED    with "yes", a long run fails if it misses a limit on speed; for a quiet machine
 #   REQUIRE_TOOLS    with "yes", a missing tool is a failure, as in CI
 #   RELEASED_JAR     the absolute path of the last release's jar, which is otherwise built from its commit
 set -euo pipefail

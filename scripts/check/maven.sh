@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The calls of Maven in "check.sh --release" and "check.sh --full".
+# The calls of Maven in "check.sh --short", "--release" and "--full".
 #
 #   scripts/check/maven.sh build                builds the jar and the tests, if their sources have changed since this or check.sh did
 #   scripts/check/maven.sh long-tests           runs the unit and integration tests with @LongRun, and all seeds, tries and releases

@@ -1,16 +1,32 @@
 #!/usr/bin/env bash
-# Prints the steps of "check.sh --release" or "check.sh --full", for run-steps.sh.
+# Prints the steps of "check.sh --short", "--release" or "--full", for run-steps.sh. The long runs come from their table in the manual.
 #
-#   scripts/check/steps.sh release|full
+#   scripts/check/steps.sh short|release|full
+#
+# With CHECK_SHARD=2/4, "short" has only the second of every four runs.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 source scripts/lib/changes.sh
 
+readonly TABLE=docs/development/long-runs.md
+
 # step NAME LIMIT-IN-MINUTES COMMAND...
 step() { echo "$1 $(($2 * 60)) scripts/check/maven.sh build && ${*:3}"; }
 
-# long_run SCRIPT LIMIT-IN-MINUTES VARIABLE=VALUE...
-long_run() { step "$1" "$2" "${@:3}" "scripts/full.d/$1.sh"; }
+# long_run NAME LIMIT-IN-MINUTES [FORM]: the form has variables, and then arguments.
+long_run() {
+  local word variables='' arguments='' form=${3:-}
+  for word in ${form//\$LAST_RELEASE/$LAST_RELEASE}; do
+    if [[ $word == *=* ]]; then variables+="$word "; else arguments+=" $word"; fi
+  done
+  step "$1" "$2" "${variables}scripts/full.d/$1.sh$arguments"
+}
+
+# rows: NAME|TIER|MINUTES|MINUTES-IN-FULL|SHORT-FORM of each long run.
+rows() {
+  awk -F' *[|] *' -v OFS='|' '/^## / { isTable = $0 == "## The runs" }
+    isTable && /^[|] `/ { gsub(/`/, ""); sub(/ \/ /, "|", $6); print $2, $4, $6, $7 }' "$TABLE"
+}
 
 # client FOLDER ARGUMENT...
 client() { step "$1" 10 scripts/compat/run.sh only "$@"; }
@@ -21,57 +37,52 @@ usual() {
   step long-tests 60 scripts/check/maven.sh long-tests
 }
 
+dependencies() { step dependencies 10 scripts/check/maven.sh newer-dependencies; }
+
+short() {
+  local name minutes form shard=${CHECK_SHARD:-1/1}
+  if ! [[ $shard =~ ^[1-9][0-9]*/[1-9][0-9]*$ && ${shard%/*} -le ${shard#*/} ]]; then
+    echo "CHECK_SHARD is '$shard'; expected a part such as 2/4" >&2
+    exit 2
+  fi
+  rows | awk -v part="${shard%/*}" -v parts="${shard#*/}" '(NR - part) % parts == 0' | while IFS='|' read -r name _ minutes _ form; do
+    long_run "$name" "$minutes" "$form"
+  done
+}
+
 release() {
+  local name tier minutes form
   usual
-  long_run 99-rehearsal 35
-  long_run 86-upgrade 15 RELEASE=$LAST_RELEASE
-  long_run 86-behavior 10
-  long_run 84-full-disks 10
-  long_run 80-split 15
-  long_run 70-cluster-kills 10 FULL_CLUSTER_KILLS=8 FULL_CLUSTER_SECONDS=0
-  long_run 30-kills 10 FULL_KILLS=10 FULL_KILLS_SEED=2
   client python
   client schemas
   client kafka-clients 2.8.2 4.4.0
   client kafka-tools
-  long_run 59-erasure-copies 10
-  long_run 47-manual 25
-  long_run 94-cluster-setup 10
-  step 48-chat 5 scripts/full.d/48-chat.sh url
-  long_run 49-crowd 10
-  long_run 49-websocket-libraries 15
-  long_run 91-vertx 10
-  long_run 91-vertx-versions 10
-  long_run 51-debezium 10
-  long_run 51-log-shippers 5
-  long_run 93-dashboard 5
-  long_run 89-chart 10
-  long_run 89-controllers 15
-  step 89-compose 15 scripts/full.d/89-compose.sh one-node three-nodes
-  long_run 89-testcontainers 10
-  long_run 90-windows 10
-  long_run 90-arm64 15
-  long_run 90-packages 15
+  rows | while IFS='|' read -r name tier minutes _ form; do
+    case $tier in
+      release) long_run "$name" "$minutes" ;;
+      'release (short)') long_run "$name" "$minutes" "$form" ;;
+    esac
+  done
+  dependencies
 }
 
-full() {
-  local script name folder
-  usual
-  step long-simulations 480 scripts/check/maven.sh long-simulations
-  for script in scripts/full.d/*.sh; do
-    name=$(basename "$script" .sh)
-    case $name in
-      86-upgrade)
-        long_run "$name" 15 RELEASE=$LAST_RELEASE
-        for folder in src/test/resources/released/*; do
-          [[ $folder == */$LAST_RELEASE ]] || step "$name-${folder##*/}" 15 "RELEASE=${folder##*/}" RELEASED_JAR= "$script"
-        done
-        ;;
-      [126]?-* | 87-mixed-use | 98-aging) long_run "$name" 480 ;; # Searches and soak tests.
-      *) long_run "$name" 90 ;;
-    esac
+# upgrades NAME LIMIT-IN-MINUTES: a step for each release.
+upgrades() {
+  local folder
+  long_run "$1" "$2" "RELEASE=$LAST_RELEASE"
+  for folder in src/test/resources/released/*; do
+    [[ $folder == */$LAST_RELEASE ]] || step "$1-${folder##*/}" "$2" "RELEASE=${folder##*/}" RELEASED_JAR= "scripts/full.d/$1.sh"
   done
 }
 
-case $1 in release) release ;; full) full ;; *) exit 2 ;; esac
-step dependencies 10 scripts/check/maven.sh newer-dependencies
+full() {
+  local name minutes form
+  usual
+  step long-simulations 480 scripts/check/maven.sh long-simulations
+  rows | while IFS='|' read -r name _ _ minutes form; do
+    if [[ $form == RELEASE=* ]]; then upgrades "$name" "$minutes"; else long_run "$name" "$minutes"; fi
+  done
+  dependencies
+}
+
+case $1 in short) short ;; release) release ;; full) full ;; *) exit 2 ;; esac

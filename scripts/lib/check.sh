@@ -115,18 +115,18 @@ delete_earlier_results() {
     target/{surefire,failsafe,fuzz}-reports target/{built,jqwik-database,s3proxy.jar}
 }
 
-# begin_check [ARGUMENT...]: reads the arguments, and installs the tools. With --release or --full, it does not return.
+# begin_check [ARGUMENT...]: reads the arguments, and installs the tools. With --short, --release or --full, it does not return.
 begin_check() {
   local scope=usual steps tool
   case "${1:-}" in
     '') ;;
-    --release | --full) scope=${1#--} ;;
+    --short | --release | --full) scope=${1#--} ;;
     -h | --help)
       sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' scripts/check.sh
       exit 0
       ;;
     *)
-      echo "check.sh: unknown argument '$1'; it takes --release, --full or nothing" >&2
+      echo "check.sh: unknown argument '$1'; it takes --short, --release, --full or nothing" >&2
       exit 2
       ;;
   esac

@@ -52,6 +52,49 @@ class RunStepsTest {
   }
 
   @Test
+  void shouldContinueOnTheSameCommitOnly() throws Exception {
+    // given
+    Tools.require("git");
+    String steps = "a 60 printf a >>.git/runs\nb 60 printf b >>.git/runs; test -f .git/fix";
+    bash("git init -q -b main && " + COMMIT);
+    run(steps, "");
+    bash("touch .git/fix");
+
+    // when
+    Run continued = run(steps, "");
+    bash("printf ,restart: >>.git/runs");
+    run(steps, "--restart");
+    bash("printf ,commit: >>.git/runs && " + COMMIT);
+    run(steps, "");
+    bash("printf ,changed: >>.git/runs && touch uncommitted");
+    run(steps, "");
+    run(steps, "");
+
+    // then
+    assertThat(continued.exitCode()).isZero();
+    assertThat(clone.resolve(".git/runs")).hasContent("abb,restart:ab,commit:ab,changed:abab");
+  }
+
+  @Test
+  void shouldPassASlowStepUnlessSpeedsAreBinding() throws Exception {
+    // given
+    String steps = "a 60 '" + SCRIPTS.resolveSibling("lib/speed.sh") + "' gap 12 at-most 10 s";
+
+    // when
+    Run slow = run(steps, "");
+    Run binding = bash("export REQUIRE_SPEED=yes; " + runner(steps, "--resume"));
+
+    // then
+    assertThat(slow.exitCode()).isZero();
+    assertThat(slow.lines())
+        .containsSubsequence(
+            "a slow unknown",
+            "Missed speeds:",
+            " a: gap: 12 s, expected at most 10 s (off by a factor of 1.20)");
+    assertThat(binding.exitCode()).isOne();
+  }
+
+  @Test
   void shouldRepeatAPassedStepThatIsNamedOrChangedOrInANewRun() throws Exception {
     // given
     String steps = "a 60 printf a >>runs\nb 60 printf b >>runs";
@@ -122,7 +165,7 @@ class RunStepsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"release", "full"})
+  @ValueSource(strings = {"short", "release", "full"})
   void shouldListOnlyScriptsThatExist(String scope) throws Exception {
     // when
     Run run = bash("\"$1/steps.sh\" " + scope);
@@ -131,12 +174,17 @@ class RunStepsTest {
     assertThat(run.exitCode()).isZero();
     assertThat(
             Pattern.compile("scripts/\\S+").matcher(run.output()).results().map(MatchResult::group))
-        .contains("scripts/check.sh", "scripts/full.d/99-rehearsal.sh")
+        .contains("scripts/check/maven.sh", "scripts/full.d/99-rehearsal.sh")
         .allMatch(script -> Files.isExecutable(Path.of(script)));
+    assertThat(run.output().contains(" scripts/check.sh\n")).isEqualTo(!scope.equals("short"));
   }
 
   private Run run(String steps, String arguments) throws IOException, InterruptedException {
-    return bash("\"$1/run-steps.sh\" \"$2\" " + arguments + " <<'END'\n" + steps + "\nEND");
+    return bash(runner(steps, arguments));
+  }
+
+  private static String runner(String steps, String arguments) {
+    return "\"$1/run-steps.sh\" \"$2\" " + arguments + " <<'END'\n" + steps + "\nEND";
   }
 
   private Run bash(String script) throws IOException, InterruptedException {
@@ -144,6 +192,8 @@ class RunStepsTest {
         new ProcessBuilder("bash", "-c", script, "bash", SCRIPTS.toString(), results.toString());
     // In a hook of git, these would name the contributor's repository.
     builder.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
+    // The check that runs this test may have these.
+    builder.environment().keySet().removeAll(List.of("REQUIRE_SPEED", "CHECK_SHARD"));
     Process process = builder.directory(clone.toFile()).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return new Run(process.waitFor(), output);
