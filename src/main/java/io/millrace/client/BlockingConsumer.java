@@ -231,7 +231,7 @@ public final class BlockingConsumer implements AutoCloseable {
 
   /**
    * Sets the listener for offsets that the application does not get. It is called during {@link
-   * #poll} and {@link #close}.
+   * #poll}.
    */
   public void gapListener(java.util.function.Consumer<ConsumerGap> told) {
     gapListener = told;
@@ -398,8 +398,18 @@ public final class BlockingConsumer implements AutoCloseable {
       throws InterruptedException {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
     asyncCommits.onOtherCommit();
-    return BlockingCalls.await(
-        send(new AsyncCommits.Request(Map.copyOf(offsets), generation, true)));
+    return BlockingCalls.await(send(confirm(offsets)));
+  }
+
+  private AsyncCommits.Request confirm(Map<TopicPartition, CommittedOffset> offsets) {
+    offsets.forEach((partition, next) -> settle(partition, next.offset()));
+    return new AsyncCommits.Request(Map.copyOf(offsets), generation, true);
+  }
+
+  private void settle(TopicPartition partition, long endOffsetExclusive) {
+    if (unconfirmed != null) {
+      unconfirmed.settle(partition, endOffsetExclusive);
+    }
   }
 
   /**
@@ -417,7 +427,7 @@ public final class BlockingConsumer implements AutoCloseable {
   /** As {@link #commit(Map)}, without waiting; see {@link #commitAsync()}. */
   public CompletableFuture<Map<TopicPartition, CommittedOffset>> commitAsync(
       Map<TopicPartition, CommittedOffset> offsets) {
-    return sendAsync(new AsyncCommits.Request(Map.copyOf(offsets), generation, true));
+    return sendAsync(confirm(offsets));
   }
 
   private CompletableFuture<Map<TopicPartition, CommittedOffset>> sendAsync(
@@ -488,11 +498,13 @@ public final class BlockingConsumer implements AutoCloseable {
       all.putAll(given.offsets());
       target = StartPosition.offsets(all);
       moved = all::containsKey;
+      given.offsets().keySet().forEach(partition -> settle(partition, Long.MAX_VALUE));
     } else {
       target = position;
+      unconfirmed = null;
     }
-    unconfirmed = null;
     Predicate<TopicPartition> dropped = moved;
+    Map<TopicPartition, Long> unread = firstUnread();
     forTransactions.clear();
     // On the loop, before the first record from there is delivered.
     positions.putAll(
@@ -504,7 +516,9 @@ public final class BlockingConsumer implements AutoCloseable {
                         sought -> {
                           queue.reopen();
                           buffer.discard(dropped);
-                          return consumer.positions().onSuccess(progress::begin);
+                          return consumer
+                              .positions()
+                              .onSuccess(now -> progress.begin(before(unread, now)));
                         })));
   }
 
@@ -516,30 +530,34 @@ public final class BlockingConsumer implements AutoCloseable {
     return Map.copyOf(positions);
   }
 
+  private Map<TopicPartition, Long> firstUnread() {
+    return unconfirmed == null ? Map.of() : unconfirmed.firstUnread();
+  }
+
+  /** The positions, none of them after its partition's first unread record. */
+  private static Map<TopicPartition, Long> before(
+      Map<TopicPartition, Long> unread, Map<TopicPartition, Long> positions) {
+    Map<TopicPartition, Long> read = new HashMap<>(positions);
+    read.replaceAll((partition, at) -> Math.min(at, unread.getOrDefault(partition, at)));
+    return read;
+  }
+
   /**
-   * As {@link Consumer#close()}; what was polled counts as processed, as in Kafka. If that commits
-   * records that the application has not taken from the last poll's list, they are logged and given
-   * to the {@link #gapListener}.
+   * As {@link Consumer#close()}. With automatic commits, it commits the last poll's list as far as
+   * the application has read it. Unless the list was read to its end, the last record that was
+   * taken is delivered again too. To commit the whole list, call {@link #commit()} first.
    */
   @Override
   public void close() {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
+    Map<TopicPartition, Long> unread = firstUnread();
+    if (!unread.isEmpty()) {
+      LOG.info("The last poll was not read to its end, so the group continues at {}", unread);
+    }
+    positions.putAll(before(unread, positions));
+    unconfirmed = null;
     progress.reached(positions);
     awaitAsyncCommits();
     BlockingCalls.awaitAndClose(consumer.close(), owned);
-    Collection<ConsumerGap> unread = unconfirmed == null ? List.of() : unconfirmed.unread();
-    unconfirmed = null;
-    for (ConsumerGap gap : unread) {
-      LOG.warn(
-          "close() counts offsets {} to {} of {} as processed, but the application has not read them. To get such records again, use a GroupWorker or set enable.auto.commit=false.",
-          gap.fromOffset(),
-          gap.toOffset() - 1,
-          gap.topicPartition());
-      gap.count(metrics());
-    }
-    java.util.function.Consumer<ConsumerGap> told = gapListener;
-    if (told != null) {
-      unread.forEach(told);
-    }
   }
 }

@@ -38,6 +38,13 @@ final class OffsetCommitter implements Committer {
   private final int requestTimeoutMs;
   private final Set<TopicPartition> assigned;
   private final Map<TopicPartition, Sent> committed = new HashMap<>(); // Or about to be.
+
+  /**
+   * The offsets that were reached before a lost connection, and committed after it. Their records
+   * are delivered again, and a position among them would move the group back.
+   */
+  private final Map<TopicPartition, CommittedOffset> carried = new HashMap<>();
+
   private boolean isAutomatic;
   private int intervalMs;
   private Completable<Map<TopicPartition, CommittedOffset>> listener = OffsetCommitter::logFailure;
@@ -106,6 +113,34 @@ final class OffsetCommitter implements Committer {
   @Override
   public void drop(Set<TopicPartition> partitions) {
     committed.keySet().removeAll(partitions);
+    carried.keySet().removeAll(partitions);
+  }
+
+  /** Commits offsets from before a lost connection. Later positions do not fall below them. */
+  Future<Map<TopicPartition, CommittedOffset>> carry(Map<TopicPartition, CommittedOffset> offsets) {
+    carried.putAll(offsets);
+    return commit(offsets);
+  }
+
+  /** Lets the next commit move the group back in this partition. */
+  void forgetCarried(TopicPartition partition) {
+    carried.remove(partition);
+  }
+
+  /** The positions, each raised to its partition's carried offset. */
+  Map<TopicPartition, CommittedOffset> notBelowCarried(
+      Map<TopicPartition, CommittedOffset> positions) {
+    Map<TopicPartition, CommittedOffset> raised = new LinkedHashMap<>(positions);
+    raised.replaceAll(
+        (partition, wanted) -> {
+          CommittedOffset floor = carried.getOrDefault(partition, wanted);
+          return floor.offset() > wanted.offset() ? floor : wanted;
+        });
+    return raised;
+  }
+
+  private Map<TopicPartition, CommittedOffset> automatic(Set<TopicPartition> of) {
+    return notBelowCarried(positions(of));
   }
 
   /**
@@ -116,13 +151,13 @@ final class OffsetCommitter implements Committer {
     if (!isAutomatic || !stream.isOpen()) {
       return Future.succeededFuture();
     }
-    Map<TopicPartition, CommittedOffset> changes = positions(of);
+    Map<TopicPartition, CommittedOffset> changes = automatic(of);
     changes.entrySet().removeIf(each -> isSent(each, outcome -> !outcome.failed()));
     if (changes.isEmpty()) {
       return Future.succeededFuture();
     }
     // A child that is committed alone would not be repeated after its ancestors' older records.
-    positions(stream.delivery().ancestry().ancestorsOf(changes.keySet())).entrySet().stream()
+    automatic(stream.delivery().ancestry().ancestorsOf(changes.keySet())).entrySet().stream()
         .filter(each -> !isSent(each, Future::succeeded))
         .forEach(each -> changes.put(each.getKey(), each.getValue()));
     Future<Map<TopicPartition, CommittedOffset>> outcome = commit(changes);
@@ -134,7 +169,7 @@ final class OffsetCommitter implements Committer {
   @Override
   public boolean isCommitted(Set<TopicPartition> of) {
     return !isAutomatic
-        || positions(of).entrySet().stream().allMatch(each -> isSent(each, Future::succeeded));
+        || automatic(of).entrySet().stream().allMatch(each -> isSent(each, Future::succeeded));
   }
 
   private boolean isSent(

@@ -2,11 +2,12 @@ package io.millrace.client;
 
 import io.millrace.model.TopicPartition;
 import java.util.AbstractList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.RandomAccess;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records of one poll, as a list that notes how far the application has read it.
@@ -16,6 +17,10 @@ import java.util.RandomAccess;
 final class PolledRecords extends AbstractList<ConsumerRecord> implements RandomAccess {
   private final List<ConsumerRecord> records;
   private int readCount;
+  private @Nullable ConsumerRecord lastTaken;
+
+  /** The offsets before which the application has itself decided about a partition. */
+  private final Map<TopicPartition, Long> settled = new HashMap<>();
 
   PolledRecords(List<ConsumerRecord> records) {
     this.records = records;
@@ -23,8 +28,12 @@ final class PolledRecords extends AbstractList<ConsumerRecord> implements Random
 
   @Override
   public ConsumerRecord get(int index) {
-    readCount = Math.max(readCount, index + 1);
-    return records.get(index);
+    ConsumerRecord record = records.get(index);
+    if (index >= readCount) {
+      readCount = index + 1;
+      lastTaken = record;
+    }
+    return record;
   }
 
   @Override
@@ -40,29 +49,41 @@ final class PolledRecords extends AbstractList<ConsumerRecord> implements Random
   @Override
   public void add(int index, ConsumerRecord record) {
     records.add(index, record);
+    readCount += index < readCount ? 1 : 0;
   }
 
   @Override
   public ConsumerRecord remove(int index) {
-    return records.remove(index);
+    ConsumerRecord record = records.remove(index);
+    if (index < readCount) {
+      readCount--;
+    } else {
+      lastTaken = record;
+    }
+    return record;
   }
 
-  /** The offsets of the records after the last one that was read, for each partition. */
-  Collection<ConsumerGap> unread() {
-    Map<TopicPartition, ConsumerGap> gaps = new LinkedHashMap<>();
-    records.stream()
-        .skip(readCount)
-        .forEach(
-            record ->
-                gaps.compute(
-                    TopicPartition.of(record.topic(), record.partition()),
-                    (partition, before) ->
-                        new ConsumerGap(
-                            record.topic(),
-                            record.partition(),
-                            before == null ? record.offset() : before.fromOffset(),
-                            record.offset() + 1,
-                            "skipped")));
-    return gaps.values();
+  /** Counts the records of a partition before this offset as read. */
+  void settle(TopicPartition partition, long endOffsetExclusive) {
+    settled.merge(partition, endOffsetExclusive, Math::max);
+  }
+
+  /**
+   * The offset of the first unread record, for each partition that has one. Unless the list was
+   * read to its end, the last record that was taken counts too, since the loop has ended at it.
+   */
+  Map<TopicPartition, Long> firstUnread() {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    if (readCount < records.size()) {
+      Stream.concat(Stream.ofNullable(lastTaken), records.stream().skip(readCount))
+          .forEach(
+              record -> {
+                TopicPartition partition = TopicPartition.of(record.topic(), record.partition());
+                if (record.offset() >= settled.getOrDefault(partition, 0L)) {
+                  offsets.merge(partition, record.offset(), Math::min);
+                }
+              });
+    }
+    return offsets;
   }
 }

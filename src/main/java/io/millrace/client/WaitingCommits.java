@@ -13,10 +13,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,9 +58,6 @@ final class WaitingCommits {
     private final int firstGeneration;
     private long committedOffset;
     private int leaderEpochAtLoss = -1;
-
-    /** The offset that an earlier generation has committed in this one, until a seek. */
-    private @Nullable CommittedOffset carried;
 
     Ownership(String topicId, int firstGeneration) {
       this.topicId = topicId;
@@ -129,15 +124,12 @@ final class WaitingCommits {
       ownerships.put(partition, ownership);
     }
     ownership.committedOffset = position.getNextOffset();
-    ownership.carried = null;
+    committer.forgetCarried(partition);
   }
 
   /** The application has moved a partition, so its next commit may move the group back. */
   void onSought(TopicPartition partition) {
-    Ownership ownership = ownerships.get(partition);
-    if (ownership != null) {
-      ownership.carried = null;
-    }
+    committer.forgetCarried(partition);
   }
 
   /** The member loses all its partitions; their delivered positions are still known. */
@@ -227,22 +219,12 @@ final class WaitingCommits {
         });
   }
 
-  /**
-   * Commits offsets of this generation. After a commit was carried over, its records are delivered
-   * again, and the position among them would move the group back. Only a named offset may do that.
-   */
+  /** Commits offsets of this generation. Only a named offset may undo a carried commit. */
   private Future<Map<TopicPartition, CommittedOffset>> commitCurrent(Entry entry) {
-    Map<TopicPartition, CommittedOffset> offsets = new LinkedHashMap<>(entry.offsets);
     if (entry.isExplicit) {
-      offsets.keySet().forEach(this::onSought);
+      entry.offsets.keySet().forEach(this::onSought);
     }
-    offsets.replaceAll(
-        (partition, wanted) -> {
-          Ownership ownership = ownerships.get(partition);
-          CommittedOffset carried = ownership == null ? null : ownership.carried;
-          return carried != null && carried.offset() > wanted.offset() ? carried : wanted;
-        });
-    return committer.commit(offsets);
+    return committer.commit(committer.notBelowCarried(entry.offsets));
   }
 
   private Future<Map<TopicPartition, CommittedOffset>> carryOver(Entry entry) {
@@ -268,9 +250,7 @@ final class WaitingCommits {
     } else if (!gone.isEmpty()) {
       LOG.warn("The consumer has lost {}; their uncommitted records are delivered again", gone);
     }
-    kept.forEach(
-        (partition, offset) -> Objects.requireNonNull(ownerships.get(partition)).carried = offset);
-    return committer.commit(kept);
+    return committer.carry(kept);
   }
 
   private void onCommitted(Entry entry, Map<TopicPartition, CommittedOffset> committed) {

@@ -686,6 +686,30 @@ class GroupConsumerTest {
   }
 
   @Test
+  void shouldNotUndoACarriedCommitAutomatically() {
+    // given
+    Consumer consumer = member();
+    assign(1, 7, 0, 20);
+    broker.cut();
+    consumer.commit(Map.of(FIRST, CommittedOffset.at(22)));
+    loop.runFor(5_000);
+    assign(2, 7, 0, 20);
+
+    // when
+    for (int offset = 20; offset < 23; offset++) {
+      send(2, 0, offset, "again");
+      loop.runFor(10_000);
+    }
+
+    // then
+    assertThat(commits())
+        .map(positions -> positions.get(0).getOffset())
+        .startsWith(22L)
+        .isSorted()
+        .endsWith(23L);
+  }
+
+  @Test
   void shouldWarnNowAndThenWhileNoBrokerAnswers() {
     // given
     Wire.Opener closedPort =

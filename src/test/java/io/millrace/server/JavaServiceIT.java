@@ -18,6 +18,7 @@ import io.millrace.client.ProducerRecord;
 import io.millrace.client.RecordMetadata;
 import io.millrace.client.SchemaRegistry;
 import io.millrace.client.Serde;
+import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
 import io.millrace.client.Transaction;
 import io.millrace.endpoint.Listener;
@@ -38,6 +39,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -277,19 +279,58 @@ class JavaServiceIT {
         consumer.gapListener(gaps::add);
         consumer.subscribe(Subscription.topics("skip"));
         await(() -> consumer.poll(POLL).isEmpty() && gaps.size() == 2);
-        send("skip", 0, 1, "polled, and never read");
-        assertThat(consumer.poll(Await.LIMIT).size()).isOne();
       }
 
       // then
       assertThat(gaps)
           .containsExactlyInAnyOrder(
               new ConsumerGap("skip", 0, 0, 20, "retention"),
-              new ConsumerGap("skip", 1, 0, 7, "reset"),
-              new ConsumerGap("skip", 0, 20, 21, "skipped"));
-      assertThat(log.all().toString())
-          .contains("0 to 19 of skip-0", "0 to 6 of skip-1", "20 to 20 of skip-0");
+              new ConsumerGap("skip", 1, 0, 7, "reset"));
+      assertThat(log.all().toString()).contains("0 to 19 of skip-0", "0 to 6 of skip-1");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "nothing, 0, 0",
+    "nothing, 4, 3",
+    "nothing, 10, 11",
+    "commit, 4, 11",
+    "commit-offset, 4, 4",
+    "remove, 4, 3",
+    "seek, 4, 7",
+    "seek-elsewhere, 4, 3"
+  })
+  void shouldCommitAtItsCloseOnlyTheRecordsThatTheLoopHasPassed(
+      String action, int taken, long expected) throws Exception {
+    // given: one batch, which one poll returns, and its marker at offset 10
+    String name = "closed-" + action + taken;
+    TopicPartition partition = TopicPartition.of(name, 0);
+    create(name, 2);
+    producer.sendTransaction(
+        Transaction.of(
+            Collections.nCopies(10, ProducerRecord.ofText(name, null, "v").withPartition(0))));
+
+    // when
+    try (BlockingConsumer consumer = subscribed(name, "enable.auto.commit", "true")) {
+      List<ConsumerRecord> polled = consumer.poll(Await.LIMIT);
+      assertThat(polled.size()).isEqualTo(10);
+      for (int at = 0; at < taken; at++) {
+        ConsumerRecord record = action.equals("remove") ? polled.remove(0) : polled.get(at);
+        assertThat(record.offset()).isEqualTo(at);
+      }
+      switch (action) {
+        case "commit" -> consumer.commit();
+        case "commit-offset" -> consumer.commit(Map.of(partition, CommittedOffset.at(taken)));
+        case "seek" -> consumer.seek(StartPosition.offsets(Map.of(partition, 7L)));
+        case "seek-elsewhere" ->
+            consumer.seek(StartPosition.offsets(Map.of(TopicPartition.of(name, 1), 0L)));
+        default -> {}
+      }
+    }
+
+    // then
+    assertThat(committed(name)).isEqualTo(expected);
   }
 
   @Test
