@@ -3,19 +3,23 @@ package io.millrace.cli;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.schema.format.AmbiguousValueException;
 import io.millrace.schema.format.InvalidSchemaException;
 import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.RegisteredSchemas;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
-import io.millrace.schema.format.UrlAlphabetException;
+import io.millrace.schema.format.UnnamedVersion;
 import io.millrace.schema.format.VisibleFields;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +42,8 @@ final class RegistrySchemas {
   /** The schema that values are shown as; null to show each as it was written. */
   private @Nullable ParsedSchema reader;
 
-  /** The numbers of the versions of the topic that is written; null until they are needed. */
-  private @Nullable JsonArray versions;
+  /** The versions of the topic that is written, the latest first; null until they are needed. */
+  private @Nullable List<UnnamedVersion.Version> versions;
 
   RegistrySchemas(RegistryOptions registry) {
     this.registry = registry;
@@ -152,28 +156,38 @@ final class RegistrySchemas {
     return encode(topic, schemaId, schema -> schema.fromJson(new JsonValue(json), MAX_BYTES));
   }
 
-  /**
-   * The same with the latest schema, which the user has not named. A text of an earlier version
-   * must not be taken for bytes in the URL alphabet of base64.
-   */
+  /** The same with the latest schema, which the user has not named. */
   ByteBuffer encodedAsLatest(String topic, int latestId, ByteBuffer json)
       throws InterruptedException {
-    JsonValue standard = new JsonValue(json).inStandardBase64();
-    try {
-      return encode(topic, latestId, schema -> schema.fromJson(standard, MAX_BYTES));
-    } catch (UrlAlphabetException doubt) {
-      String path = "/subjects/" + RegistryOptions.segment(topic + "-value") + "/versions";
-      if (versions == null) {
-        versions = new JsonArray(registry.send("GET", path, null));
-      }
-      for (Object version : versions) {
-        if (schema(path + "/" + version).takesAsText(standard, MAX_BYTES)) {
-          throw new StreamException(
-              ErrorCode.INVALID_RECORD, String.valueOf(doubt.getMessage()), doubt);
-        }
-      }
-      return encoded(topic, latestId, json);
+    return encode(
+        topic,
+        latestId,
+        schema ->
+            UnnamedVersion.encode(
+                schema, json, ParsedSchema::fromJson, () -> versionsOf(topic), MAX_BYTES));
+  }
+
+  private List<UnnamedVersion.Version> versionsOf(String topic) throws InterruptedIOException {
+    if (versions != null) {
+      return versions;
     }
+    String subject = "/subjects/" + RegistryOptions.segment(topic + "-value") + "/versions";
+    List<UnnamedVersion.Version> all = new ArrayList<>();
+    try {
+      for (Object number : new JsonArray(registry.send("GET", subject, null))) {
+        String path = subject + "/" + number;
+        JsonObject found = get(path);
+        all.add(
+            0,
+            new UnnamedVersion.Version(
+                found.getInteger("version"), found.getInteger("id"), parsed(path, found)));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while reading the versions of the schema");
+    }
+    versions = all;
+    return all;
   }
 
   /** The same of a row of CSV, whose cells are read by the schema. */
@@ -190,7 +204,7 @@ final class RegistrySchemas {
     try {
       byte[] content = encoding.with(schema(path(schemaId, topic + "-value")));
       return ByteBuffer.wrap(SchemaPrefix.write(schemaId, content));
-    } catch (IOException e) {
+    } catch (IOException | AmbiguousValueException e) {
       throw new StreamException(ErrorCode.INVALID_RECORD, String.valueOf(e.getMessage()), e);
     }
   }

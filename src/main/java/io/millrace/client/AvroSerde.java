@@ -2,11 +2,9 @@ package io.millrace.client;
 
 import io.millrace.record.RecordHeader;
 import io.millrace.schema.format.InvalidSchemaException;
-import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
-import io.millrace.schema.format.VisibleFields;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -118,12 +116,9 @@ final class AvroSerde<T> implements Serde<T> {
   /** A reader that rewrites each value in the wanted schema before Avro sees it. */
   private static AvroLibrary.Reader converting(
       ParsedSchema written, ParsedSchema wanted, AvroLibrary.Reader ofWanted) {
-    int maxBytes = Subjects.MAX_VALUE_BYTES;
     return (bytes, start) -> {
       ByteBuffer value = ByteBuffer.wrap(bytes, start, bytes.length - start);
-      ByteBuffer json = written.toJson(value, value, maxBytes).json();
-      ByteBuffer resolved = wanted.resolve(written, json, VisibleFields.ALL, maxBytes);
-      return ofWanted.read(wanted.fromJson(new JsonValue(resolved), maxBytes), 0);
+      return ofWanted.read(wanted.convert(written, value, Subjects.MAX_VALUE_BYTES), 0);
     };
   }
 }

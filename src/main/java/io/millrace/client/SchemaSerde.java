@@ -5,12 +5,12 @@ import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.record.RecordHeader;
-import io.millrace.schema.format.JsonValue;
+import io.millrace.schema.format.AmbiguousValueException;
 import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.Resolution;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
-import io.millrace.schema.format.UrlAlphabetException;
+import io.millrace.schema.format.UnnamedVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -37,7 +37,7 @@ final class SchemaSerde<T> implements Serde<T> {
   /** For each topic, the versions with which a value is tried, in this order. */
   private final BoundedCache<String, List<Version>> writers = new BoundedCache<>();
 
-  /** For each topic, its versions when a value first had bytes in the URL alphabet. */
+  /** For each topic, its versions when a value was first doubtful, or last refused. */
   private final BoundedCache<String, List<Version>> allVersions = new BoundedCache<>();
 
   private final BoundedCache<Subjects.Named, Reading> readings = new BoundedCache<>();
@@ -56,20 +56,15 @@ final class SchemaSerde<T> implements Serde<T> {
   @Override
   public byte[] serialize(String topic, T value) throws IOException {
     List<Version> known = writers.get(topic, () -> List.of(subjects.latest(topic)));
-    JsonValue form = new JsonValue(ByteBuffer.wrap(json.serialize(topic, value)));
+    ByteBuffer form = ByteBuffer.wrap(json.serialize(topic, value));
     try {
-      return encodeWithFallback(topic, known, form.inStandardBase64());
-    } catch (UrlAlphabetException doubt) {
-      if (allVersions.get(topic, () -> subjects.versions(topic)).stream()
-          .skip(1)
-          .anyMatch(one -> one.schema().takesAsText(form, Subjects.MAX_VALUE_BYTES))) {
-        throw new IOException(doubt.getMessage(), doubt);
-      }
       return encodeWithFallback(topic, known, form);
+    } catch (AmbiguousValueException doubt) {
+      throw new IOException(doubt.getMessage(), doubt);
     }
   }
 
-  private byte[] encodeWithFallback(String topic, List<Version> known, JsonValue form)
+  private byte[] encodeWithFallback(String topic, List<Version> known, ByteBuffer form)
       throws IOException {
     try {
       return encode(topic, known, form);
@@ -93,6 +88,7 @@ final class SchemaSerde<T> implements Serde<T> {
     if (all.isEmpty()) {
       throw refusal;
     }
+    allVersions.put(topic, all);
     Version latest = all.get(0);
     return all.stream()
         .filter(one -> one.id() == latest.id() || latest.schema().allowsFallbackTo(one.schema()))
@@ -100,11 +96,17 @@ final class SchemaSerde<T> implements Serde<T> {
   }
 
   /** Encodes with the first version that fits, or throws the refusal of the very first. */
-  private byte[] encode(String topic, List<Version> versions, JsonValue form) throws IOException {
+  private byte[] encode(String topic, List<Version> versions, ByteBuffer form) throws IOException {
     IOException refusal = null;
     for (Version version : versions) {
       try {
-        byte[] bytes = Subjects.encode(version.id(), version.schema(), form);
+        byte[] content =
+            UnnamedVersion.encode(
+                version.schema(),
+                form,
+                ParsedSchema::fromJsonTruncatingTimes,
+                () -> comparedVersions(topic),
+                Subjects.MAX_VALUE_BYTES);
         if (refusal != null && !hasFallenBack.get(topic, AtomicBoolean::new).getAndSet(true)) {
           LOG.warn(
               "a value is written with version {} of {}, since it does not fit version {}",
@@ -112,12 +114,18 @@ final class SchemaSerde<T> implements Serde<T> {
               subjects.of(topic),
               versions.get(0).number());
         }
-        return bytes;
+        return SchemaPrefix.write(version.id(), content);
       } catch (IOException e) {
         refusal = refusal == null ? e : refusal;
       }
     }
     throw Objects.requireNonNull(refusal);
+  }
+
+  private List<UnnamedVersion.Version> comparedVersions(String topic) {
+    return allVersions.get(topic, () -> subjects.versions(topic)).stream()
+        .map(one -> new UnnamedVersion.Version(one.number(), one.id(), one.schema()))
+        .toList();
   }
 
   @Override

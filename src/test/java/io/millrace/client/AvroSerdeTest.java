@@ -19,6 +19,7 @@ import java.math.BigDecimal;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -83,6 +84,28 @@ final class AvroSerdeTest {
 
     // then
     assertThat(read.get("placed")).isEqualTo(Instant.ofEpochMilli(7));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "0.00"})
+  void shouldKeepDefaultsAndUnchangedDecimalsWhenItConvertsATime(String bytes) {
+    // given: the written price 127 exceeds its precision, which Avro's reader accepts
+    String decimal = "{'type':'bytes','logicalType':'decimal','precision':2,'scale':2}";
+    String schema =
+        "{'type':'record','name':'R','fields':[{'name':'at','type':{'type':'long','logicalType':'timestamp-%s'}},{'name':'price','type':%s}%s]}";
+    String added = ",{'name':'fee','type':%s,'default':'%s'}".formatted(decimal, bytes);
+    FakeRegistry sales = new FakeRegistry(schema.formatted("millis", decimal, ""));
+    String own = schema.formatted("micros", decimal, added).replace('\'', '"');
+
+    // when
+    GenericRecord read =
+        received(new byte[] {0, 0, 0, 0, 1, 14, 2, 127})
+            .value(sales.values(Serde.json(GenericRecord.class), own));
+
+    // then
+    assertThat(read.get("at")).isEqualTo(7_000L);
+    assertThat(read.get("price")).isEqualTo(ByteBuffer.wrap(new byte[] {127}));
+    assertThat(read.get("fee")).isEqualTo(StandardCharsets.ISO_8859_1.encode(bytes));
   }
 
   @Test

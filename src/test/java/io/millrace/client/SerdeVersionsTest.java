@@ -9,8 +9,10 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The versions with which the serdes of plain classes write and read. */
@@ -210,8 +212,11 @@ final class SerdeVersionsTest {
     // then
     assertThat(idOf(changed.values(Old.class), uuid)).isOne();
     assertThat(idOf(changed.values(Old.class), new Old(1, "+/8="))).isEqualTo(2);
-    assertThatThrownBy(() -> idOf(changed.values(Old.class), new Old(1, "order-17")))
-        .hasMessageContaining("may be a text");
+    for (String text : List.of("order-17", "order17", "order14", "order17=")) {
+      assertThatThrownBy(() -> idOf(changed.values(Old.class), new Old(1, text)), text)
+          .hasMessageContaining("may be a text, as in version 1");
+      assertThat(idOf(binary.values(Old.class), new Old(1, text))).isEqualTo(2);
+    }
     assertThatThrownBy(() -> idOf(binary.values(Old.class), uuid))
         .hasMessageContaining("not a UUID");
     assertThat(
@@ -219,6 +224,60 @@ final class SerdeVersionsTest {
                 .values(JsonObject.class)
                 .serialize("t", JsonObject.of("id", 1, "fax", new byte[] {-5, -1})))
         .endsWith(-5, -1);
+  }
+
+  @Test
+  void shouldRefuseATextBesideAFieldThatHasAlwaysBeenBytes() {
+    // given
+    String schema = payment(",{'name':'fax','type':'%s'},{'name':'hash','type':'bytes'}");
+    FakeRegistry registry = new FakeRegistry(schema.formatted("string"), schema.formatted("bytes"));
+    JsonObject value = JsonObject.of("id", 1, "fax", "order-17", "hash", "-_8");
+
+    // then
+    assertThatThrownBy(() -> idOf(registry.values(JsonObject.class), value))
+        .hasMessageContaining("may be a text");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          long timestamp-millis | long timestamp-micros | 1767225600000 | either 1970-01-21T10:53:45.600Z or 2026-01-01T00:00:00Z
+          long timestamp-millis | long timestamp-micros | "1767225600000" | timestamp-millis, the unit of version 1 (schema id 1); name a version
+          long timestamp-nanos | long timestamp-millis | 1767225600000000000 | as timestamp-millis, the unit of version 2
+          long local-timestamp-millis | long local-timestamp-nanos | 1767225600000 | all.at' is a number
+          int date | long timestamp-millis | 20454 | or 2026-01-01
+          long time-micros | int time-millis | 120000000 | or 00:02
+          long timestamp-millis | long timestamp-micros | 1767225600000000 |
+          long timestamp-millis | long timestamp-micros | "1970-01-21T10:53:45.600Z" |
+          long timestamp-millis | long timestamp-micros | -5 |
+          long timestamp-millis | long timestamp-micros | 1767225600000000000 |
+          long timestamp-micros | long timestamp-micros | 1767225600000 |
+          int time-millis | long time-micros | 43200000 |
+          """)
+  void shouldRefuseANumberThatIsPlausibleOnlyInAnOlderUnit(
+      String older, String latest, String number, @Nullable String refusal) throws IOException {
+    // given: 0 is implausible in every unit, and the other field has always had the latest one
+    String type = "{'type':'%s','logicalType':'%s'}";
+    String schema =
+        payment(
+            ",{'name':'same','type':{'type':'long','logicalType':'timestamp-micros'}},{'name':'all','type':{'type':'array','items':{'type':'record','name':'T','fields':[{'name':'at','type':['null',%s]}]}}}");
+    Serde<JsonObject> serde =
+        new FakeRegistry(
+                schema.formatted(type.formatted((Object[]) older.split(" "))),
+                schema.formatted(type.formatted((Object[]) latest.split(" "))))
+            .values(JsonObject.class);
+    JsonObject value =
+        new JsonObject(
+            "{\"id\":1,\"same\":1767225600000,\"all\":[{\"at\":0},{\"at\":%s}]}".formatted(number));
+
+    // when // then
+    if (refusal == null) {
+      assertThat(idOf(serde, value)).isEqualTo(2);
+    } else {
+      assertThatThrownBy(() -> idOf(serde, value)).hasMessageContaining(refusal);
+    }
   }
 
   @Test

@@ -324,6 +324,25 @@ final class SchemaVersionsIT {
   }
 
   @Test
+  void shouldNotStoreANumberInAnotherUnitThanItsProducers() throws Exception {
+    // given
+    String field = "{'name':'at','type':{'type':'long','logicalType':'timestamp-%s'}}";
+    String millis = "{'at':1767225600000}";
+    broker.post("/v1/topics/units", "{}");
+    register("units", record(field.formatted("millis")));
+    register("units", record(field.formatted("micros")));
+
+    // when
+    int ofMillis = write("units", "a", millis);
+    int ofMicros = write("units", "b", "{'at':1767225600000000}");
+    broker.send("DELETE", "/registry/subjects/units-value/versions/1", "");
+    int afterDeletion = write("units", "c", millis);
+
+    // then
+    assertThat(List.of(ofMillis, ofMicros, afterDeletion)).containsExactly(400, 200, 200);
+  }
+
+  @Test
   void shouldGiveAUrlTheWrittenValueOrAnError() throws Exception {
     for (int seed = 0; seed < Seeds.count(20); seed++) {
       // given

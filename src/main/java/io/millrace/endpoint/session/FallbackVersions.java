@@ -58,13 +58,10 @@ final class FallbackVersions {
    * @throws StreamException THROTTLED if there was no memory for that
    */
   List<Integer> of(SchemaImage image, String subject) {
-    List<SchemaVersion> live = image.liveVersions(subject);
-    List<SchemaVersion> recent =
-        new ArrayList<>(live.subList(Math.max(0, live.size() - 1 - MAX_VERSIONS), live.size()));
+    List<SchemaVersion> recent = recent(image, subject);
     if (recent.size() < 2) {
       return List.of();
     }
-    Collections.reverse(recent);
     List<Integer> ids = recent.stream().map(SchemaVersion::id).toList();
     Comparison known = bySubject.get(subject);
     if (known == null || !known.ids().equals(ids)) {
@@ -81,6 +78,15 @@ final class FallbackVersions {
       throw StreamException.of(known.done().cause());
     }
     return known.usable();
+  }
+
+  /** The latest version, and then the undeleted ones before it that a value is tried with. */
+  static List<SchemaVersion> recent(SchemaImage image, String subject) {
+    List<SchemaVersion> live = image.liveVersions(subject);
+    List<SchemaVersion> recent =
+        new ArrayList<>(live.subList(Math.max(0, live.size() - 1 - MAX_VERSIONS), live.size()));
+    Collections.reverse(recent);
+    return recent;
   }
 
   private Comparison compare(SchemaImage image, List<SchemaVersion> recent, List<Integer> ids) {

@@ -18,19 +18,21 @@ import io.millrace.schema.SchemaImage;
 import io.millrace.schema.SchemaMemoryException;
 import io.millrace.schema.SchemaParser;
 import io.millrace.schema.SchemaVersion;
+import io.millrace.schema.format.AmbiguousValueException;
 import io.millrace.schema.format.InvalidSchemaException;
 import io.millrace.schema.format.InvalidValueException;
 import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
-import io.millrace.schema.format.UrlAlphabetException;
+import io.millrace.schema.format.UnnamedVersion;
 import io.millrace.schema.format.ValueTooLargeException;
 import io.millrace.schema.format.VisibleFields;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -44,6 +46,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The schemas of records: with those that this node knows, it shows keys and values as JSON, and
@@ -53,6 +57,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: thread-safe; one for all event loops.
  */
 public final class RecordSchemas {
+  private static final Logger LOG = LoggerFactory.getLogger(RecordSchemas.class);
+
   /** The exceptions of a refused value cost about as much as encoding this much. */
   private static final int RETRY_BYTES = 256;
 
@@ -429,37 +435,45 @@ public final class RecordSchemas {
    */
   public ByteBuffer encode(View view, String topic, int schemaId, ByteBuffer json) {
     String subject = topic + "-value";
-    JsonValue value = new JsonValue(json);
     if (schemaId != 0) {
-      return encodeBy(view, subject, schemaId, value);
+      return encodeBy(view, subject, schemaId, json, null);
     }
+    UnnamedVersion.Versions versions = () -> comparedVersions(view, subject, json);
     try {
-      return encodeWithFallback(view, subject, value.inStandardBase64());
-    } catch (UrlAlphabetException doubt) {
-      if (fallbacks.of(latest.get(), subject).stream()
-          .anyMatch(id -> takesAsText(view, subject, id, value))) {
-        throw new StreamException(
-            ErrorCode.INVALID_RECORD, String.valueOf(doubt.getMessage()), doubt);
+      return encodeWithFallback(view, subject, json, versions);
+    } catch (AmbiguousValueException e) {
+      PublicReason reason = new PublicReason(e.publicMessage());
+      throw new StreamException(
+          ErrorCode.INVALID_RECORD, String.valueOf(e.getMessage()), reason, e);
+    }
+  }
+
+  /** The versions with which a doubtful value is compared, the latest first. */
+  private List<UnnamedVersion.Version> comparedVersions(
+      View view, String subject, ByteBuffer json) {
+    SchemaImage image = latest.get();
+    List<UnnamedVersion.Version> versions = new ArrayList<>();
+    for (SchemaVersion one : FallbackVersions.recent(image, subject)) {
+      view.retriedBytes += RETRY_BYTES + json.remaining();
+      ContextId id = view.meant(image, subject, one.id());
+      try {
+        versions.add(
+            new UnnamedVersion.Version(one.version(), one.id(), parsed(image, id, one.content())));
+      } catch (InvalidSchemaException e) {
+        LOG.debug("version {} of {} cannot be compared", one.version(), subject, e);
       }
-      return encodeWithFallback(view, subject, value);
     }
+    return versions;
   }
 
-  private boolean takesAsText(View view, String subject, int id, JsonValue value) {
+  private ByteBuffer encodeWithFallback(
+      View view, String subject, ByteBuffer json, UnnamedVersion.Versions versions) {
     try {
-      return retry(view, subject, id, value.inStandardBase64()).isPresent();
-    } catch (UrlAlphabetException e) {
-      return false;
-    }
-  }
-
-  private ByteBuffer encodeWithFallback(View view, String subject, JsonValue value) {
-    try {
-      return encodeBy(view, subject, 0, value);
+      return encodeBy(view, subject, 0, json, versions);
     } catch (StreamException refusal) {
       if (refusal.code() == ErrorCode.INVALID_RECORD) {
         for (int id : fallbacks.of(latest.get(), subject)) {
-          Optional<ByteBuffer> encoded = retry(view, subject, id, value);
+          Optional<ByteBuffer> encoded = retry(view, subject, id, json, versions);
           if (encoded.isPresent()) {
             fallbacks.onUsed(subject, id);
             return encoded.get();
@@ -471,10 +485,11 @@ public final class RecordSchemas {
   }
 
   /** A value in an earlier version; empty if it does not fit. */
-  private Optional<ByteBuffer> retry(View view, String subject, int id, JsonValue value) {
-    view.retriedBytes += RETRY_BYTES + value.json().remaining();
+  private Optional<ByteBuffer> retry(
+      View view, String subject, int id, ByteBuffer json, UnnamedVersion.Versions versions) {
+    view.retriedBytes += RETRY_BYTES + json.remaining();
     try {
-      return Optional.of(encodeBy(view, subject, id, value));
+      return Optional.of(encodeBy(view, subject, id, json, versions));
     } catch (StreamException e) {
       if (e.code() != ErrorCode.INVALID_RECORD) {
         throw e;
@@ -485,7 +500,7 @@ public final class RecordSchemas {
 
   /** As {@link #encode}, for a key. */
   public ByteBuffer encodeKey(View view, String topic, int schemaId, ByteBuffer json) {
-    return encodeBy(view, topic + "-key", schemaId, new JsonValue(json));
+    return encodeBy(view, topic + "-key", schemaId, json, null);
   }
 
   /** Whether a schema of a topic's keys has this format. */
@@ -496,7 +511,17 @@ public final class RecordSchemas {
         .isPresent();
   }
 
-  private ByteBuffer encodeBy(View view, String subject, int schemaId, JsonValue value) {
+  /**
+   * Encodes with one schema.
+   *
+   * @param others null if the producer has named the schema
+   */
+  private ByteBuffer encodeBy(
+      View view,
+      String subject,
+      int schemaId,
+      ByteBuffer json,
+      UnnamedVersion.@Nullable Versions others) {
     SchemaImage image = latest.get();
     List<SchemaVersion> versions = image.liveVersions(subject);
     if (schemaId == 0 && versions.isEmpty()) {
@@ -514,7 +539,13 @@ public final class RecordSchemas {
                         ErrorCode.INVALID_REQUEST, "no schema has the id " + id));
     try {
       ParsedSchema parsed = parsed(image, inContext, schema);
-      byte[] content = parser.convert(maxBytes -> parsed.fromJson(value, maxBytes));
+      byte[] content =
+          parser.convert(
+              maxBytes ->
+                  others == null
+                      ? parsed.fromJson(new JsonValue(json), maxBytes)
+                      : UnnamedVersion.encode(
+                          parsed, json, ParsedSchema::fromJson, others, maxBytes));
       return ByteBuffer.wrap(SchemaPrefix.write(id, content));
     } catch (SchemaMemoryException e) {
       ErrorCode error = e.isRetriable() ? ErrorCode.THROTTLED : ErrorCode.INVALID_RECORD;

@@ -43,7 +43,8 @@ final class AvroResolver {
   private long usedBytes;
 
   /**
-   * @param defaults as {@link #defaultOf}, perhaps from a cache
+   * @param defaults as {@link #defaultOf}, perhaps from a cache; a missing node leaves the field
+   *     out
    */
   AvroResolver(Function<Schema.Field, Optional<JsonNode>> defaults, int maxBytes) {
     this.defaults = defaults;
@@ -183,7 +184,7 @@ final class AvroResolver {
                     field.schema(),
                     json.get(source.name()),
                     visible.of(source.name()));
-        if (member != null) {
+        if (member != null && !member.isMissingNode()) {
           record.set(field.name(), member);
         }
       } catch (InvalidValueException e) {

@@ -78,6 +78,18 @@ final class AvroScalars {
     };
   }
 
+  /** The form of values that were read, among which a decimal may exceed its precision. */
+  static AvroForm ofStored(Schema schema) {
+    DecimalText text = decimalOf(schema);
+    if (text == null) {
+      return of(schema, false);
+    }
+    DecimalText unlimited = new DecimalText(Integer.MAX_VALUE, text.scale());
+    return schema.getType() == Schema.Type.FIXED
+        ? ofFixed(schema.getFixedSize(), unlimited, "decimal")
+        : ofBytes(unlimited);
+  }
+
   /** Reads a text, which has the same bytes as a field of bytes. */
   static String readText(BoundedDecoder in) throws IOException {
     return JsonValues.text(readBytes(in));
@@ -117,7 +129,7 @@ final class AvroScalars {
         (json, out) -> out.writeInt(JsonValues.readInt(json)));
   }
 
-  /** The time that a type of 64 bits counts; null if it counts none. */
+  /** The time that a type counts; null if it counts none, or days. */
   static @Nullable IsoTime timeOf(Schema schema) {
     String logical = schema.getLogicalType() == null ? "" : schema.getLogicalType().getName();
     long unitsPerSecond =
@@ -129,7 +141,7 @@ final class AvroScalars {
           new IsoTime(IsoTime.Kind.TIMESTAMP, unitsPerSecond);
       case "local-timestamp-millis", "local-timestamp-micros", "local-timestamp-nanos" ->
           new IsoTime(IsoTime.Kind.LOCAL_TIMESTAMP, unitsPerSecond);
-      case "time-micros" -> new IsoTime(IsoTime.Kind.TIME, unitsPerSecond);
+      case "time-millis", "time-micros" -> new IsoTime(IsoTime.Kind.TIME, unitsPerSecond);
       default -> null;
     };
   }

@@ -3,6 +3,7 @@ package io.millrace.schema.format;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.avro.BoundedDecoder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,15 +31,22 @@ final class AvroSchema implements ParsedSchema {
   private final Schema schema;
   private final List<Schema> referenced;
   private final String canonicalText;
+  private final boolean mayHaveTimes;
   private final Map<Schema.Field, Optional<JsonNode>> defaults =
       Collections.synchronizedMap(new IdentityHashMap<>(0));
   private volatile @Nullable AvroForm form;
   private volatile @Nullable AvroForm truncatingForm;
+  private volatile @Nullable AvroForm storedForm;
 
   private AvroSchema(Schema schema, List<Schema> referenced) {
     this.schema = schema;
     this.referenced = referenced;
     this.canonicalText = text(schema, referenced);
+    this.mayHaveTimes = !referenced.isEmpty() || canonicalText.contains("\"logicalType\"");
+  }
+
+  Schema schema() {
+    return schema;
   }
 
   static AvroSchema parse(SchemaSource source) throws InvalidSchemaException {
@@ -160,6 +168,32 @@ final class AvroSchema implements ParsedSchema {
     return new AvroResolver(this::defaultOf, maxBytes).resolve(other.schema, schema, json, visible);
   }
 
+  @Override
+  public byte[] convert(ParsedSchema written, ByteBuffer value, int maxBytes) throws IOException {
+    if (!(written instanceof AvroSchema other)) {
+      throw new IOException("the value is " + written.format() + ", not Avro");
+    }
+    // The encoder fills in the bytes of a default, which need not have a JSON form.
+    ByteBuffer resolved =
+        new AvroResolver(
+                field ->
+                    field.hasDefaultValue()
+                        ? Optional.of(MissingNode.getInstance())
+                        : Optional.empty(),
+                maxBytes)
+            .resolve(
+                other.schema,
+                schema,
+                other.toJson(value, value, maxBytes).json(),
+                VisibleFields.ALL);
+    AvroForm known = storedForm;
+    if (known == null) {
+      known = new AvroTypes(AvroScalars::ofStored).of(schema);
+      storedForm = known;
+    }
+    return encode(known, new JsonValue(resolved), maxBytes);
+  }
+
   private Optional<JsonNode> defaultOf(Schema.Field field) {
     return defaults.computeIfAbsent(
         field, first -> AvroResolver.defaultOf(field, MAX_DEFAULT_BYTES));
@@ -244,6 +278,10 @@ final class AvroSchema implements ParsedSchema {
     BinaryEncoder out = EncoderFactory.get().directBinaryEncoder(bytes, null);
     chosen.toAvro(json, out);
     out.flush();
+    Doubts doubts = value.doubts();
+    if (doubts != null && mayHaveTimes) {
+      UnlikelyTime.collect(schema, json, doubts.times);
+    }
     return bytes.toByteArray();
   }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumWriter;
@@ -39,10 +40,14 @@ final class AvroTypes {
   /** Records without their fields: a queue, since a chain of them may be thousands long. */
   private final Deque<Runnable> unfinished = new ArrayDeque<>();
 
-  private final boolean truncatesTimes;
+  private final Function<Schema, AvroForm> scalars;
 
   AvroTypes(boolean truncatesTimes) {
-    this.truncatesTimes = truncatesTimes;
+    this(scalar -> AvroScalars.of(scalar, truncatesTimes));
+  }
+
+  AvroTypes(Function<Schema, AvroForm> scalars) {
+    this.scalars = scalars;
   }
 
   AvroForm of(Schema schema) {
@@ -67,7 +72,7 @@ final class AvroTypes {
       case MAP ->
           new MapForm(form(schema.getValueType(), counterpart(schema, reader).getValueType()));
       case UNION -> union(schema, reader);
-      default -> AvroScalars.of(schema, truncatesTimes);
+      default -> scalars.apply(schema);
     };
   }
 

@@ -144,13 +144,24 @@ record IsoTime(Kind kind, long unitsPerSecond, boolean truncates) {
    */
   void requireUnambiguous(String cell) throws InvalidValueException {
     if (kind != Kind.TIME && DIGITS.matcher(cell).matches()) {
-      long seconds = JsonValues.readLong(JsonTree.text(cell)) / unitsPerSecond;
-      if (seconds < FIRST_LIKELY_SECOND || seconds >= LAST_LIKELY_SECOND) {
+      if (!isPlausible(JsonValues.readLong(JsonTree.text(cell)))) {
         throw new InvalidValueException(
             "is no time such as 2026-01-31T12:00:00%s: %s would be stored as %s"
                 .formatted(kind == Kind.TIMESTAMP ? "Z" : "", cell, text(Long.parseLong(cell))));
       }
     }
+  }
+
+  /** Whether a number of units is a time of day, or else a time between 1980 and 2200. */
+  boolean isPlausible(long units) {
+    long seconds = Math.floorDiv(units, unitsPerSecond);
+    return kind == Kind.TIME
+        ? seconds >= 0 && seconds < TimeUnit.DAYS.toSeconds(1)
+        : isLikely(seconds);
+  }
+
+  static boolean isLikely(long epochSecond) {
+    return epochSecond >= FIRST_LIKELY_SECOND && epochSecond < LAST_LIKELY_SECOND;
   }
 
   private long units(Instant instant) {

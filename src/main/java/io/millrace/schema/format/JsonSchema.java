@@ -29,6 +29,8 @@ final class JsonSchema implements ParsedSchema {
     if (!source.stored()) {
       JsonSchemaValidator.requireValidSchema(documents.root());
       documents.requireReferences();
+      // It is not kept, since most schemas never check a value on this node.
+      var unused = new JsonSchemaValidator(documents);
     }
     return new JsonSchema(documents);
   }
@@ -107,10 +109,14 @@ final class JsonSchema implements ParsedSchema {
   }
 
   /** Made when it is first needed; made twice, it is the same. */
-  private JsonSchemaValidator validator() {
+  private JsonSchemaValidator validator() throws InvalidValueException {
     JsonSchemaValidator known = validator;
     if (known == null) {
-      known = new JsonSchemaValidator(documents);
+      try {
+        known = new JsonSchemaValidator(documents);
+      } catch (InvalidSchemaException e) {
+        throw InvalidValueException.breaking("cannot be checked, since " + e.getMessage());
+      }
       validator = known;
     }
     return known;

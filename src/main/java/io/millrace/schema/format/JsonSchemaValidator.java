@@ -47,6 +47,8 @@ final class JsonSchemaValidator {
       SchemaValidatorsConfig.builder()
           .regularExpressionFactory(JsonSchemaValidator::pattern)
           .failFast(true)
+          // The drafts allow an $id that stays relative, for lack of an absolute one around it.
+          .schemaIdValidator((id, isRoot, location, resolved, context) -> true)
           // Else in the language of the machine.
           .locale(Locale.ROOT)
           // Else a small schema whose parts refer to each other often fills the memory.
@@ -71,8 +73,15 @@ final class JsonSchemaValidator {
 
   private final JsonSchema schema;
 
-  JsonSchemaValidator(JsonSchemaDocuments documents) {
-    this.schema = factory(documents).getSchema(documents.root(), CONFIG);
+  /**
+   * @throws InvalidSchemaException if no value could be checked with the schema
+   */
+  JsonSchemaValidator(JsonSchemaDocuments documents) throws InvalidSchemaException {
+    try {
+      this.schema = factory(documents).getSchema(documents.root(), CONFIG);
+    } catch (RuntimeException | StackOverflowError e) {
+      throw new InvalidSchemaException("the schema cannot check values: " + e.getMessage(), e);
+    }
   }
 
   private static JsonMetaSchema withBoundedReferences(JsonMetaSchema draft) {
@@ -169,7 +178,8 @@ final class JsonSchemaValidator {
           new BoundedReference.Steps(MIN_STEPS + sizeBytes / BYTES_PER_STEP);
       steps.setExecutionConfig(schema.createExecutionContext().getExecutionConfig());
       faults = schema.validate(steps, value, OutputFormat.DEFAULT);
-    } catch (JsonSchemaException | StackOverflowError e) {
+    } catch (RuntimeException | StackOverflowError e) {
+      // The library loads the target of a $ref only now, and has no common type for its faults.
       throw new InvalidValueException("cannot be checked: " + e.getMessage());
     }
     if (!faults.isEmpty()) {

@@ -69,24 +69,18 @@ final class JsonTree {
 
   private static final ObjectReader VALUE_READER = MAPPER.reader();
 
-  private static final ObjectReader STANDARD_BASE64_READER =
-      VALUE_READER.with(
-          new JsonNodeFactory() {
-            @Override
-            public TextNode textNode(String text) {
-              return new StandardText(text);
-            }
-          });
-
   private static final Pattern ADVICE =
       Pattern.compile("(: enable `| \\((bound as|start marker|not recognized)).*", Pattern.DOTALL);
 
-  /** A text of a value with {@link JsonValue#isStandardBase64}. */
-  static final class StandardText extends TextNode {
+  /** A text of a value with {@link JsonValue#doubts}. */
+  static final class WatchedText extends TextNode {
     private static final long serialVersionUID = 1L;
 
-    private StandardText(String text) {
+    final transient Doubts doubts;
+
+    private WatchedText(String text, Doubts doubts) {
       super(text);
+      this.doubts = doubts;
     }
   }
 
@@ -124,8 +118,18 @@ final class JsonTree {
 
   /** The same for a value that is to be encoded. */
   static JsonNode parseValue(JsonValue value, int maxBytes) throws IOException {
-    return parseValue(
-        value.isStandardBase64() ? STANDARD_BASE64_READER : VALUE_READER, value.json(), maxBytes);
+    Doubts doubts = value.doubts();
+    if (doubts == null) {
+      return parseValue(value.json(), maxBytes);
+    }
+    JsonNodeFactory watching =
+        new JsonNodeFactory() {
+          @Override
+          public TextNode textNode(String text) {
+            return new WatchedText(text, doubts);
+          }
+        };
+    return parseValue(VALUE_READER.with(watching), value.json(), maxBytes);
   }
 
   private static JsonNode parseValue(ObjectReader reader, ByteBuffer json, int maxBytes)

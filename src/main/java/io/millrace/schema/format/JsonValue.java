@@ -2,6 +2,7 @@ package io.millrace.schema.format;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A value as JSON, with what Protobuf has beside it.
@@ -12,18 +13,17 @@ import java.util.Map;
  * @param unknownFields fields that the schema lacks, in Protobuf's binary form as base64, by the
  *     JSON Pointer of their message; the empty one is the whole value
  * @param isRespelt whether the value is stored as a JSON text with other bytes
- * @param isStandardBase64 true to get an {@link UrlAlphabetException} in place of reading bytes in
- *     the URL alphabet
+ * @param doubts gets the doubtful parts when the value is encoded; null if nobody asks for them
  */
 public record JsonValue(
     ByteBuffer json,
     String message,
     Map<String, String> unknownFields,
     boolean isRespelt,
-    boolean isStandardBase64) {
+    @Nullable Doubts doubts) {
   public JsonValue(
       ByteBuffer json, String message, Map<String, String> unknownFields, boolean isRespelt) {
-    this(json, message, unknownFields, isRespelt, false);
+    this(json, message, unknownFields, isRespelt, null);
   }
 
   public JsonValue(ByteBuffer json, String message, Map<String, String> unknownFields) {
@@ -34,8 +34,7 @@ public record JsonValue(
     this(json, "", Map.of());
   }
 
-  /** The same value with {@link #isStandardBase64}. */
-  public JsonValue inStandardBase64() {
-    return new JsonValue(json, message, unknownFields, isRespelt, true);
+  static JsonValue noting(ByteBuffer json, Doubts doubts) {
+    return new JsonValue(json, "", Map.of(), false, doubts);
   }
 }

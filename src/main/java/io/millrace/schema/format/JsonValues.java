@@ -139,13 +139,23 @@ final class JsonValues {
     }
     try {
       byte[] bytes = Base64.getDecoder().decode(standard);
-      if (isUrlAlphabet && value instanceof JsonTree.StandardText) {
-        throw new UrlAlphabetException();
+      if (value instanceof JsonTree.WatchedText text
+          && (isUrlAlphabet || !standard.endsWith(lastGroupOf(bytes)))) {
+        text.doubts.oddBytes++;
       }
       return bytes;
     } catch (IllegalArgumentException e) {
       throw InvalidValueException.breaking("is not base64", ": " + e.getMessage());
     }
+  }
+
+  /**
+   * The padded end of the standard base64 of these bytes. The decoder also takes an end without its
+   * padding, or with leftover bits (RFC 4648, 3.5), which is then read as another text.
+   */
+  private static String lastGroupOf(byte[] bytes) {
+    int from = bytes.length - bytes.length % 3;
+    return Base64.getEncoder().encodeToString(Arrays.copyOfRange(bytes, from, bytes.length));
   }
 
   /** The text that these bytes are. */

@@ -120,6 +120,15 @@ public interface ParsedSchema {
   }
 
   /**
+   * The same from bytes to bytes. Defaults, and values whose type is unchanged, keep their bytes.
+   *
+   * @throws IOException as {@link #resolve}
+   */
+  default byte[] convert(ParsedSchema written, ByteBuffer value, int maxBytes) throws IOException {
+    throw new IOException("only Avro is read as another version, not " + format());
+  }
+
+  /**
    * Whether Avro's own reader would misread values of another schema, because it ignores a changed
    * logical type. {@link #resolve} does not.
    */
@@ -156,18 +165,6 @@ public interface ParsedSchema {
    * @throws IOException if the schema does not allow it
    */
   byte[] fromJson(JsonValue value, int maxBytes) throws IOException;
-
-  /**
-   * Whether a value that has caused an {@link UrlAlphabetException} fits this schema without one.
-   */
-  default boolean takesAsText(JsonValue value, int maxBytes) {
-    try {
-      byte[] unused = fromJsonTruncatingTimes(value.inStandardBase64(), maxBytes);
-      return format() != SchemaFormat.JSON;
-    } catch (IOException | UrlAlphabetException e) {
-      return false;
-    }
-  }
 
   /**
    * As {@link #fromJson}, with times truncated to the schema's precision, as Avro's Java library

@@ -2,6 +2,7 @@ package io.millrace.schema.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -76,6 +77,60 @@ class JsonSchemaTest {
     assertThat(schema.fromJson(json("['a']"), MAX_BYTES)).isNotEmpty();
     assertThatThrownBy(() -> schema.fromJson(json("[1]"), MAX_BYTES))
         .hasMessageContaining("string");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"draft-04/schema#", "draft-07/schema#", "draft/2020-12/schema"})
+  void shouldCheckValuesWhateverIdsTheSchemaAndItsPartsHave(String draft) throws Exception {
+    List<String> ids = List.of("", "/shop/%s/1.0.0", "%s.json", "a/%s", "urn:x:%s", "http://x/%s");
+    for (String outer : ids) {
+      for (String inner : ids) {
+        // given
+        String partId = inner.formatted("to");
+        String part =
+            "{%s'required':['city'],'properties':{'city':{'$ref':'#/definitions/text'}},'definitions':{'text':{'type':'string'}}}"
+                .formatted(idMember(draft, partId));
+        String head =
+            "{'$schema':'%s://json-schema.org/%s',%s'definitions':{'text':{'type':'string'}"
+                .formatted(
+                    draft.contains("2020") ? "https" : "http",
+                    draft,
+                    idMember(draft, outer.formatted("order")));
+        String referring = head + ",'to':" + part + "},'properties':{'to':{'$ref':'%s'}}}";
+        for (String text :
+            List.of(
+                head + "},'properties':{'to':" + part + "}}",
+                referring.formatted("#/definitions/to"),
+                referring.formatted(partId.isEmpty() ? "#/definitions/to" : partId))) {
+          ParsedSchema schema = parse(text);
+
+          // when // then
+          assertThatCode(() -> schema.fromJson(json("{'to':{'city':'Bern'}}"), MAX_BYTES))
+              .as(text)
+              .doesNotThrowAnyException();
+          assertThatThrownBy(() -> schema.fromJson(json("{'to':{'city':7}}"), MAX_BYTES), text)
+              .hasMessageContaining("/to/city");
+        }
+      }
+    }
+  }
+
+  private static String idMember(String draft, String id) {
+    return id.isEmpty() ? "" : "'%s':'%s',".formatted(draft.contains("04") ? "id" : "$id", id);
+  }
+
+  @Test
+  void shouldRefuseASchemaThatCannotCheckValues() throws Exception {
+    // given: the part has a draft of its own, in which this keyword is a number
+    String text =
+        "{'$schema':'http://json-schema.org/draft-04/schema#','items':{'id':'http://x/a','$schema':'http://json-schema.org/draft-07/schema#','minimum':1,'exclusiveMinimum':true}}";
+    ParsedSchema stored =
+        SchemaFormat.JSON.parse(new SchemaSource(text.replace('\'', '"'), List.of(), true));
+
+    // when // then
+    assertThatThrownBy(() -> parse(text)).isInstanceOf(InvalidSchemaException.class);
+    assertThatThrownBy(() -> stored.fromJson(json("[2]"), MAX_BYTES))
+        .isInstanceOf(InvalidValueException.class);
   }
 
   @Test
