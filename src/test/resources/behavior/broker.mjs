@@ -9,7 +9,7 @@ export const LIMIT_MS = 120_000;
 export class Broker {
   /**
    * @param {number} port for TCP; those for HTTP and Kafka's protocol follow it
-   * @param {{ folder: string, jar: string }} clients of the release
+   * @param {{ folder: string, jar: string, nodeJar: string }} clients of the release, and the jar that the node runs
    * @param {Login} [login]
    */
   constructor(port, clients, login) {
@@ -70,8 +70,11 @@ export class Broker {
   });
 
   /** @type {(main: string, ...words: string[]) => Promise<string[]>} The output of a class that runs with the release's jar. */
-  java = async (main, ...words) => {
-    const classPath = `${this.clients.folder}/classes:${this.clients.jar}`;
+  java = (main, ...words) => this.javaWith(this.clients.jar, main, ...words);
+
+  /** @type {(jar: string, main: string, ...words: string[]) => Promise<string[]>} */
+  javaWith = async (jar, main, ...words) => {
+    const classPath = `${this.clients.folder}/classes:${jar}`;
     const { code, lines, errors } = await run('java', ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', classPath, main, ...words]);
     if (code !== 0) throw new Error(`${main} ended with ${code}: ${errors}`);
     return lines;

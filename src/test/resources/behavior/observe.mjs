@@ -6,11 +6,11 @@ import { Broker, LIMIT_MS } from './broker.mjs';
 /** Members whose values differ from run to run. Only their types are compared. */
 const VARYING = new Set(['timestampMs', 'topicId', 'resumeToken']);
 
-const [folder, jar, openPort, securedPort, file] = process.argv.slice(2);
+const [folder, jar, nodeJar, openPort, securedPort, file] = process.argv.slice(2);
 const password = readFileSync(file, 'utf8').replace(/.*password="(.*?)".*/s, '$1');
 const brokers = {
-  open: new Broker(Number(openPort), { folder, jar }),
-  secured: new Broker(Number(securedPort), { folder, jar }, { token: readFileSync(`${folder}/token`, 'utf8'), password, file }),
+  open: new Broker(Number(openPort), { folder, jar, nodeJar }),
+  secured: new Broker(Number(securedPort), { folder, jar, nodeJar }, { token: readFileSync(`${folder}/token`, 'utf8'), password, file }),
 };
 
 /** @type {(broker: Broker, name: string, program: import('./broker.mjs').Program) => Promise<[string, object]>} */
