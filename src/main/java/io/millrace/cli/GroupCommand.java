@@ -134,6 +134,7 @@ final class GroupCommand extends CommandGroup {
       for (String group : groups) {
         AdminSession.await(session.admin().deleteGroup(group));
         print("deleted: " + group);
+        GroupSettingNotes.afterDeletion(session.admin(), group).ifPresent(this::print);
       }
     }
   }

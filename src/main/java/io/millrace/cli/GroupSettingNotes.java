@@ -3,15 +3,19 @@ package io.millrace.cli;
 import io.millrace.client.Admin;
 import io.millrace.client.GroupDetails;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.ShellCommand;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.group.GroupType;
+import io.millrace.model.share.QueueDescription;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The notes of {@code group set} on settings that the group's members do not use. */
+/** The notes on a group's settings that its members do not use, or that outlast its deletion. */
 final class GroupSettingNotes {
   private static final String CLASSIC = GroupType.CLASSIC.toString();
 
@@ -27,6 +31,36 @@ final class GroupSettingNotes {
     } catch (StreamException e) {
       return List.of("cannot check whether the group uses these settings: " + e.code());
     }
+  }
+
+  /**
+   * The note on the settings that a deleted group or queue has left; empty if there are none, or
+   * the user may not see them. A failure is only a note, since the group is deleted.
+   */
+  static Optional<String> afterDeletion(Admin admin, String group) throws InterruptedException {
+    String name = Escapes.show(group);
+    Map<String, String> left;
+    try {
+      left = stored(admin, group);
+    } catch (StreamException e) {
+      return Optional.of(
+          "note: cannot check whether settings of %s stay: %s".formatted(name, e.code()));
+    }
+    if (left.isEmpty()) {
+      return Optional.empty();
+    }
+    String unset =
+        ShellCommand.of("millrace queue unset", group) + " " + String.join(" ", left.keySet());
+    return Optional.of(
+        "note: these settings stay, and apply to the next group or queue named %s: %s; to remove them, run: %s"
+            .formatted(name, Escapes.show(left.toString()), Escapes.show(unset)));
+  }
+
+  /** The own settings of a queue, or of a name that no group has. */
+  static Map<String, String> stored(Admin admin, String group) throws InterruptedException {
+    return AdminSession.unless(ErrorCode.GROUP_ID_NOT_FOUND, admin.queues().describe(group))
+        .map(QueueDescription::settings)
+        .orElse(Map.of());
   }
 
   static List<String> of(GroupDetails group, Collection<String> names) {

@@ -155,6 +155,11 @@ final class QueueCommand extends CommandGroup {
       }
       if (!changes.isEmpty()) {
         alter(session.admin(), group, changes);
+      } else {
+        Map<String, String> earlier = GroupSettingNotes.stored(session.admin(), group);
+        if (!earlier.isEmpty()) {
+          printSettings(group, earlier);
+        }
       }
     }
     if (topics != null) {
@@ -177,10 +182,13 @@ final class QueueCommand extends CommandGroup {
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "QUEUE", description = "The queue's name.") String group)
       throws InterruptedException {
-    // The description fails for a consumer group of that name.
-    AdminSession.ask(
-        client, admin -> admin.queues().describe(group).compose(queue -> admin.deleteGroup(group)));
-    print("deleted: " + group);
+    try (AdminSession session = new AdminSession(client)) {
+      Admin admin = session.admin();
+      // The description fails for a consumer group of that name.
+      AdminSession.await(admin.queues().describe(group).compose(queue -> admin.deleteGroup(group)));
+      print("deleted: " + group);
+      GroupSettingNotes.afterDeletion(admin, group).ifPresent(this::print);
+    }
   }
 
   private void acceptDeadLetters(Admin admin, String group, TopicName topic)
@@ -272,10 +280,13 @@ final class QueueCommand extends CommandGroup {
 
   private int alter(Admin admin, String group, Map<String, String> changes)
       throws InterruptedException {
-    Map<String, String> settings = AdminSession.await(admin.queues().alter(group, changes));
+    printSettings(group, AdminSession.await(admin.queues().alter(group, changes)));
+    return ExitCode.OK;
+  }
+
+  private void printSettings(String group, Map<String, String> settings) {
     print("settings of " + Escapes.show(group) + (settings.isEmpty() ? ": none of its own" : ":"));
     print(QueueReport.settings(settings));
-    return ExitCode.OK;
   }
 
   @Command(

@@ -33,7 +33,7 @@ export default function Group({name, tab = 'partitions', query}) {
     ${skip && html`<${OnDemand} file="skip" group=${g} ...${skip} close=${() => { setSkip(null); again(); why.again(); }} />`}
     ${move && html`<${Move} name=${name} topics=${topics} close=${() => { setMove(false); again(); }} />`}
     ${remove && html`<${Confirm} title="Delete the group" name=${name} label="Delete the group" close=${() => setRemove(false)} run=${async () => { await request('DELETE', groupPath(name)); say(`${name} is deleted.`); location.hash = '#/groups'; }}>
-      <p><strong>This deletes its ${plural(g.partitions.length, 'committed offset')}.</strong> Consumers with this group id then start at the earliest or latest offset. No records are deleted.</p><//>`}`;
+      <p><strong>This deletes its ${plural(g.partitions.length, 'committed offset')}.</strong> Consumers with this group id then start at the earliest or latest offset. No records are deleted, and the group's settings stay.</p><//>`}`;
 }
 
 /**

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The commands, routes and metrics for operators of queues, with a broker and Kafka's share
@@ -581,5 +583,36 @@ class QueueCommandsIT {
         });
     assertThat(broker.talk("why", "group", "timely").out()).doesNotContain("deliver-at");
     assertThat(broker.done("queue", "delete", "timely")).contains("deleted: timely");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"queue", "group"})
+  void shouldNameTheSettingsThatOutlastADeletion(String command) throws Exception {
+    // given
+    String name = "outlasting-" + command;
+    String setting = "share.delivery.count.limit=2";
+    broker.done("topic", "create", name);
+    broker.done("queue", "create", name, "--topic", name, setting);
+
+    // when
+    CommandResult deleted = deleteWhenEmpty(command, name);
+    CommandResult created = broker.talk("queue", "create", name, "--topic", name);
+    broker.done("queue", "unset", name, "share.delivery.count.limit");
+
+    // then
+    assertThat(deleted.out())
+        .startsWith("deleted: " + name + "\n")
+        .contains(setting, "millrace queue unset " + name + " share.delivery.count.limit");
+    assertThat(created.out()).contains(setting);
+    assertThat(deleteWhenEmpty(command, name).out()).isEqualTo("deleted: " + name + "\n");
+  }
+
+  private CommandResult deleteWhenEmpty(String command, String name) {
+    return Await.until(
+        () -> {
+          CommandResult result = broker.talk(command, "delete", name);
+          Await.require(result.exitCode() == 0, result.err());
+          return result;
+        });
   }
 }
