@@ -37,6 +37,9 @@ public final class RebalanceLog {
   /** What else happened during a rebalance is only counted. */
   private static final String UNNAMED = "joined, left or changed";
 
+  /** The end of the causes that splits give: one for the split, and one for each boundary. */
+  private static final String OF_SPLIT = " a split";
+
   private final TimeSource time;
   private final Map<String, ArrayDeque<Rebalance>> groups = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -53,6 +56,9 @@ public final class RebalanceLog {
    *     the same way
    */
   public synchronized void add(String groupId, String cause) {
+    if (cause.endsWith(OF_SPLIT) && !cause.contains("; ")) {
+      return;
+    }
     ArrayDeque<Rebalance> last = groups.computeIfAbsent(groupId, first -> new ArrayDeque<>());
     if (last.size() == MAX_REBALANCES) {
       last.removeFirst();
@@ -88,6 +94,7 @@ public final class RebalanceLog {
             Stream.of(each.cause().split("; "))
                 .distinct()
                 .filter(phrase -> !phrase.isEmpty() && !phrase.endsWith(UNNAMED))
+                .filter(phrase -> !phrase.endsWith(OF_SPLIT))
                 .forEach(phrase -> counts.merge(phrase, 1, Integer::sum)));
     // Who leaves again and again joins as often; the reason is in why it leaves.
     List<Map.Entry<String, Integer>> causes =
@@ -138,6 +145,8 @@ public final class RebalanceLog {
         || cause.contains("did not revoke")) {
       return "The consumer takes too long between polls. Speed up its processing, lower"
           + " max.poll.records, or raise max.poll.interval.ms.";
+    } else if (cause.startsWith("topics or partitions")) {
+      return "No action is needed, unless a program creates and deletes these topics by mistake.";
     }
     return "Check this client's log: it may be crashing and restarting. No action is needed during"
         + " a deployment.";

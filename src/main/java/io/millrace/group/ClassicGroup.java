@@ -215,6 +215,16 @@ final class ClassicGroup implements Group, ClassicProtocol {
   @Override
   public void onImage(GroupBatch batch, ImageChanges changes) {
     // Classic clients watch the topics themselves and join again when partitions are added.
+    // After a split, half of the keys would wait for that. librdkafka's leader fetches metadata
+    // in each rebalance.
+    if (protocolType.equals(CONSUMER_PROTOCOL)
+        && changes.changed().stream()
+            .anyMatch(
+                change ->
+                    change.now().splits().isStale(change.before().partitions().size())
+                        && isSubscribedTo(change.now().name()))) {
+      rebalance.begin(batch, RebalanceReasons.split());
+    }
   }
 
   @Override

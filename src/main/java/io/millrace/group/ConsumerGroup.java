@@ -251,8 +251,7 @@ final class ConsumerGroup implements Group, ClassicProtocol, OffsetRules {
           && isSubscribedTo(change.now().name())
           && state.epoch() == state.targetEpoch()) {
         beginChange(batch);
-        MemberUpdate.appendEpoch(
-            batch, groupId, state.epoch() + 1, RebalanceReasons.topicsChanged());
+        MemberUpdate.appendEpoch(batch, groupId, state.epoch() + 1, RebalanceReasons.split());
         return;
       }
     }

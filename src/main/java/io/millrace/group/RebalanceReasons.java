@@ -87,6 +87,10 @@ final class RebalanceReasons {
     return shown(memberId, origin) + " was removed: " + what + timeoutMs + " ms";
   }
 
+  static String split() {
+    return "the group has got new partitions from a split";
+  }
+
   static String crossedSplit() {
     return "the committed offsets crossed the boundary of a split";
   }

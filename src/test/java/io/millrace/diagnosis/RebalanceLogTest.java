@@ -42,6 +42,18 @@ class RebalanceLogTest {
   }
 
   @Test
+  void shouldNotTakeSplitsForACrashingClient() {
+    // given
+    for (int i = 0; i < 4; i++) {
+      rebalance("the group has got new partitions from a split");
+      rebalance("the committed offsets crossed the boundary of a split");
+    }
+
+    // when // then
+    assertThat(log.problems(DELAY_MS)).isEmpty();
+  }
+
+  @Test
   void shouldTakeADeploymentForWhatItIs() {
     // given
     for (int i = 0; i < 10; i++) {

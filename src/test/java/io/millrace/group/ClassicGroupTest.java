@@ -4,6 +4,7 @@ import static io.millrace.group.ClassicClient.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.TopicId;
 import io.millrace.model.group.GroupReply.Described;
 import io.millrace.model.group.GroupReply.Joined;
 import io.millrace.model.group.GroupReply.Left;
@@ -12,10 +13,14 @@ import io.millrace.model.group.GroupRequest.Leaver;
 import io.millrace.model.group.GroupRequest.Member;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.OpaqueBytes;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
+import io.millrace.testing.TestImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ClassicGroupTest {
@@ -54,6 +59,25 @@ class ClassicGroupTest {
     assertThat(first.error().code()).isEqualTo(ErrorCode.MEMBER_ID_REQUIRED);
     assertThat(first.memberId()).startsWith("one-").hasSize("one-".length() + 36);
     assertThat(state()).isEqualTo(GroupState.EMPTY);
+  }
+
+  @Test
+  void shouldRebalanceAfterASplitButNotForAddedPartitions() {
+    // given
+    bothStable();
+    driver.createTopic(CoordinatorDriver.TOPIC, 5, 1);
+    assertThat(state()).isEqualTo(GroupState.STABLE);
+    TopicImage doubled = TestImage.topic(new TopicId(7, 1), "orders", 10, Map.of());
+    List<TopicSplits.Boundary> boundaries =
+        IntStream.range(0, 5).mapToObj(parent -> new TopicSplits.Boundary(parent, 0, 0)).toList();
+
+    // when
+    driver.changeImage(
+        driver.image().withTopic(doubled.withSplit(new TopicSplits.Split(5, boundaries, 1))));
+
+    // then
+    assertThat(state()).isEqualTo(GroupState.PREPARING_REBALANCE);
+    assertThat(cause()).endsWith("from a split");
   }
 
   @Test

@@ -21,9 +21,14 @@ import org.jspecify.annotations.Nullable;
 public final class FetchActivity {
   private static final int MAX_PARTITIONS = 100;
 
+  private final SplitNotices splits = new SplitNotices();
   private List<FetchedPartition> partitions = List.of();
   private @Nullable String clientId;
   private long endNanos;
+
+  public SplitNotices splits() {
+    return splits;
+  }
 
   /**
    * Called for each request for records.

@@ -90,7 +90,8 @@ public final class FetchedPartition {
       TopicLookup topics,
       String rack,
       Isolation isolation,
-      ReplicaSelector selector) {
+      ReplicaSelector selector,
+      SplitNotices splits) {
     if (lookedUpIn == image.version() && (entry == null || entry.isolation() == isolation)) {
       return;
     }
@@ -104,6 +105,9 @@ public final class FetchedPartition {
       refusal = topics.error(key.topic(), key.topicId());
     } else if (!topic.hasPartition(key.partition())) {
       refusal = Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    } else if (splits.isDue(topic)) {
+      refusal = Errors.NOT_LEADER_OR_FOLLOWER;
+      lookedUpIn = -1;
     } else {
       preferredReplica = selector.preferred(image, topic.partitions().get(key.partition()), rack);
       entry =

@@ -14,6 +14,7 @@ import io.millrace.endpoint.kafka.FetchedPartition;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.ReplicaSelector;
+import io.millrace.endpoint.kafka.SplitNotices;
 import io.millrace.endpoint.kafka.TopicLookup;
 import io.millrace.model.Isolation;
 import io.millrace.model.config.KafkaSettings;
@@ -112,9 +113,10 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
       FetchResponseBuilder answer) {
     ClusterImage image = loop.image();
     Isolation isolation = isolation(request.isolationLevel());
+    SplitNotices splits = call.connection().fetches().splits();
     boolean isTold = false;
     for (FetchedPartition partition : partitions) {
-      partition.lookUp(image, topics, request.rackId(), isolation, selector);
+      partition.lookUp(image, topics, request.rackId(), isolation, selector, splits);
       isTold |= partition.hasPreferredReplica();
     }
     List<FetchRequest.Entry> entries = answer.entries();
