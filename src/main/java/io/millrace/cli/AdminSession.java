@@ -6,6 +6,7 @@ import io.millrace.client.ClientSettings.IsolationLevel;
 import io.millrace.client.OffsetAnswer;
 import io.millrace.client.TopicDetails;
 import io.millrace.client.TopicLoad;
+import io.millrace.model.ChildPartition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -185,6 +186,11 @@ final class AdminSession implements AutoCloseable {
    */
   List<TopicReport> withOffsets(List<TopicDetails> topics) throws InterruptedException {
     return withOffsets(topics, List.of());
+  }
+
+  /** The partitions that splits have created; none from a broker that does not show them. */
+  List<ChildPartition> children(TopicName topic) throws InterruptedException {
+    return unless(ErrorCode.UNSUPPORTED_VERSION, admin.childPartitions(topic)).orElse(List.of());
   }
 
   /** A topic with its offsets, and the transactions behind which its readers wait. */

@@ -6,6 +6,7 @@ import io.millrace.client.KeyHistoryStatus;
 import io.millrace.client.TopicChange;
 import io.millrace.client.TopicDetails;
 import io.millrace.client.TopicDetails.PartitionDetails;
+import io.millrace.model.ChildPartition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
@@ -15,6 +16,8 @@ import io.millrace.model.link.MirrorOrigin;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -172,8 +175,9 @@ final class TopicCommand extends CommandGroup {
           Boolean.parseBoolean(details.settings().get(TopicSettings.KEY_HISTORY_ENABLE.name()))
               ? Optional.of(AdminSession.await(session.admin().keyHistoryStatus(details.name())))
               : Optional.empty();
+      List<ChildPartition> children = session.children(new TopicName(details.name()));
       if (output.isJson()) {
-        JsonObject json = report.json();
+        JsonObject json = report.json(children);
         origin.ifPresent(of -> json.put("mirror", of.toJson()));
         index.ifPresent(
             of ->
@@ -213,7 +217,7 @@ final class TopicCommand extends CommandGroup {
       if (lacking > 0) {
         print("under-replicated: " + counted((int) lacking));
       }
-      printPartitions(report);
+      printPartitions(report, children);
       explainCount(List.of(report));
     }
   }
@@ -228,22 +232,42 @@ final class TopicCommand extends CommandGroup {
     }
   }
 
-  private void printPartitions(TopicReport report) {
-    Table table =
-        new Table(
-            "PARTITION", "LEADER", "EPOCH", "REPLICAS", "ISR", "START", "END", "RECORDS", "STABLE");
+  /** Only a split topic has the last two columns. */
+  private void printPartitions(TopicReport report, List<ChildPartition> children) {
+    String[] columns = {
+      "PARTITION",
+      "LEADER",
+      "EPOCH",
+      "REPLICAS",
+      "ISR",
+      "START",
+      "END",
+      "RECORDS",
+      "STABLE",
+      "PARENT",
+      "BOUNDARY"
+    };
+    int shown = columns.length - (children.isEmpty() ? 2 : 0);
+    Map<Integer, ChildPartition> byNumber = new HashMap<>();
+    children.forEach(child -> byNumber.put(child.partition(), child));
+    Table table = new Table(Arrays.copyOf(columns, shown));
     for (PartitionReport partition : report.partitions()) {
       PartitionDetails p = partition.details();
-      table.row(
-          p.partition(),
-          p.leader(),
-          p.leaderEpoch(),
-          p.replicas(),
-          p.inSyncReplicas(),
-          partition.logStartOffset(),
-          partition.highWatermark(),
-          TopicReport.recordsText(List.of(partition)),
-          partition.lastStableOffset());
+      ChildPartition child = byNumber.get(p.partition());
+      Object[] cells = {
+        p.partition(),
+        p.leader(),
+        p.leaderEpoch(),
+        p.replicas(),
+        p.inSyncReplicas(),
+        partition.logStartOffset(),
+        partition.highWatermark(),
+        TopicReport.recordsText(List.of(partition)),
+        partition.lastStableOffset(),
+        child == null ? "-" : child.parent(),
+        child == null ? "-" : child.boundary()
+      };
+      table.row(Arrays.copyOf(cells, shown));
     }
     table.lines().forEach(this::print);
     for (PartitionReport partition : report.partitions()) {
@@ -289,6 +313,7 @@ final class TopicCommand extends CommandGroup {
     }
     try (AdminSession session = new AdminSession(client)) {
       TopicName name = new TopicName(topic);
+      SplitWarnings.of(session, name, changes).forEach(each -> err().println("warning: " + each));
       if (!deletion.confirm(
           session.admin(),
           changes.isEmpty()

@@ -4,6 +4,7 @@ import io.millrace.client.OffsetAnswer;
 import io.millrace.client.TopicDetails;
 import io.millrace.client.TopicDetails.PartitionDetails;
 import io.millrace.client.TopicLoad;
+import io.millrace.model.ChildPartition;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.transaction.BlockingTransaction;
 import io.vertx.core.json.JsonArray;
@@ -137,6 +138,22 @@ record TopicReport(TopicDetails details, TopicLoad load, List<PartitionReport> p
   String replicationFactorText() {
     IntSummaryStatistics counts = replicaCounts();
     return counts.getMin() + (counts.getMin() == counts.getMax() ? "" : " to " + counts.getMax());
+  }
+
+  /**
+   * As {@link #json()}, with the parent and boundary of each partition that a split has created.
+   */
+  JsonObject json(List<ChildPartition> children) {
+    JsonObject json = json();
+    children.stream()
+        .filter(child -> child.partition() < partitions.size())
+        .forEach(
+            child ->
+                json.getJsonArray("partitions")
+                    .getJsonObject(child.partition())
+                    .put("parent", child.parent())
+                    .put("boundary", child.boundary()));
+    return json;
   }
 
   JsonObject json() {

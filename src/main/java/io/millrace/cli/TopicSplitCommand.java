@@ -38,7 +38,7 @@ final class TopicSplitCommand extends Subcommand implements Callable<Integer> {
 
   @Option(
       names = "--force",
-      description = "Split even if the order is not kept for some clients, such as Kafka's.")
+      description = "Split even if some clients cannot take part, such as Kafka's.")
   private boolean force;
 
   @Option(
@@ -52,9 +52,26 @@ final class TopicSplitCommand extends Subcommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     try (AdminSession session = AdminSession.waitingUpTo(TIMEOUT, client)) {
       Admin admin = session.admin();
-      show(split(admin, from != null ? from : TopicNames.find(admin, topic).partitions().size()));
+      int parents = from != null ? from : TopicNames.find(admin, topic).partitions().size();
+      if (from == null && !dryRun) {
+        announce(admin, parents);
+      }
+      show(split(admin, parents));
     }
     return ExitCode.OK;
+  }
+
+  /** Says how to repeat a split that is about to begin, since it continues after Ctrl-C. */
+  private void announce(Admin admin, int parents) throws InterruptedException {
+    SplitReport plan =
+        AdminSession.await(admin.splitTopic(new TopicName(topic), parents, true, force));
+    if (force || plan.unorderedClients().isEmpty()) {
+      err()
+          .println(
+              "splitting %s from %s to %s partitions. If this command is interrupted, repeat it with --from %s, or it splits again."
+                  .formatted(topic, parents, plan.partitions(), parents));
+      err().flush();
+    }
   }
 
   private SplitReport split(Admin admin, int parents) throws InterruptedException {
@@ -90,11 +107,14 @@ final class TopicSplitCommand extends Subcommand implements Callable<Integer> {
     } else {
       printList(
           report.finished() || force
-              ? "the order of keys is not kept for:"
-              : "needs --force, since the order of keys is not kept for:",
+              ? "these clients cannot take part:"
+              : "needs --force, since these clients cannot take part:",
           report.unorderedClients());
     }
-    printList("not checked:", report.notChecked());
+    if (!report.warnings().isEmpty()) {
+      printList("warnings:", report.warnings());
+    }
+    printList("not checked:", report.unseen());
   }
 
   private void printList(String title, List<String> items) {

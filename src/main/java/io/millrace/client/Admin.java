@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.model.ChildPartition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.SplitReport;
 import io.millrace.model.StreamException;
@@ -200,6 +201,11 @@ public final class Admin {
   public Future<SplitReport> splitTopic(
       TopicName name, int fromPartitions, boolean dryRun, boolean force) {
     return requests.split(name, fromPartitions, dryRun, force);
+  }
+
+  /** The partitions that splits of a topic have created, with their parents and boundaries. */
+  public Future<List<ChildPartition>> childPartitions(TopicName name) {
+    return requests.childPartitions(name);
   }
 
   private Future<TopicChange> change(LongFunction<SpecificRecord> message) {

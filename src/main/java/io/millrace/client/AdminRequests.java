@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.client.PendingRequests.Reply;
+import io.millrace.model.ChildPartition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.SplitReport;
 import io.millrace.model.StreamException;
@@ -10,9 +11,11 @@ import io.millrace.model.transaction.BlockingTransaction;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.BlockedPartition;
 import io.millrace.protocol.stream.message.BlockingTransactionsListed;
+import io.millrace.protocol.stream.message.DescribeSplits;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.SplitReported;
 import io.millrace.protocol.stream.message.SplitTopic;
+import io.millrace.protocol.stream.message.SplitsDescribed;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -260,5 +263,19 @@ final class AdminRequests {
                     reply.getNewLeaders(),
                     reply.getUnorderedClients(),
                     reply.getNotChecked()));
+  }
+
+  Future<List<ChildPartition>> childPartitions(TopicName topic) {
+    return requiring(Features.SPLIT_BOUNDARIES, "showing the boundaries of splits")
+        .ask(
+            id -> new DescribeSplits(id, topic.value()),
+            true,
+            SplitsDescribed.class,
+            reply ->
+                reply.getChildren().stream()
+                    .map(
+                        at ->
+                            new ChildPartition(at.getPartition(), at.getParent(), at.getBoundary()))
+                    .toList());
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.model.ChildPartition;
 import io.millrace.model.SplitReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -128,6 +129,11 @@ public final class BlockingAdmin implements AutoCloseable {
   public Map<String, TopicLoad> topicLoads(Collection<TopicName> names)
       throws InterruptedException {
     return BlockingCalls.await(admin().topicLoads(names));
+  }
+
+  /** Waits for {@link Admin#childPartitions(TopicName)}. */
+  public List<ChildPartition> childPartitions(TopicName name) throws InterruptedException {
+    return BlockingCalls.await(admin().childPartitions(name));
   }
 
   /** Waits for {@link Admin#keyHistoryStatus(String)}. */

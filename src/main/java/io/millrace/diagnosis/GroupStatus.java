@@ -27,12 +27,35 @@ public record GroupStatus(
     Set<String> topics,
     List<Unread> unread,
     Optional<Blocked> blocking,
-    List<QueuePartition> queue) {
+    List<QueuePartition> queue,
+    GroupSpread spread) {
   public GroupStatus {
     members = List.copyOf(members);
     topics = Set.copyOf(topics);
     unread = List.copyOf(unread);
     queue = List.copyOf(queue);
+  }
+
+  /** A group whose assignment is unknown. */
+  public GroupStatus(
+      String groupId,
+      GroupState state,
+      String rebalanceCause,
+      List<Member> members,
+      Set<String> topics,
+      List<Unread> unread,
+      Optional<Blocked> blocking,
+      List<QueuePartition> queue) {
+    this(
+        groupId,
+        state,
+        rebalanceCause,
+        members,
+        topics,
+        unread,
+        blocking,
+        queue,
+        GroupSpread.UNKNOWN);
   }
 
   /** A group that is no queue. */

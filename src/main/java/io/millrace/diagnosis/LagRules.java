@@ -3,6 +3,7 @@ package io.millrace.diagnosis;
 import static io.millrace.diagnosis.Quantities.count;
 import static io.millrace.diagnosis.Quantities.duration;
 
+import io.millrace.diagnosis.GroupSpread.Wait;
 import io.millrace.diagnosis.GroupStatus.Blocked;
 import io.millrace.diagnosis.GroupStatus.Member;
 import io.millrace.diagnosis.GroupStatus.Unread;
@@ -17,11 +18,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The rules that find out why a group with members lags. In this order: its readers read without
  * committing, wait for a transaction, or are slowed down by a quota; a member is stuck in a
- * partition, has stopped, or is slower than the others; or all of them are too slow.
+ * partition, has stopped, or is slower than the others; members are idle, for lack of partitions or
+ * until a split's boundary; or all of them are too slow.
  */
 final class LagRules {
   /** A member with so much of the unread records is the slow one. */
@@ -44,8 +47,14 @@ final class LagRules {
    *
    * @param clientId of the member that is the cause; empty if all are
    * @param stuck the partitions in which that member does not get on, the longest first
+   * @param command the next step, if it is not to describe the group
    */
-  private record Explanation(String clientId, String cause, String todo, List<Unread> stuck) {
+  private record Explanation(
+      String clientId, String cause, String todo, List<Unread> stuck, Optional<String> command) {
+    Explanation(String clientId, String cause, String todo, List<Unread> stuck) {
+      this(clientId, cause, todo, stuck, Optional.empty());
+    }
+
     Explanation(String clientId, String cause, String todo) {
       this(clientId, cause, todo, List.of());
     }
@@ -71,9 +80,10 @@ final class LagRules {
     }
     Explanation explanation = explain(group, nowMs);
     List<Evidence> evidence = evidenceOfStuck(explanation.stuck());
+    evidence.addAll(evidenceOfSpread(group.spread()));
     evidence.addAll(evidenceOfMembers(group));
     evidence.addAll(GroupRules.evidence(group, nowMs));
-    return Optional.of(
+    Problem problem =
         GroupRules.problem(
             group,
             Kind.GROUP_BEHIND,
@@ -81,7 +91,8 @@ final class LagRules {
             text(group, nowMs),
             explanation.cause(),
             evidence,
-            explanation.todo()));
+            explanation.todo());
+    return Optional.of(explanation.command().map(problem::withCommand).orElse(problem));
   }
 
   /** The age of a transaction is unknown if no coordinator knows it. */
@@ -172,16 +183,21 @@ final class LagRules {
                       : ""),
           "Check this consumer: it is probably stuck on a record or blocked by another system."
               + " If you stop it, the other members take over its partitions.",
-          stalled(its));
+          stalled(group, its));
     }
     int members = group.members().size();
-    if (members > 1 && total(group, isReadBy(slowest)) >= MOST * group.unreadRecords()) {
+    if (members - group.spread().idleMembers() > 1
+        && total(group, isReadBy(slowest)) >= MOST * group.unreadRecords()) {
       return new Explanation(
           slowest.clientId(),
           "One of its %s members is slow: %s accounts for nearly all of the lag."
               .formatted(members, slowest.name()),
           "Check this consumer for long garbage collection pauses or a slow downstream system."
               + " If you stop it, the other members take over its partitions.");
+    }
+    Optional<Explanation> idle = idle(group);
+    if (idle.isPresent()) {
+      return idle.get();
     }
     return new Explanation(
         "",
@@ -192,14 +208,76 @@ final class LagRules {
         "Add consumers, up to one per partition, or speed up their processing.");
   }
 
+  /** Members that have no partition, although the others cannot keep up. */
+  private static Optional<Explanation> idle(GroupStatus group) {
+    GroupSpread spread = group.spread();
+    int members = group.members().size();
+    if (spread.idleMembers() == 0) {
+      return Optional.empty();
+    }
+    String idle =
+        "%s of its %s members %s idle"
+            .formatted(spread.idleMembers(), members, spread.idleMembers() == 1 ? "is" : "are");
+    Optional<Wait> nearest = nearest(spread).findFirst();
+    if (nearest.isPresent()) {
+      Wait next = nearest.get();
+      return Optional.of(
+          new Explanation(
+              "",
+              "%s: %s was split, and a new partition stays with its parent's member until the group has passed the boundary. The next one is %s ahead."
+                  .formatted(idle, next.topic(), count(next.recordsLeft(), "record")),
+              "Wait, or speed up the processing. More consumers or another split do not help before then.",
+              List.of(),
+              Optional.of(ShellCommand.of("millrace topic describe", next.topic().value()))));
+    }
+    return spread.partitionCounts().entrySet().stream()
+        .filter(topic -> topic.getValue() < members)
+        .filter(topic -> group.unreadRecords(topic.getKey().value()) > 0)
+        .max(Comparator.comparingLong(topic -> group.unreadRecords(topic.getKey().value())))
+        .map(
+            topic ->
+                new Explanation(
+                    "",
+                    "%s, since %s has only %s."
+                        .formatted(idle, topic.getKey(), count(topic.getValue(), "partition")),
+                    "Split the topic to double its partitions, or speed up the processing. The idle members get partitions once the group has consumed its present lag.",
+                    List.of(),
+                    Optional.of(
+                        ShellCommand.of(
+                            "millrace topic split --dry-run", topic.getKey().value()))));
+  }
+
+  private static Stream<Wait> nearest(GroupSpread spread) {
+    return spread.waits().stream().sorted(Comparator.comparingLong(Wait::recordsLeft));
+  }
+
+  private static List<Evidence> evidenceOfSpread(GroupSpread spread) {
+    List<Evidence> evidence = new ArrayList<>();
+    if (spread.idleMembers() > 0) {
+      evidence.add(new Evidence("idle members", String.valueOf(spread.idleMembers())));
+    }
+    for (Wait each : nearest(spread).limit(MAX_SHOWN).toList()) {
+      evidence.add(
+          new Evidence(
+              "boundary of %s %s".formatted(each.topic(), each.child().partition()),
+              "%s left before offset %,d of partition %s"
+                  .formatted(
+                      count(each.recordsLeft(), "record"),
+                      each.child().boundary(),
+                      each.child().parent())));
+    }
+    return evidence;
+  }
+
   /**
    * A member that stands still in some partitions and keeps up in the others. One that is behind in
    * the others too may only be busy with them: consumers work off a partition at a time.
    */
   private Optional<Explanation> stuck(GroupStatus group, Member member, long nowMs) {
     List<Unread> its = group.unread().stream().filter(isReadBy(member)).toList();
-    List<Unread> stalled = stalled(its);
-    long others = member.positions() - stalled.size();
+    List<Unread> stalled = stalled(group, its);
+    long waiting = its.stream().filter(one -> group.spread().isWaiting(one.partition())).count();
+    long others = member.positions() - stalled.size() - waiting;
     boolean isBusy =
         its.stream()
             .anyMatch(
@@ -235,9 +313,10 @@ final class LagRules {
   }
 
   /** The partitions whose unread records have long waited at one position, the longest first. */
-  private List<Unread> stalled(List<Unread> partitions) {
+  private List<Unread> stalled(GroupStatus group, List<Unread> partitions) {
     return partitions.stream()
         .filter(one -> one.records() > 0 && isLong(one.unmovedMs()))
+        .filter(one -> !group.spread().isWaiting(one.partition()))
         .sorted(Comparator.comparingLong(Unread::unmovedMs).reversed())
         .toList();
   }

@@ -248,4 +248,8 @@ public record Problem(
   public Problem since(long ms) {
     return new Problem(kind, subjects, ms, text, cause, evidence, todo, command, resources);
   }
+
+  Problem withCommand(String next) {
+    return new Problem(kind, subjects, sinceMs, text, cause, evidence, todo, next, resources);
+  }
 }

@@ -1,6 +1,7 @@
 package io.millrace.diagnosis;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.image.TopicImage;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,22 @@ import java.util.stream.Stream;
  */
 public final class Readers {
   private final Set<Source> sources = new CopyOnWriteArraySet<>();
+  private volatile Streams streams = topic -> CompletableFuture.completedStage(List.of());
+
+  /** The open streams of the node's sessions. */
+  @FunctionalInterface
+  public interface Streams {
+    /** Finds the readers that a split of the topic would affect; called on any thread. */
+    CompletionStage<List<SplitRisk.Client>> risksOfSplit(TopicImage topic);
+  }
+
+  public void setStreams(Streams ofNode) {
+    streams = ofNode;
+  }
+
+  public Streams streams() {
+    return streams;
+  }
 
   /** A partition, and a client that reads it. */
   public record Reading(PartitionId partition, Reader reader) {}

@@ -3,6 +3,7 @@ package io.millrace.diagnosis;
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.model.ShellCommand;
 import io.millrace.model.TimeSource;
+import io.millrace.model.image.TopicSplits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +23,8 @@ public final class SplitKeys {
   private static final int SHOWN_KEYS = 5;
   private static final long REMEMBERED_MS = TimeUnit.MINUTES.toMillis(10);
 
-  private record Split(RecordOffset record, List<Integer> partitions, long firstMs, long seenMs) {
+  private record Split(
+      RecordOffset record, List<Integer> partitions, boolean isMoved, long firstMs, long seenMs) {
     String topic() {
       return record.partition().topic().value();
     }
@@ -36,11 +38,16 @@ public final class SplitKeys {
   }
 
   /** A lookup has failed, because these partitions hold the key of this record. */
-  public synchronized void onLookup(RecordOffset record, List<Integer> partitions) {
+  public synchronized void onLookup(
+      RecordOffset record, List<Integer> partitions, TopicSplits ofTopic) {
+    boolean isMoved =
+        partitions.stream()
+            .flatMap(each -> ofTopic.ancestorsOf(each).stream())
+            .anyMatch(ancestor -> partitions.contains(ancestor.partition()));
     long nowMs = time.wallClockMs();
     Split before = splits.get(record);
     long firstMs = before == null ? nowMs : before.firstMs();
-    splits.put(record, new Split(record, List.copyOf(partitions), firstMs, nowMs));
+    splits.put(record, new Split(record, List.copyOf(partitions), isMoved, firstMs, nowMs));
     if (splits.size() > MAX_KEYS) {
       splits.remove(splits.keySet().iterator().next());
     }
@@ -71,10 +78,14 @@ public final class SplitKeys {
         ofTopic.stream().mapToLong(Split::firstMs).min().orElseThrow(),
         "Topic %s has keys in several partitions, so their lookups fail and tables repeat them."
             .formatted(last.topic()),
-        "Its producers use different partitioners, or partitions were added.",
+        last.isMoved()
+            ? "The topic was split before it had a key index, so keys that moved have records in both parent and child."
+            : "Its producers use different partitioners, or partitions were added.",
         evidence,
-        "Give all producers the same partitioner. Then delete each such key in the partitions where it"
-            + " does not belong, with a null value that names the partition.",
+        last.isMoved()
+            ? "Stop the writers, and copy the records to a new topic with a key index: 'millrace consume --format json' into 'millrace produce --input records'. Until then, name the child's partition in a lookup: it has the later record."
+            : "Give all producers the same partitioner. Then delete each such key in the partitions where it"
+                + " does not belong, with a null value that names the partition.",
         ShellCommand.of("millrace consume", last.topic())
             + " --partition %s --from %s --max 1"
                 .formatted(last.record().partition().partition(), last.record().offset()),

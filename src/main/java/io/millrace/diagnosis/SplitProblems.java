@@ -27,7 +27,7 @@ public final class SplitProblems {
         topic,
         image,
         needsForce
-            ? "Split it to double its partitions. Some clients may lose the order of keys, and a dry run names them."
+            ? "Split it to double its partitions. Some clients cannot take part, and a dry run names them."
             : "Split it to double its partitions while it is in use.",
         ShellCommand.of(
             "millrace topic split" + (needsForce ? " --dry-run" : ""), topic.name().value()));
@@ -35,7 +35,11 @@ public final class SplitProblems {
 
   /** The note on a busy topic whose split would be refused. */
   public static Problem unsplittable(TopicImage topic, ClusterImage image, String reason) {
-    return fewPartitions(topic, image, "A split would be refused: " + reason + ".", "");
+    return fewPartitions(
+        topic,
+        image,
+        "A split would be refused: " + reason + ". A dry run prints the other way.",
+        ShellCommand.of("millrace topic split --dry-run", topic.name().value()));
   }
 
   private static Problem fewPartitions(

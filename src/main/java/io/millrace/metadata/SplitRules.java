@@ -4,21 +4,25 @@ import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.ShellCommand;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
-import io.millrace.model.config.TopicSettings.CleanupPolicy;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.SplitObstacle;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.image.TopicSplits.Boundary;
 import io.millrace.model.image.TopicSplits.Split;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The rules for the two steps of a split. The first fences writers, so it checks all that could
@@ -47,15 +51,17 @@ final class SplitRules {
     } else if (topic.partitions().size() != parents) {
       return new Deny<>(
           ErrorCode.INVALID_PARTITIONS,
-          "topic '%s' has %s partitions, not %s"
-              .formatted(name, topic.partitions().size(), parents));
+          "topic '%s' has %s partitions, not %s. To double those: %s"
+              .formatted(
+                  name,
+                  topic.partitions().size(),
+                  parents,
+                  command("topic split --from " + topic.partitions().size(), name)));
     }
     SettingValues values = settings.ofTopic(topic);
-    Optional<String> obstacle = obstacle(topic, values);
+    Optional<SplitObstacle> obstacle = SplitObstacle.of(topic, values);
     if (obstacle.isPresent()) {
-      return new Deny<>(
-          ErrorCode.POLICY_VIOLATION,
-          "topic '%s' cannot be split: %s".formatted(name, obstacle.get()));
+      return new Deny<>(ErrorCode.POLICY_VIOLATION, obstacle.get().refusal(topic));
     }
     for (PartitionImage partition : topic.partitions()) {
       if (partition.leader().isEmpty()
@@ -63,43 +69,41 @@ final class SplitRules {
               < TopicSettings.minInSyncReplicas(values, partition.settledReplicas())) {
         return new Deny<>(
             ErrorCode.POLICY_VIOLATION,
-            "partition %s of '%s' lacks a leader or in-sync replicas, and a split would pause all writers until it has them; see 'millrace why'"
-                .formatted(partition.partition(), name));
+            "partition %s of '%s' lacks a leader or in-sync replicas, and a split would pause all writers until it has them. Repair it first: %s"
+                .formatted(partition.partition(), name, command("why topic", name)));
       }
     }
     RuleResult<TopicImage> added = topics.addPartitions(image, name, 2 * parents);
-    if (added instanceof Deny<TopicImage> denied
-        && denied.code() == ErrorCode.INVALID_REPLICATION_FACTOR) {
-      return new Deny<>(
-          denied.code(),
-          "topic '%s' cannot be split now: the replicas of its new partitions need %s nodes, and only %s are available; see 'millrace cluster nodes'"
-              .formatted(
-                  name,
-                  topic.partitions().get(0).targetReplicas().size(),
-                  ReplicaPlacement.candidates(image).size()));
-    }
-    return added;
+    return added instanceof Deny<TopicImage> denied
+        ? new Deny<>(denied.code(), explain(denied, image, topic))
+        : added;
   }
 
-  /** The promise of a topic that a split would break, with the alternative. */
-  static Optional<String> obstacle(TopicImage topic, SettingValues values) {
-    String copy = ". Create a topic with more partitions, and copy the records to it";
-    if (topic.isInternal() || StateTopics.holdsState(topic.name(), values)) {
-      return Optional.of("it holds the server's own state");
-    } else if (topic.readOnlyMirror().isPresent()) {
-      return Optional.of("a mirror has the partitions of its source. Promote it first");
-    } else if (values.get(TopicSettings.PRESENCE_ENABLE)) {
-      return Optional.of(
-          "each room of a presence topic stays in its partition. Create a topic with more partitions");
-    } else if (values.get(TopicSettings.KEY_INDEX_ENABLE)) {
-      return Optional.of("with key.index.enable, each key stays in its partition" + copy);
-    } else if (values.get(TopicSettings.CLEANUP_POLICY).contains(CleanupPolicy.COMPACT)) {
-      return Optional.of("compaction would keep the old value of each key that moves" + copy);
-    } else if (values.get(TopicSettings.MESSAGE_ID_WINDOW_MS) > 0) {
-      return Optional.of(
-          "a new partition would store the retry of a message id again. Stop the writers that use ids, and set message.id.window.ms=0 for the split");
+  /** The reason why the partitions cannot be added, with the command that removes it. */
+  private String explain(Deny<TopicImage> denied, ClusterImage image, TopicImage topic) {
+    int parents = topic.partitions().size();
+    int nodes = ReplicaPlacement.candidates(image).size();
+    if (denied.code() == ErrorCode.INVALID_REPLICATION_FACTOR) {
+      return "topic '%s' cannot be split now: the replicas of its new partitions need %s nodes, and only %s are available. Start those that 'millrace cluster nodes' shows as down, or keep fewer replicas: %s"
+          .formatted(
+              topic.name(),
+              topic.partitions().get(0).targetReplicas().size(),
+              nodes,
+              command("topic alter --replication-factor " + nodes, topic.name()));
     }
-    return Optional.empty();
+    String raised =
+        Stream.of(
+                Map.entry(ServerSettings.MAX_PARTITIONS_PER_TOPIC, 2 * parents),
+                Map.entry(ServerSettings.MAX_PARTITIONS, image.partitionCount() + parents))
+            .filter(needed -> needed.getValue() > settings.get(needed.getKey()))
+            .map(needed -> " " + needed.getKey().name() + "=" + needed.getValue())
+            .collect(Collectors.joining());
+    return denied.sentence()
+        + (raised.isEmpty() ? "" : ". To raise the limit: 'millrace config set" + raised + "'");
+  }
+
+  private static String command(String words, TopicName topic) {
+    return "'" + ShellCommand.of("millrace " + words, topic.value()) + "'";
   }
 
   /** The first step, for a topic as its {@link #plan} would leave it. */

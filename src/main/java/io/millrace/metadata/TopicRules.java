@@ -23,6 +23,7 @@ import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
+import io.millrace.model.image.SplitObstacle;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -154,7 +155,7 @@ final class TopicRules {
     }
     SettingValues next = topic.settings().with(changes);
     if (topic.splits().isInProgress()
-        && SplitRules.obstacle(topic, settings.ofTopic(name, next)).isPresent()) {
+        && SplitObstacle.of(topic, settings.ofTopic(name, next)).isPresent()) {
       return SplitRules.inProgress(name);
     }
     if (next.equals(topic.settings())) {

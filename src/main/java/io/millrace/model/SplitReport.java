@@ -7,18 +7,35 @@ import java.util.List;
  *
  * @param finished whether the new partitions exist; false only after a dry run
  * @param newLeaders the leader of each new partition, or the planned one; -1 for none
- * @param unorderedClients the clients that were seen, and for which a key's order is not kept
- * @param notChecked the kinds of such clients that could not be seen
+ * @param unorderedClients the clients that were seen, and for which the split needs force, each
+ *     with what will happen to it
+ * @param notChecked the {@link #unseen} kinds of clients, and the {@link #warnings}
  */
 public record SplitReport(
     boolean finished,
     List<Integer> newLeaders,
     List<String> unorderedClients,
     List<String> notChecked) {
+  /** The beginning of the entries of {@link #notChecked} that are warnings. */
+  public static final String WARNING = "warning: ";
+
   public SplitReport {
     newLeaders = List.copyOf(newLeaders);
     unorderedClients = List.copyOf(unorderedClients);
     notChecked = List.copyOf(notChecked);
+  }
+
+  /** The clients that were seen and may be affected, but for which the split needs no force. */
+  public List<String> warnings() {
+    return notChecked.stream()
+        .filter(each -> each.startsWith(WARNING))
+        .map(each -> each.substring(WARNING.length()))
+        .toList();
+  }
+
+  /** The kinds of clients that could not be seen. */
+  public List<String> unseen() {
+    return notChecked.stream().filter(each -> !each.startsWith(WARNING)).toList();
   }
 
   /** The partition count before the split. */

@@ -145,6 +145,7 @@ final class Endpoints {
     this.clients = clients;
     this.schemas = schemas;
     this.readers = readers;
+    readers.setStreams(nodeSessions::risksOfSplit);
     this.logLevels = logLevels;
     this.sourceAcls = sourceAcls;
     this.restores = restores;

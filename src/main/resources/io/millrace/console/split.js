@@ -18,7 +18,8 @@ export default function Split({topic, close}) {
   };
   return html`<${Confirm} title=${title} name=${topic} label=${force ? 'Split anyway' : 'Split'} run=${run} close=${close}>
     <p><strong>Doubles the partitions from ${plan.fromPartitions} to ${plan.partitions}.</strong> This cannot be undone.</p>
-    ${force ? html`<div><p class="warn">The order of keys is not kept for:</p>${list(plan.unorderedClients)}</div>`
+    ${force ? html`<div><p class="warn">These clients cannot take part:</p>${list(plan.unorderedClients)}</div>`
     : html`<p>No client was seen that cannot keep the order of keys.</p>`}
+    ${plan.warnings.length > 0 && html`<div><p class="warn">Warnings:</p>${list(plan.warnings)}</div>`}
     <div class="soft"><p>Not checked:</p>${list(plan.notChecked)}</div><//>`;
 }

@@ -81,6 +81,7 @@ function Partitions({topic, query, again}) {
       ['Partition', 'w6', (p) => p.partition],
       ['Leader', 'w6', (p) => p.leader ?? html`<${Warn}>none<//>`],
       ['In-sync replicas', '', (p) => html`${p.inSyncReplicas.join(', ')}${p.inSyncReplicas.length < p.replicas.length && html` <${Warn}>without ${p.replicas.filter((r) => !p.inSyncReplicas.includes(r)).join(', ')}<//>`}${p.error && html` <${Warn}>${p.error.name}<//>`}`],
+      ...partitions.some((p) => p.boundary) ? [['Split from', 'p3', (p) => p.boundary ? `partition ${p.parent} at ${count(p.boundary)}` : ' ']] : [],
       ['Start offset', 'num wide p3', (p) => count(p.startOffset)],
       ['End offset', 'num wide p2', (p) => count(p.endOffset)],
       ['Size', 'num p3', (p) => bytes(p.sizeBytes)],

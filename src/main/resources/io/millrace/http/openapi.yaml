@@ -670,14 +670,15 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [name, finished, fromPartitions, partitions, newLeaders, unorderedClients, notChecked]
+                required: [name, finished, fromPartitions, partitions, newLeaders, unorderedClients, warnings, notChecked]
                 properties:
                   name: {type: string}
                   finished: {type: boolean}
                   fromPartitions: {type: integer}
                   partitions: {type: integer}
                   newLeaders: {type: array, items: {type: integer}, description: The leader of each new partition; -1 for none.}
-                  unorderedClients: {type: array, items: {type: string}, description: The clients that were seen and cannot take part.}
+                  unorderedClients: {type: array, items: {type: string}, description: 'The clients that were seen and cannot take part, each with what will happen to it.'}
+                  warnings: {type: array, items: {type: string}, description: 'The clients that may be affected, but need no force.'}
                   notChecked: {type: array, items: {type: string}, description: The kinds of such clients that could not be seen.}
         default: {$ref: '#/components/responses/Failure'}
 
@@ -2542,6 +2543,8 @@ components:
         replicas: {type: array, items: {type: integer}}
         inSyncReplicas: {type: array, items: {type: integer}}
         eligibleLeaderReplicas: {type: array, items: {type: integer}}
+        parent: {type: integer, description: 'If a split has created the partition, the one with the earlier records of its keys.'}
+        boundary: {$ref: '#/components/schemas/Long', description: The offset in the parent before which those records lie.}
         startOffset: {$ref: '#/components/schemas/Long'}
         endOffset: {$ref: '#/components/schemas/Long', description: The high watermark.}
         lastStableOffset: {$ref: '#/components/schemas/Long', description: The end offset for read_committed consumers.}

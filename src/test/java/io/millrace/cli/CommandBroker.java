@@ -1,5 +1,7 @@
 package io.millrace.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
@@ -71,6 +73,17 @@ final class CommandBroker implements AutoCloseable {
   /** Does the same for a command that may say on standard error what it deletes. */
   String deleting(String... words) {
     return talk(words).deleted();
+  }
+
+  /** Splits a topic, which must succeed, and say before how to repeat that. */
+  String split(String topic, String... options) {
+    CommandResult result =
+        talk(
+            Stream.concat(Stream.of("topic", "split", topic), Stream.of(options))
+                .toArray(String[]::new));
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    assertThat(result.err()).hasLineCount(1).startsWith("splitting " + topic).contains("--from ");
+    return result.out();
   }
 
   /** The values of a topic's records, a line each. */

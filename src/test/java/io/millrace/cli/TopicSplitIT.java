@@ -19,14 +19,20 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Splits through the command line and HTTP, and what other commands make of a split topic. */
 final class TopicSplitIT {
@@ -37,7 +43,15 @@ final class TopicSplitIT {
 
   @BeforeAll
   static void start() {
-    broker = new CommandBroker(data, "kafka.port", "0", "group.initial.rebalance.delay.ms", "0");
+    broker =
+        new CommandBroker(
+            data,
+            "kafka.port",
+            "0",
+            "group.initial.rebalance.delay.ms",
+            "0",
+            "problem.delay.ms",
+            "0");
   }
 
   @AfterAll
@@ -83,7 +97,7 @@ final class TopicSplitIT {
         .startsWith("would split: own from 1 to 2");
 
     // when
-    String first = broker.done("topic", "split", "own");
+    String first = broker.split("own");
 
     // then
     assertThat(first)
@@ -129,10 +143,13 @@ final class TopicSplitIT {
 
     // then
     String[] named = {"producer 'hasty'", "Kafka producer 'legacy'", "Kafka group 'billing'"};
-    assertThat(refused.err()).contains(named).contains("--force");
+    assertThat(refused.err())
+        .hasLineCount(1)
+        .contains(named)
+        .contains("'millrace topic split --from 1 --force mixed'");
     assertThat(partitions("mixed")).isEqualTo(1);
-    assertThat(broker.done("topic", "split", "other")).contains("no client was seen");
-    assertThat(broker.done("topic", "split", "mixed", "--force")).contains(named);
+    assertThat(broker.split("other")).contains("no client was seen");
+    assertThat(broker.split("mixed", "--force")).contains(named);
     assertThat(partitions("mixed")).isEqualTo(2);
   }
 
@@ -140,7 +157,7 @@ final class TopicSplitIT {
     broker.done("topic", "create", topic, "--config", "erasure.enable=true");
     for (int round = 0; round < 3; round++) {
       if (round > 0) {
-        broker.done("topic", "split", topic);
+        broker.split(topic);
       }
       send(topic, round);
     }
@@ -191,8 +208,8 @@ final class TopicSplitIT {
     broker.values("unread", "--group", "stopped");
 
     // when
-    broker.done("topic", "split", "unread");
-    broker.done("topic", "split", "unread");
+    broker.split("unread");
+    broker.split("unread");
     send("unread", 1);
 
     // then
@@ -206,7 +223,7 @@ final class TopicSplitIT {
     broker.done("topic", "create", "first", "added");
     send("first", 0);
     broker.values("first", "--group", "growing");
-    broker.done("topic", "split", "added");
+    broker.split("added");
     send("added", 0);
 
     // when
@@ -214,7 +231,7 @@ final class TopicSplitIT {
 
     // then
     assertThat(atFirst).isEmpty();
-    broker.done("topic", "split", "added");
+    broker.split("added");
     send("added", 1);
     assertThat(broker.values("added", "--group", "growing", "--from", "latest")).hasLineCount(KEYS);
   }
@@ -269,11 +286,11 @@ final class TopicSplitIT {
     broker.done("topic", "create", "jobs");
     broker.done("queue", "set", "workers", "share.order=key", "--topic", "jobs");
     assertThat(broker.talk("topic", "split", "jobs", "--force").err())
-        .contains("ordered queue 'workers'", "topic alter --partitions");
+        .contains("ordered queue 'workers'", "millrace topic alter --partitions 2 jobs");
     assertThat(broker.done("group", "set", "workers", "share.order=")).contains("defaults");
 
     // when
-    broker.done("topic", "split", "jobs");
+    broker.split("jobs");
     send("jobs", 0);
 
     // then
@@ -291,7 +308,7 @@ final class TopicSplitIT {
     broker.done("topic", "create", "filed");
 
     // when
-    broker.done("topic", "split", "filed");
+    broker.split("filed");
 
     // then
     assertThat(broker.talk("apply", file.toString()).err()).contains("after a split, write 2 here");
@@ -334,5 +351,266 @@ process.exit(0);
     assertThat(broker.done("topic", "split", "pages", "--dry-run"))
         .contains("JavaScript client 'former'")
         .doesNotContain("'present'");
+  }
+
+  private static KafkaClients kafkaGroup(String group) {
+    return KafkaClients.at(
+        broker.kafka(),
+        "group.id",
+        group,
+        "group.protocol",
+        "classic",
+        "auto.offset.reset",
+        "earliest",
+        "heartbeat.interval.ms",
+        "100",
+        "fetch.max.wait.ms",
+        "10");
+  }
+
+  @Test
+  void shouldLetAClassicGroupReadTheChildrenAtOnce() throws Exception {
+    // given
+    broker.done("topic", "create", "classic", "unrelated");
+    send("classic", 0);
+    try (var consumer = kafkaGroup("classic").consumer()) {
+      consumer.subscribe(List.of("classic"));
+      assertThat(consumer.poll(Await.LIMIT)).isNotEmpty();
+      assertThat(broker.split("unrelated")).contains("no client was seen");
+
+      // when
+      String told = broker.split("classic", "--force");
+      send("classic", 1);
+
+      // then
+      assertThat(told).contains("Kafka group 'classic'").doesNotContain("metadata.max.age.ms");
+      Set<String> keys = new HashSet<>();
+      while (keys.size() < KEYS) {
+        var records = consumer.poll(Await.LIMIT);
+        assertThat(records).isNotEmpty();
+        for (var record : records) {
+          if (record.value().endsWith(" 1")) {
+            keys.add(record.key());
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void shouldSayThatAnIdleMemberMayMissTheChildren() throws Exception {
+    // given
+    broker.done("topic", "create", "counted");
+    send("counted", 0);
+    try (var one = kafkaGroup("counter").consumer();
+        var other = kafkaGroup("counter").consumer()) {
+      one.subscribe(List.of("counted"));
+      assertThat(one.poll(Await.LIMIT)).isNotEmpty();
+      one.commitSync();
+      other.subscribe(List.of("counted"));
+
+      // when / then
+      Await.until(
+          "a second member",
+          () -> {
+            one.poll(Duration.ZERO);
+            other.poll(Duration.ZERO);
+            return broker.web().get("/v1/groups/counter").getJsonArray("members").size() == 2;
+          });
+      assertThat(broker.done("topic", "split", "counted", "--dry-run"))
+          .contains("Kafka group 'counter'", "metadata.max.age.ms");
+      other.close(CloseOptions.timeout(Duration.ZERO));
+      one.close(CloseOptions.timeout(Duration.ZERO));
+    }
+  }
+
+  @Test
+  void shouldSayThatAStoppedStreamsApplicationLosesItsState() throws Exception {
+    // given
+    broker.done("topic", "create", "summed", "summer-sums-changelog");
+    send("summed", 0);
+    try (var consumer = kafkaGroup("summer").consumer()) {
+      consumer.subscribe(List.of("summed"));
+      assertThat(consumer.poll(Await.LIMIT)).isNotEmpty();
+    }
+
+    // when / then
+    assertThat(broker.talk("topic", "split", "summed").err())
+        .contains("Kafka Streams application 'summer'", "loses its state");
+  }
+
+  @Test
+  void shouldNeedForceOnlyForAConditionThatWouldFail() throws Exception {
+    // given
+    broker.done("topic", "create", "ledger", "named-ledger");
+    JsonObject record = JsonObject.of("key", "k", "value", "v");
+    broker.web().post("/v1/topics/ledger/records?ifEndOffset=0", record);
+    broker.web().post("/v1/topics/named-ledger/records?ifEndOffset=0", record.put("partition", 0));
+
+    // when / then
+    assertThat(broker.talk("topic", "split", "ledger").err())
+        .contains("with ifEndOffset: each such write fails", "--force");
+    assertThat(broker.split("named-ledger")).contains("warnings:", "uses ifEndOffset");
+    broker.web().post("/v1/topics/named-ledger/records?ifEndOffset=1", record);
+  }
+
+  @Test
+  void shouldNameAReaderOfChosenPartitionsAndWarnOfAForwarder() throws Exception {
+    // given
+    Tools.requireNode();
+    broker.done("topic", "create", "source", "target", "chosen");
+    send("source", 0);
+    send("chosen", 0);
+    String script =
+"""
+const {Millrace} = await import('./src/main/resources/io/millrace/javascript/millrace.js');
+const first = async (clientId, options) => {
+  const client = new Millrace(process.argv[1], {clientId});
+  return [client, (await client.subscribe({...options, start: 'earliest'})[Symbol.asyncIterator]().next()).value];
+};
+const [forwarder, {key, value, partition}] = await first('forwarder', {topics: ['source']});
+await forwarder.send('target', [{key, value, partition}]);
+const [innocent] = await first('innocent', {topics: ['source']});
+await innocent.send('target', [{key, value}]);
+await first('picky', {topics: ['chosen'], partitions: [0]});
+await first('innocent', {topics: ['chosen']});
+const plans = {};
+for (const topic of ['source', 'target', 'chosen']) {
+  const request = {method: 'POST', headers: {'Content-Type': 'application/json'}, body: '{"dryRun":true}'};
+  plans[topic] = await (await fetch(`${process.argv[1]}/v1/topics/${topic}/split`, request)).json();
+}
+console.log(JSON.stringify(plans));
+process.exit(0);
+""";
+
+    // when
+    JsonObject plans =
+        new JsonObject(
+            Programs.output(
+                Await.LIMIT,
+                "node",
+                "--no-warnings",
+                "--experimental-websocket",
+                "--input-type=module",
+                "-e",
+                script,
+                "http://" + broker.http()));
+
+    // then
+    assertThat(plans.encode()).doesNotContain("innocent");
+    assertThat(plans.getJsonObject("source").getJsonArray("unorderedClients")).isEmpty();
+    assertThat(plans.getJsonObject("source").getJsonArray("warnings").encode())
+        .contains("client 'forwarder'", "Omit the partition");
+    assertThat(plans.getJsonObject("chosen").getJsonArray("unorderedClients").encode())
+        .contains("reader 'picky'", "stops getting the keys that move");
+    assertThat(broker.split("target")).contains("warnings:", "writer 'forwarder'");
+  }
+
+  /** Runs the command line at the end of a split's refusal, as a shell would. */
+  private static void followRefusal(String topic) {
+    String refusal = broker.talk("topic", "split", topic).err().strip();
+    String line =
+        refusal.substring(refusal.lastIndexOf(": 'millrace ") + 3, refusal.lastIndexOf('\''));
+    for (String pipeline : line.split(" && |; ", -1)) {
+      byte[] piped = new byte[0];
+      for (String command : pipeline.split(" \\| ", -1)) {
+        CommandResult result =
+            broker.talk(piped, command.substring("millrace ".length()).split(" ", -1));
+        assertThat(result.exitCode()).as(command + ": " + result.err()).isZero();
+        piped = result.bytes();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "compacted, cleanup.policy=compact, compacted-2, 16",
+    "indexed, key.index.enable=true, indexed, 16",
+    "with-ids, message.id.window.ms=60000, with-ids, 16",
+    "rooms, presence.enable=true, rooms-2, 0"
+  })
+  void shouldPrintAnotherWayThatWorks(String topic, String setting, String result, int records)
+      throws Exception {
+    // given
+    broker.done("topic", "create", topic, "--config", setting);
+    if (records > 0) {
+      send(topic, 0);
+    }
+
+    // when
+    followRefusal(topic);
+
+    // then
+    assertThat(broker.done("topic", "describe", result)).contains("2 partitions", setting);
+    assertThat(broker.values(result)).hasLineCount(records);
+  }
+
+  @Test
+  void shouldPrintTheCommandThatRaisesALimit() {
+    // given
+    broker.done("topic", "create", "wide", "--partitions", "5");
+    broker.done("config", "set", "max.partitions.per.topic=8");
+    try {
+      // when
+      followRefusal("wide");
+
+      // then
+      assertThat(broker.split("wide")).startsWith("split: wide from 5 to 10");
+    } finally {
+      broker.done("config", "unset", "max.partitions.per.topic");
+    }
+  }
+
+  @Test
+  void shouldShowParentsAndBoundariesBehindTheReleasedColumns() throws Exception {
+    // given
+    broker.done("topic", "create", "shown");
+    send("shown", 0);
+    assertThat(broker.done("topic", "describe", "shown")).doesNotContain("PARENT");
+
+    // when
+    broker.split("shown");
+
+    // then
+    assertThat(broker.done("topic", "describe", "shown"))
+        .containsPattern("RECORDS +STABLE +PARENT +BOUNDARY\n.* - +-\n.* 0 +16\n");
+    assertThat(broker.done("topic", "describe", "shown", "--output", "json"))
+        .containsOnlyOnce("\"parent\":0,\"boundary\":16");
+    assertThat(broker.web().get("/v1/topics/shown").encode())
+        .containsOnlyOnce("\"parent\":0,\"boundary\":\"16\"");
+  }
+
+  @Test
+  void shouldWarnOfAnIndexAfterASplitAndNameTheSplitInWhy(@TempDir Path folder) throws Exception {
+    // given
+    writeAroundTwoSplits("late");
+    broker.done("topic", "create", "early");
+    broker.split("early");
+    Path file =
+        Files.writeString(
+            folder.resolve("cluster.yaml"),
+            "topics:\n  late:\n    settings:\n      cleanup.policy: compact\n");
+    JsonObject change =
+        JsonObject.of("validateOnly", true, "settings", JsonObject.of("key.index.enable", "true"));
+    assertThat(broker.web().send("PATCH", "/v1/topics/late", change.encode()).body())
+        .contains("was split");
+    assertThat(broker.talk("apply", file.toString(), "--dry-run").err())
+        .contains("was split", "Compaction keeps");
+
+    // when
+    CommandResult altered =
+        broker.talk("topic", "alter", "late", "--config", "key.index.enable=true");
+
+    // then
+    assertThat(altered.exitCode()).isZero();
+    assertThat(altered.err()).startsWith("warning: topic 'late' was split");
+    broker.done("topic", "alter", "early", "--config", "key.index.enable=true");
+    String key = movedKey("late");
+    Await.until(
+        "the split in why",
+        () -> {
+          broker.talk("latest", "late", key);
+          return broker.talk("why", "topic", "late").out().contains("The topic was split");
+        });
   }
 }

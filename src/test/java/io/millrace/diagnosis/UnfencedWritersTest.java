@@ -13,16 +13,22 @@ final class UnfencedWritersTest {
     UnfencedWriters writers = new UnfencedWriters();
     TopicId topic = new TopicId(1, 2);
 
+    writers.onWrite(topic, SplitRisk.END_OFFSET, "ledger", "host", 0);
+
     // when
     for (int i = 0; i < 100; i++) {
-      writers.onWrite(topic, UnfencedWriters.Kind.KAFKA, "c\n" + i / 2, "host", 0);
+      writers.onWrite(topic, SplitRisk.KAFKA_PRODUCER, "c\n" + i / 2, "host", 0);
     }
 
     // then
     assertThat(writers.describe(topic, TimeUnit.MINUTES.toNanos(10)))
-        .hasSize(11)
+        .map(each -> each.text().split(":", 2)[0])
+        .hasSize(12)
         .doesNotHaveDuplicates()
-        .contains("Kafka producer 'c?0' at host", "possibly more producers");
+        .contains(
+            "Kafka producer 'c?0' at host",
+            "possibly more producers",
+            "writer 'ledger' at host with ifEndOffset");
     assertThat(writers.describe(topic, TimeUnit.MINUTES.toNanos(11))).isEmpty();
   }
 }

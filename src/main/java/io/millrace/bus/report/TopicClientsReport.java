@@ -2,25 +2,58 @@ package io.millrace.bus.report;
 
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.Retry;
+import io.millrace.diagnosis.SplitRisk;
 import io.millrace.model.TopicId;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * The clients of a topic that a node knows, and whose order a split would not keep.
+ * The clients of a topic that a node knows, and that a split would affect.
  *
- * @param writers described for people
+ * @param writers the clients without a group for which it needs force, described for people
  * @param isComplete false if some of the node's groups were not examined
+ * @param details empty from release 0.9.0, which sees fewer kinds of clients
  */
 public record TopicClientsReport(
     List<String> writers,
     List<String> kafkaGroups,
     List<String> orderedQueues,
-    boolean isComplete) {
+    boolean isComplete,
+    Optional<Details> details) {
   public static final String NAME = "topicClients";
   public static final long WAIT_MS = 4_000;
+
+  /**
+   * Further facts.
+   *
+   * @param streamsGroups the Kafka groups that are applications of Kafka Streams
+   * @param idleGroups the classic groups with a member that has no partition of the topic
+   * @param warnings the clients for which the split needs no force, described for people
+   */
+  public record Details(
+      List<String> streamsGroups, List<String> idleGroups, List<String> warnings) {}
+
+  /** A report without details. */
+  public TopicClientsReport(
+      List<String> writers,
+      List<String> kafkaGroups,
+      List<String> orderedQueues,
+      boolean isComplete) {
+    this(writers, kafkaGroups, orderedQueues, isComplete, Optional.empty());
+  }
+
+  /** The effect of a split on one of the Kafka groups. */
+  public SplitRisk riskOf(String group) {
+    if (details.filter(known -> known.streamsGroups().contains(group)).isPresent()) {
+      return SplitRisk.KAFKA_STREAMS;
+    }
+    return details.filter(known -> known.idleGroups().contains(group)).isPresent()
+        ? SplitRisk.KAFKA_GROUP_WITH_IDLE_MEMBER
+        : SplitRisk.KAFKA_GROUP;
+  }
 
   /** Asks all nodes for a fresh report. */
   public static Future<Reports<TopicClientsReport>> ask(NodeReportClient nodes, TopicId topic) {
@@ -33,7 +66,14 @@ public record TopicClientsReport(
                 texts(json, "writers"),
                 texts(json, "kafkaGroups"),
                 texts(json, "orderedQueues"),
-                json.getBoolean("complete")));
+                json.getBoolean("complete"),
+                Optional.ofNullable(json.getJsonObject("details"))
+                    .map(
+                        more ->
+                            new Details(
+                                texts(more, "streamsGroups"),
+                                texts(more, "idleGroups"),
+                                texts(more, "warnings")))));
   }
 
   /**
@@ -58,14 +98,24 @@ public record TopicClientsReport(
   }
 
   public JsonObject toJson() {
-    return JsonObject.of(
-        "writers",
-        new JsonArray(writers),
-        "kafkaGroups",
-        new JsonArray(kafkaGroups),
-        "orderedQueues",
-        new JsonArray(orderedQueues),
-        "complete",
-        isComplete);
+    JsonObject json =
+        JsonObject.of(
+            "writers",
+            new JsonArray(writers),
+            "kafkaGroups",
+            new JsonArray(kafkaGroups),
+            "orderedQueues",
+            new JsonArray(orderedQueues),
+            "complete",
+            isComplete);
+    details.ifPresent(
+        more ->
+            json.put(
+                "details",
+                new JsonObject()
+                    .put("streamsGroups", new JsonArray(more.streamsGroups()))
+                    .put("idleGroups", new JsonArray(more.idleGroups()))
+                    .put("warnings", new JsonArray(more.warnings()))));
+    return json;
   }
 }

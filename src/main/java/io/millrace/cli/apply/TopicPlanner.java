@@ -7,6 +7,7 @@ import static io.millrace.cli.apply.TopicsSection.REPLICAS;
 import io.millrace.cli.apply.TopicsSection.Topic;
 import io.millrace.client.Admin;
 import io.millrace.client.TopicDetails;
+import io.millrace.model.ChildPartition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
@@ -18,6 +19,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TieredTopics;
 import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.SplitObstacle;
 import io.millrace.model.link.LinkImage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -210,6 +212,10 @@ final class TopicPlanner {
     }
     validate(admin, topic.name().value(), 1, withNewDefaults(own));
     requireConfirmedEndOfTiering(topic, own);
+    // A broker of an earlier release does not show splits.
+    List<ChildPartition> children =
+        admin.childPartitions(topic.name()).otherwise(List.of()).await();
+    SplitObstacle.warningsAfterSplit(topic.name(), children, own.changes()).forEach(plan::warn);
     // The preview checks the caller's right, and the topic's protection against deletion.
     boolean deletesNow =
         !plan.check(() -> admin.previews().ofTopicSettings(topic.name(), own.changes()).await())

@@ -3,6 +3,7 @@ package io.millrace.endpoint.admin;
 import io.millrace.bus.client.Retry;
 import io.millrace.bus.report.Reports;
 import io.millrace.bus.report.TopicClientsReport;
+import io.millrace.diagnosis.SplitRisk;
 import io.millrace.diagnosis.UnfencedWriters;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.NamedResources;
@@ -17,8 +18,11 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.NodeSettings;
+import io.millrace.model.image.SplitObstacle;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -37,19 +41,24 @@ public final class SplitAdmin {
   private static final long POLL_MS = 20;
   private static final long EXAMINE_AGAIN_MS = 200;
   private static final int MAX_NAMED = 50;
+  private static final String UNSEEN_BY_EARLIER_RELEASE =
+      "conditional writers, forwarders, readers of chosen partitions and Kafka Streams on node %s, which runs an earlier release";
   private static final List<String> NEVER_SEEN =
       List.of(
           "producers that have not written in the last %s minutes, or since their node started"
               .formatted(UnfencedWriters.REMEMBERED_MINUTES),
-          "applications that name partitions themselves",
-          "Kafka consumers that are stopped or have no group",
+          "Java producers that name partitions, and forwarders that read and write on different connections",
+          "applications that keep state for each partition, or join topics by partition: a key that moves leaves its state behind",
+          "Kafka consumers that are stopped or have no group, and readers of chosen partitions that are not connected now",
           "consumers of earlier releases");
 
   private final AdminServices services;
+  private final NodeSettings settings;
   private final ClientAccess access;
 
-  public SplitAdmin(AdminServices services, ClientAccess access) {
+  public SplitAdmin(AdminServices services, NodeSettings settings, ClientAccess access) {
     this.services = services;
+    this.settings = settings;
     this.access = access;
   }
 
@@ -96,7 +105,27 @@ public final class SplitAdmin {
     return access
         .controller()
         .execute(new ControllerCommand.BeginSplit(topic.name(), parents, validateOnly))
-        .map(ControllerResult.TopicChanged::topic);
+        .map(ControllerResult.TopicChanged::topic)
+        .recover(cause -> Future.failedFuture(withAlternative(topic, cause)));
+  }
+
+  /** Adds the other way to the controller's refusal, since only this node knows who is asking. */
+  private Throwable withAlternative(TopicImage topic, Throwable cause) {
+    SplitObstacle obstacle = SplitObstacle.of(topic, settings.ofTopic(topic)).orElse(null);
+    return obstacle == null || StreamException.of(cause).code() != ErrorCode.POLICY_VIOLATION
+        ? cause
+        : new StreamException(
+            ErrorCode.POLICY_VIOLATION,
+            obstacle.refusal(topic) + ". " + alternatives(topic).around(obstacle));
+  }
+
+  private SplitAlternatives alternatives(TopicImage topic) {
+    return new SplitAlternatives(
+        topic,
+        settings.ofTopic(topic),
+        !access
+            .allowed(List.of(Operation.DESCRIBE_CONFIGS), ResourceType.TOPIC, topic.name().value())
+            .isEmpty());
   }
 
   private TopicImage latest(TopicImage topic) {
@@ -118,20 +147,23 @@ public final class SplitAdmin {
     if (queue.isPresent()) {
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
-          "topic '%s' cannot be split: the ordered queue %s could run two jobs of a key at once. Stop the producers, let the queue drain, and use 'millrace topic alter --partitions'"
-              .formatted(topic.name(), groupName(queue.get())));
+          "topic '%s' cannot be split: the ordered queue %s could run two jobs of a key at once. %s"
+              .formatted(
+                  topic.name(), groupName(queue.get()), alternatives(topic).aroundOrderedQueue()));
     }
     List<String> unordered = unordered(clients);
     if (!acceptsUnordered && !unordered.isEmpty()) {
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
-          "topic '%s' was not split, since the order of keys would not be kept for: %s. If that is acceptable, force the split (--force)"
-              .formatted(topic.name(), String.join("; ", unordered)));
+          "topic '%s' was not split, since these clients cannot take part: %s. %s"
+              .formatted(
+                  topic.name(), String.join("; ", unordered), alternatives(topic).byForce()));
     }
   }
 
   /** A node that is up and was not examined counts too, since it may have such clients. */
   private List<String> unordered(Reports<TopicClientsReport> clients) {
+    Set<String> worst = new LinkedHashSet<>();
     Set<String> all = new LinkedHashSet<>();
     String unknown = "any clients and ordered queues of node %s, which could not be examined";
     clients.missing().stream()
@@ -144,15 +176,42 @@ public final class SplitAdmin {
               if (!report.isComplete()) {
                 all.add(unknown.formatted(node.value()));
               }
-              report.kafkaGroups().forEach(group -> all.add("Kafka group " + groupName(group)));
+              for (String group : report.kafkaGroups()) {
+                SplitRisk risk = report.riskOf(group);
+                (risk == SplitRisk.KAFKA_STREAMS ? worst : all)
+                    .add(risk.describe(groupName(group)));
+              }
               all.addAll(report.writers());
             });
+    return limited(Stream.concat(worst.stream(), all.stream()).toList());
+  }
+
+  private static List<String> limited(List<String> all) {
     return all.size() <= MAX_NAMED
-        ? List.copyOf(all)
+        ? all
         : Stream.concat(
                 all.stream().limit(MAX_NAMED),
                 Stream.of("%s more".formatted(all.size() - MAX_NAMED)))
             .toList();
+  }
+
+  private List<String> notChecked(Reports<TopicClientsReport> clients) {
+    List<String> all = new ArrayList<>(NEVER_SEEN);
+    clients.missing().stream()
+        .filter(this::isDown)
+        .forEach(node -> all.add("the clients of node %s, which is down".formatted(node.value())));
+    Set<String> warnings = new LinkedHashSet<>();
+    clients
+        .byNode()
+        .forEach(
+            (node, report) ->
+                report
+                    .details()
+                    .ifPresentOrElse(
+                        details -> warnings.addAll(details.warnings()),
+                        () -> all.add(UNSEEN_BY_EARLIER_RELEASE.formatted(node.value()))));
+    limited(List.copyOf(warnings)).forEach(each -> all.add(SplitReport.WARNING + each));
+    return all;
   }
 
   private boolean isDown(NodeId node) {
@@ -194,11 +253,6 @@ public final class SplitAdmin {
                         : -1)
             .toList(),
         unordered(clients),
-        Stream.concat(
-                NEVER_SEEN.stream(),
-                clients.missing().stream()
-                    .filter(this::isDown)
-                    .map(node -> "the clients of node %s, which is down".formatted(node.value())))
-            .toList());
+        notChecked(clients));
   }
 }

@@ -41,6 +41,15 @@ final class PreviewJson {
                     warnings.isEmpty() ? json : json.put("warnings", new JsonArray(warnings)));
   }
 
+  /** Adds further warnings to a preview. */
+  static JsonObject withWarnings(JsonObject preview, List<String> more) {
+    return more.isEmpty()
+        ? preview
+        : preview.put(
+            "warnings",
+            preview.getJsonArray("warnings", new JsonArray()).copy().addAll(new JsonArray(more)));
+  }
+
   private static JsonObject topic(DeletionPreview preview) {
     return new JsonObject()
         .put("topic", preview.topic())

@@ -11,6 +11,7 @@ import io.millrace.bus.request.LogsReply;
 import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.model.ChildPartition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
@@ -166,6 +167,12 @@ final class TopicDescriptions {
         partition.put("sizeBytes", JsonReply.number(log.log().sizeBytes()));
       }
       described.add(partition);
+    }
+    for (ChildPartition child : topic.splits().children()) {
+      described
+          .getJsonObject(child.partition())
+          .put("parent", child.parent())
+          .put("boundary", JsonReply.number(child.boundary()));
     }
     return described;
   }

@@ -27,6 +27,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.NodeSettings;
+import io.millrace.model.image.SplitObstacle;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.MirrorOrigin;
 import io.vertx.core.Future;
@@ -257,9 +258,17 @@ final class TopicRoutes implements HttpRoutes {
                 .ofTopicSettings(topic.name().value(), settings);
     JsonReply.answer(
         context,
-        previews.compose(
-            all ->
-                PreviewJson.ofTopic(all, new PreviewAdmin(admin, broker, access), ALTER_CONFIGS)));
+        previews
+            .compose(
+                all ->
+                    PreviewJson.ofTopic(
+                        all, new PreviewAdmin(admin, broker, access), ALTER_CONFIGS))
+            .map(
+                json ->
+                    PreviewJson.withWarnings(
+                        json,
+                        SplitObstacle.warningsAfterSplit(
+                            topic.name(), topic.splits().children(), settings))));
   }
 
   private void split(RoutingContext context, ClientAccess access) {
@@ -279,7 +288,7 @@ final class TopicRoutes implements HttpRoutes {
     }
     JsonReply.answer(
         context,
-        new SplitAdmin(admin, access)
+        new SplitAdmin(admin, broker, access)
             .split(topic.name().value(), from, dryRun, force, Integer.MAX_VALUE)
             .map(
                 report ->
@@ -290,7 +299,8 @@ final class TopicRoutes implements HttpRoutes {
                         .put("partitions", report.partitions())
                         .put("newLeaders", new JsonArray(report.newLeaders()))
                         .put("unorderedClients", new JsonArray(report.unorderedClients()))
-                        .put("notChecked", new JsonArray(report.notChecked()))));
+                        .put("warnings", new JsonArray(report.warnings()))
+                        .put("notChecked", new JsonArray(report.unseen()))));
   }
 
   private void previewDeletion(RoutingContext context, ClientAccess access) {

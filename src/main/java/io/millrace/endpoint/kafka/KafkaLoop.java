@@ -10,7 +10,7 @@ import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.diagnosis.ExpiredWrites;
 import io.millrace.diagnosis.Readers.Reading;
-import io.millrace.diagnosis.UnfencedWriters;
+import io.millrace.diagnosis.SplitRisk;
 import io.millrace.endpoint.FrameSocket;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.RequestMeters;
@@ -278,7 +278,7 @@ public final class KafkaLoop {
         .refusals()
         .unfencedWriters()
         .onWrite(
-            topic.id(), UnfencedWriters.Kind.KAFKA, clientId, call.connection().peer(), nowNanos());
+            topic.id(), SplitRisk.KAFKA_PRODUCER, clientId, call.connection().peer(), nowNanos());
     if (ExpiredWrites.isOld(newestMs, services.listener().time().wallClockMs())) {
       logins()
           .journal()

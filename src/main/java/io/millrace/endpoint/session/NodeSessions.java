@@ -3,14 +3,17 @@ package io.millrace.endpoint.session;
 import io.millrace.bus.report.ConnectionReport;
 import io.millrace.bus.report.ConnectionReport.Connection;
 import io.millrace.bus.report.ConnectionReport.Subscription;
+import io.millrace.diagnosis.SplitRisk;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
+import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.Position;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,7 @@ public final class NodeSessions {
   private static final long OFFSETS_WAIT_MS = 500;
   private static final int MAX_SUBSCRIPTIONS = 20;
   private static final int MAX_CLIENT_ID = 100;
+  private static final int MAX_AT_RISK = 20;
 
   private final List<SessionLoop> loops = new CopyOnWriteArrayList<>();
 
@@ -71,6 +75,21 @@ public final class NodeSessions {
               return Future.succeededFuture(new ConnectionReport(own.size(), List.of()));
             })
         .thenApply(ConnectionReport::merge);
+  }
+
+  /** Some of the readers of a topic that its split would affect, with at least one of each risk. */
+  public CompletionStage<List<SplitRisk.Client>> risksOfSplit(TopicImage topic) {
+    return onEachLoop(
+            loop -> {
+              Map<SplitRisk, Integer> counts = new EnumMap<>(SplitRisk.class);
+              return Future.succeededFuture(
+                  loop.connections()
+                      .flatMap(each -> each.routing.risksOfSplit(topic))
+                      .distinct()
+                      .filter(each -> counts.merge(each.risk(), 1, Integer::sum) <= MAX_AT_RISK)
+                      .toList());
+            })
+        .thenApply(parts -> parts.stream().flatMap(List::stream).distinct().toList());
   }
 
   /** Runs a task on every loop, and collects the results. */

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.message.Position;
 import io.vertx.core.Future;
@@ -48,6 +49,16 @@ public interface OpenStream {
   /** The positions in its partitions; none before it has started, and for a queue. */
   default Map<PartitionId, Position> positions() {
     return Map.of();
+  }
+
+  /** Whether it subscribes to a topic; false for a queue. */
+  default boolean reads(TopicImage topic) {
+    return false;
+  }
+
+  /** Whether it names the partitions of its topic, and so does not follow new ones. */
+  default boolean hasChosenPartitions() {
+    return false;
   }
 
   /** Follows a change of topics or rights. */

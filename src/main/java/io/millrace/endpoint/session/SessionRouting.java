@@ -1,7 +1,7 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.bus.report.ClientReport;
-import io.millrace.diagnosis.UnfencedWriters;
+import io.millrace.diagnosis.SplitRisk;
 import io.millrace.endpoint.ConnectionLimits;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.NodeId;
@@ -23,11 +23,15 @@ import io.millrace.protocol.stream.message.MoveHint;
 import io.millrace.protocol.stream.message.NodeList;
 import io.millrace.protocol.stream.message.NodesReached;
 import io.millrace.protocol.stream.message.PlacementChanged;
+import io.millrace.protocol.stream.message.PlainRecord;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +62,9 @@ public final class SessionRouting {
   private boolean moves;
   private boolean wantsAncestors;
   private long askedAtAgeMs;
+
+  /** The last topic to which the client has written a record with both a key and a partition. */
+  private @Nullable TopicId namedTarget;
 
   /** Null unless the session is on the TCP listener. */
   private ConnectionLimits.@Nullable Slot slot;
@@ -146,18 +153,56 @@ public final class SessionRouting {
   public void onSequencedWrite(String name, ClientAccess writer) {
     TopicImage topic = wantsAncestors ? null : writer.filteringKeys().topic(Operation.WRITE, name);
     if (topic != null) {
-      onUnfencedWrite(topic, UnfencedWriters.Kind.EARLIER_JAVASCRIPT);
+      onUnfencedWrite(topic, SplitRisk.EARLIER_JAVASCRIPT);
     }
   }
 
-  /** Notes a write whose order a split of the topic would not keep. */
-  public void onUnfencedWrite(TopicImage topic, UnfencedWriters.Kind kind) {
+  /** Notes a write of plain records, before the server has chosen their partitions. */
+  public void onPlainWrite(TopicImage topic, List<PlainRecord> records) {
+    if (KeyPartitions.areLookedUp(topic)) {
+      return; // Our own clients name the partitions that they have looked up.
+    }
+    for (PlainRecord record : records) {
+      if (record.getPartition() != null && record.getKey() != null) {
+        namedTarget = topic.id();
+        onUnfencedWrite(topic, SplitRisk.NAMED_PARTITIONS);
+        return;
+      }
+    }
+  }
+
+  /** The same for a write under the condition of a partition's end. */
+  public void onWriteIfEndOffset(TopicImage topic, List<PlainRecord> records) {
+    boolean areNamed = records.stream().allMatch(record -> record.getPartition() != null);
+    onUnfencedWrite(topic, areNamed ? SplitRisk.NAMED_END_OFFSET : SplitRisk.END_OFFSET);
+  }
+
+  /** The effects of a topic's split on this session as its reader. */
+  Stream<SplitRisk.Client> risksOfSplit(TopicImage topic) {
+    Set<SplitRisk> risks = EnumSet.noneOf(SplitRisk.class);
+    for (OpenStream stream : session.streams().all()) {
+      if (stream.hasChosenPartitions() && stream.reads(topic)) {
+        risks.add(SplitRisk.CHOSEN_PARTITIONS);
+      }
+      if (namedTarget != null && !namedTarget.equals(topic.id()) && stream.reads(topic)) {
+        risks.add(SplitRisk.FORWARDER);
+      }
+    }
+    return risks.stream()
+        .map(
+            risk ->
+                new SplitRisk.Client(
+                    risk, risk.describe(session.origin().clientId(), session.peer())));
+  }
+
+  /** Notes a write that a split of the topic would affect. */
+  public void onUnfencedWrite(TopicImage topic, SplitRisk risk) {
     SessionLoop loop = session.loop();
     loop.services()
         .journal()
         .refusals()
         .unfencedWriters()
-        .onWrite(topic.id(), kind, session.origin().clientId(), session.peer(), loop.nowNanos());
+        .onWrite(topic.id(), risk, session.origin().clientId(), session.peer(), loop.nowNanos());
   }
 
   /** The client, which has these features, was sent its welcome. */

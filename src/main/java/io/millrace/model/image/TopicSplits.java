@@ -1,5 +1,6 @@
 package io.millrace.model.image;
 
+import io.millrace.model.ChildPartition;
 import io.millrace.model.OffsetResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,19 @@ public record TopicSplits(List<Split> all) {
   /** True if a finished split has outdated a partition count. */
   public boolean isStale(int partitionCount) {
     return outdating(partitionCount).filter(Split::isFinished).isPresent();
+  }
+
+  /** The partitions that finished splits have created, in order. */
+  public List<ChildPartition> children() {
+    List<ChildPartition> children = new ArrayList<>();
+    for (Split split : all) {
+      for (Boundary each : split.boundaries()) {
+        children.add(
+            new ChildPartition(
+                each.partition() + split.parents(), each.partition(), each.offset()));
+      }
+    }
+    return children;
   }
 
   /** The split that has created a partition. */

@@ -180,6 +180,9 @@ public final class Features {
   /** The server knows producePlaced and splitTopic, and the client wants partitionAncestors. */
   public static final String SPLITS = "splits";
 
+  /** The server knows describeSplits. */
+  public static final String SPLIT_BOUNDARIES = "splitBoundaries";
+
   /** The server knows describeMetadataVersion. */
   public static final String METADATA_VERSION = "metadataVersion";
 

@@ -60,6 +60,7 @@ import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeQueue;
 import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.DescribeSettings;
+import io.millrace.protocol.stream.message.DescribeSplits;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.EncodeRecords;
@@ -188,6 +189,7 @@ import io.millrace.protocol.stream.message.SettingsDescribed;
 import io.millrace.protocol.stream.message.Sought;
 import io.millrace.protocol.stream.message.SplitReported;
 import io.millrace.protocol.stream.message.SplitTopic;
+import io.millrace.protocol.stream.message.SplitsDescribed;
 import io.millrace.protocol.stream.message.StoreClaimed;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
@@ -236,6 +238,8 @@ public enum MessageType {
   PRODUCE(Produce.class, 0x52ba82d33d806b64L),
   SPLIT_TOPIC(SplitTopic.class, 0xa6e1782407601a80L),
   SPLIT_REPORTED(SplitReported.class, 0xc2f750ad3800a1cdL),
+  DESCRIBE_SPLITS(DescribeSplits.class, 0xe580933af36ce419L),
+  SPLITS_DESCRIBED(SplitsDescribed.class, 0x14fb68d38484bedaL),
   DESCRIBE_METADATA_VERSION(DescribeMetadataVersion.class, 0x586e5aeec4b253fcL),
   METADATA_VERSION_DESCRIBED(MetadataVersionDescribed.class, 0x907d26ae8ff65964L),
   PRODUCE_PLACED(ProducePlaced.class, 0x0e9a2169e4a78deeL),

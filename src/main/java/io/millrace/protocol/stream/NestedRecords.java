@@ -46,6 +46,7 @@ import io.millrace.protocol.stream.message.SequencedBatch;
 import io.millrace.protocol.stream.message.SetAsideFolder;
 import io.millrace.protocol.stream.message.SettingDescription;
 import io.millrace.protocol.stream.message.SettingOnNodes;
+import io.millrace.protocol.stream.message.SplitChild;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.StreamPartition;
 import io.millrace.protocol.stream.message.TableRow;
@@ -118,6 +119,7 @@ final class NestedRecords {
               StartOffset::new,
               StreamPartition::new,
               TopicDescription::new,
+              SplitChild::new,
               TopicLoadEntry::new,
               TopicProduced::new,
               TopicRecords::new,

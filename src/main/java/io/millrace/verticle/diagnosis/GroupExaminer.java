@@ -4,10 +4,12 @@ import io.millrace.bus.client.ProgressFinder;
 import io.millrace.bus.client.QueueFinder;
 import io.millrace.bus.report.TopicClientsReport;
 import io.millrace.diagnosis.GroupLag;
+import io.millrace.diagnosis.GroupSpread;
 import io.millrace.diagnosis.GroupStatus;
 import io.millrace.diagnosis.GroupStatus.Blocked;
 import io.millrace.diagnosis.GroupStatus.Member;
 import io.millrace.diagnosis.GroupStatus.Unread;
+import io.millrace.diagnosis.SplitRisk;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Lists;
 import io.millrace.model.StreamException;
@@ -178,23 +180,27 @@ final class GroupExaminer {
                         : GroupLag.of(groupId, found.partitions(), node.time().wallClockMs())));
   }
 
-  /** Finds the clients of a topic whose order a split would not keep. It asks no partition. */
+  /** Finds the clients of a topic that a split would affect. It asks no partition. */
   Future<TopicClientsReport> clientsOf(TopicId id) {
     long nowNanos = node.time().monotonicNanos();
     long deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(TopicClientsReport.WAIT_MS) / 2;
-    List<String> writers = node.refusals().unfencedWriters().describe(id, nowNanos);
     TopicImage topic = node.clients().image().topic(id).orElse(null);
     if (topic == null) {
-      return Future.succeededFuture(new TopicClientsReport(writers, List.of(), List.of(), true));
+      return Future.succeededFuture(new TopicClientsReport(List.of(), List.of(), List.of(), true));
     }
-    TopicGroupSearch readers =
+    List<SplitRisk.Client> clients =
+        new ArrayList<>(node.refusals().unfencedWriters().describe(id, nowNanos));
+    TopicGroupSearch groups =
         new TopicGroupSearch(node, progress, queues, topic.name(), deadlineNanos);
-    return groupIds(deadlineNanos)
-        .compose(all -> inBatches(all, readers::examine, new ArrayList<>(), deadlineNanos))
+    return Future.fromCompletionStage(
+            node.readers().streams().risksOfSplit(topic), node.vertx().getOrCreateContext())
+        .map(clients::addAll)
+        .compose(added -> groupIds(deadlineNanos))
+        .compose(all -> inBatches(all, groups::examine, new ArrayList<>(), deadlineNanos))
         .transform(
             done ->
                 Future.succeededFuture(
-                    readers.report(writers, done.succeeded() && done.result().isEmpty())));
+                    groups.report(clients, done.succeeded() && done.result().isEmpty())));
   }
 
   /** The groups with members come first, so that abandoned ones do not use up their time. */
@@ -415,7 +421,7 @@ final class GroupExaminer {
                     .map(one -> new Blocked(topic.name().value(), one)));
   }
 
-  private static GroupStatus status(Found found, Optional<Blocked> blocked) {
+  private GroupStatus status(Found found, Optional<Blocked> blocked) {
     Described group = found.group();
     List<PartitionProgress> all = found.partitions();
     Map<String, Long> positions =
@@ -443,7 +449,12 @@ final class GroupExaminer {
         topics,
         found.unread(),
         blocked,
-        found.queue());
+        found.queue(),
+        GroupSpread.of(
+            members.stream().map(Member::memberId).toList(),
+            all,
+            group.type() == GroupType.CONSUMER,
+            node.clients().image()));
   }
 
   private long retentionMs(TopicImage topic) {

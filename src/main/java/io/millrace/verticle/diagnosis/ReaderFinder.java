@@ -133,7 +133,9 @@ final class ReaderFinder {
                       : one;
                 })
             .toList(),
-        group.blocking());
+        group.blocking(),
+        group.queue(),
+        group.spread());
   }
 
   /** A reader that has committed nothing may have begun at the end, and have read nothing yet. */

@@ -77,8 +77,7 @@ final class SplitExaminer {
       TopicImage topic, ClusterImage image, Reports<TopicClientsReport> clients) {
     Collection<TopicClientsReport> all = clients.byNode().values();
     if (all.stream().anyMatch(node -> !node.orderedQueues().isEmpty())) {
-      return SplitProblems.unsplittable(
-          topic, image, "an ordered queue reads the topic. Drain the queue, and add partitions");
+      return SplitProblems.unsplittable(topic, image, "an ordered queue reads the topic");
     }
     return SplitProblems.splittable(
         topic,

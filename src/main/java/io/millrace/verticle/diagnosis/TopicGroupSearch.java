@@ -3,16 +3,19 @@ package io.millrace.verticle.diagnosis;
 import io.millrace.bus.client.ProgressFinder;
 import io.millrace.bus.client.QueueFinder;
 import io.millrace.bus.report.TopicClientsReport;
+import io.millrace.diagnosis.SplitRisk;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.config.ShareSettings;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupReply.Described;
+import io.millrace.model.group.GroupReply.DescribedMember;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupType;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One search among a node's groups for the Kafka groups and the ordered queues of a topic.
@@ -20,12 +23,16 @@ import java.util.List;
  * <p>Threading: one event loop.
  */
 final class TopicGroupSearch {
+  private static final String STREAMS_ASSIGNOR = "stream";
+
   private final DiagnosisEnvironment node;
   private final ProgressFinder progress;
   private final QueueFinder queues;
   private final TopicName topic;
   private final long deadlineNanos;
   private final List<String> kafkaGroups = new ArrayList<>();
+  private final List<String> streamsGroups = new ArrayList<>();
+  private final List<String> idleGroups = new ArrayList<>();
   private final List<String> orderedQueues = new ArrayList<>();
 
   TopicGroupSearch(
@@ -49,13 +56,54 @@ final class TopicGroupSearch {
               boolean isQueue = group.type() == GroupType.SHARE;
               return (isQueue ? isOrdered(groupId) : isOfKafka(group))
                   ? readsTopic(group)
-                      .map(reads -> reads && (isQueue ? orderedQueues : kafkaGroups).add(groupId))
+                      .map(
+                          reads ->
+                              reads && (isQueue ? orderedQueues.add(groupId) : addKafka(group)))
                   : Future.succeededFuture(false);
             });
   }
 
-  TopicClientsReport report(List<String> writers, boolean isComplete) {
-    return new TopicClientsReport(writers, kafkaGroups, orderedQueues, isComplete);
+  private boolean addKafka(Described group) {
+    if (isOfStreams(group)) {
+      streamsGroups.add(group.groupId());
+    } else if (group.type() == GroupType.CLASSIC
+        && !group.members().stream().allMatch(this::hasPartition)) {
+      idleGroups.add(group.groupId());
+    }
+    return kafkaGroups.add(group.groupId());
+  }
+
+  /** A stopped application of the classic protocol is known only by its internal topics. */
+  private boolean isOfStreams(Described group) {
+    return group.type() == GroupType.STREAMS
+        || group.protocolName().equals(STREAMS_ASSIGNOR)
+        || (group.members().isEmpty()
+            && node.clients().image().topics().stream()
+                .map(each -> each.name().value())
+                .filter(name -> name.startsWith(group.groupId() + "-"))
+                .anyMatch(name -> name.endsWith("-changelog") || name.endsWith("-repartition")));
+  }
+
+  private boolean hasPartition(DescribedMember member) {
+    return progress.assigned(member, topic::equals).stream()
+        .anyMatch(each -> each.topic().equals(topic));
+  }
+
+  TopicClientsReport report(List<SplitRisk.Client> clients, boolean isComplete) {
+    return new TopicClientsReport(
+        texts(clients, true),
+        kafkaGroups,
+        orderedQueues,
+        isComplete,
+        Optional.of(
+            new TopicClientsReport.Details(streamsGroups, idleGroups, texts(clients, false))));
+  }
+
+  private static List<String> texts(List<SplitRisk.Client> clients, boolean needsForce) {
+    return clients.stream()
+        .filter(each -> each.risk().needsForce() == needsForce)
+        .map(SplitRisk.Client::text)
+        .toList();
   }
 
   private boolean isOrdered(String queue) {
@@ -80,8 +128,7 @@ final class TopicGroupSearch {
     if (group.members().stream()
         .anyMatch(
             member ->
-                member.subscribedTopicNames().contains(topic.value())
-                    || !progress.assigned(member, topic::equals).isEmpty())) {
+                member.subscribedTopicNames().contains(topic.value()) || hasPartition(member))) {
       return Future.succeededFuture(true);
     }
     return group.type() == GroupType.SHARE

@@ -109,6 +109,7 @@ class AccessControlTest {
           "'type':'listOffsets','partitions':[{'topic':'?','partition':0}],'timestampMs':'-1'",
           "'type':'produce','topic':'?','partition':0,'acks':-1,'batch':''",
           "'type':'produceRecords','topic':'?','records':[{'value':'v'}]",
+          "'type':'describeSplits','topic':'?'",
           "'type':'splitTopic','topic':'?','fromPartitions':1",
           "'type':'producePlaced','topic':'?','partition':0,'partitionCount':1,'batch':''",
           "'type':'produceTransaction','topics':[{'topic':'?','records':[{'value':'v'}]}]",

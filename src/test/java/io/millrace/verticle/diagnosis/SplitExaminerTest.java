@@ -67,10 +67,11 @@ final class SplitExaminerTest {
     assertThat(commands(3, 3, valid, NONE)).containsExactly("millrace topic split orders");
     assertThat(commands(2, 3, valid, NONE)).isEmpty();
     assertThat(commands(3, 2, valid, NONE)).isEmpty();
-    assertThat(commands(3, 3, refused, NONE)).containsExactly("");
+    assertThat(commands(3, 3, refused, NONE))
+        .containsExactly("millrace topic split --dry-run orders");
     assertThat(
             commands(3, 3, valid, new TopicClientsReport(List.of(), List.of(), List.of("q"), true)))
-        .containsExactly("");
+        .containsExactly("millrace topic split --dry-run orders");
     assertThat(
             commands(3, 3, valid, new TopicClientsReport(List.of(), List.of("g"), List.of(), true)))
         .containsExactly("millrace topic split --dry-run orders");

@@ -23,6 +23,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.SchemaVersionUsed;
@@ -182,6 +183,16 @@ public final class StreamSubscription implements OpenStream {
           stream.session().send(new SchemaVersionUsed(stream.id(), number));
           return number;
         });
+  }
+
+  @Override
+  public boolean reads(TopicImage topic) {
+    return topics.includes(topic);
+  }
+
+  @Override
+  public boolean hasChosenPartitions() {
+    return topics.hasChosenPartitions();
   }
 
   @Override

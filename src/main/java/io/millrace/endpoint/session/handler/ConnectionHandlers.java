@@ -140,6 +140,7 @@ final class ConnectionHandlers {
                 Features.RESTORE_RECORDS,
                 Features.MESSAGE_IDS,
                 Features.SPLITS,
+                Features.SPLIT_BOUNDARIES,
                 Features.METADATA_VERSION,
                 Features.TICKET_CHANGES,
                 Features.AUTH));

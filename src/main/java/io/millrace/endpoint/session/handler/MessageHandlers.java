@@ -85,6 +85,7 @@ import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeQueue;
 import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.DescribeSettings;
+import io.millrace.protocol.stream.message.DescribeSplits;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.EncodeRecords;
@@ -278,6 +279,7 @@ public final class MessageHandlers implements MessageDispatcher {
         TopicHandlers::createReplicatedTopic);
     add(CreateTopic.class, Needs.to(CREATE, TOPIC).or(CREATE, CLUSTER), TopicHandlers::createTopic);
     add(SplitTopic.class, SplitAdmin.NEEDS, TopicHandlers::splitTopic);
+    add(DescribeSplits.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeSplits);
     add(DescribeTopicLoads.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeTopicLoads);
   }
 

@@ -4,7 +4,7 @@ import io.millrace.bus.client.OrderedProduce;
 import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
-import io.millrace.diagnosis.UnfencedWriters;
+import io.millrace.diagnosis.SplitRisk;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Topics;
 import io.millrace.endpoint.session.OldRecords;
@@ -92,7 +92,7 @@ final class ProduceHandler implements MessageHandler<Produce> {
     PartitionId partition = Topics.requirePartition(topic, message.getPartition());
     session.routing.onProduce(message.getTopic(), partition);
     if (partitionCount == TopicSplits.NO_COUNT) {
-      session.routing.onUnfencedWrite(topic, UnfencedWriters.Kind.OWN_PARTITIONS);
+      session.routing.onUnfencedWrite(topic, SplitRisk.OWN_PARTITIONS);
     }
     long deadline = Request.deadline(loop, message.getTimeoutMs());
     Request request = Request.begin(session, message, frame.readableBytes());

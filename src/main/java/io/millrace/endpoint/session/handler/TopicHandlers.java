@@ -26,6 +26,7 @@ import io.millrace.protocol.stream.message.CreateReplicatedTopic;
 import io.millrace.protocol.stream.message.CreateTopic;
 import io.millrace.protocol.stream.message.DeleteTopic;
 import io.millrace.protocol.stream.message.DescribeKeyHistory;
+import io.millrace.protocol.stream.message.DescribeSplits;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.KeyHistoryDescribed;
@@ -33,13 +34,16 @@ import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.PartitionLoss;
+import io.millrace.protocol.stream.message.SplitChild;
 import io.millrace.protocol.stream.message.SplitReported;
 import io.millrace.protocol.stream.message.SplitTopic;
+import io.millrace.protocol.stream.message.SplitsDescribed;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.millrace.protocol.stream.message.TopicDescription;
 import io.millrace.protocol.stream.message.TopicLoadEntry;
 import io.millrace.protocol.stream.message.TopicLoadsDescribed;
 import io.netty.buffer.ByteBuf;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -143,7 +147,7 @@ final class TopicHandlers {
   static Call<?> splitTopic(SessionLoop loop, SplitTopic message, ClientAccess access) {
     return new Call<>(
         () ->
-            new SplitAdmin(loop.admin(), access)
+            new SplitAdmin(loop.admin(), loop.settings(), access)
                 .split(
                     message.getTopic(),
                     message.getFromPartitions(),
@@ -157,6 +161,19 @@ final class TopicHandlers {
                 report.newLeaders(),
                 report.unorderedClients(),
                 report.notChecked()));
+  }
+
+  /** Lists the partitions that splits have created. */
+  static Call<?> describeSplits(SessionLoop loop, DescribeSplits message, ClientAccess access) {
+    TopicImage topic = access.requireTopic(DESCRIBE, message.getTopic());
+    return new Call<>(
+        () -> Future.succeededFuture(topic.splits().children()),
+        children ->
+            new SplitsDescribed(
+                message.getRequestId(),
+                children.stream()
+                    .map(each -> new SplitChild(each.partition(), each.parent(), each.boundary()))
+                    .toList()));
   }
 
   /** Lets partitions continue without the records that they have lost. */

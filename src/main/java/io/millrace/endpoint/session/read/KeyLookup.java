@@ -150,7 +150,8 @@ public final class KeyLookup {
             latest -> {
               if (latest.result() instanceof Found found) {
                 TopicPartition partition = new TopicPartition(topic.name(), found.partition());
-                splitKeys.onLookup(new RecordOffset(partition, found.offset()), partitions);
+                splitKeys.onLookup(
+                    new RecordOffset(partition, found.offset()), partitions, topic.splits());
               }
             });
   }

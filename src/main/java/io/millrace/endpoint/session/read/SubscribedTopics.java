@@ -186,6 +186,15 @@ public final class SubscribedTopics {
     return found;
   }
 
+  /** Whether a topic is named, or matches the pattern. */
+  public boolean includes(TopicImage topic) {
+    return pattern == null ? names.contains(topic.name()) : pattern.matches(topic.name().value());
+  }
+
+  public boolean hasChosenPartitions() {
+    return !partitions.isEmpty();
+  }
+
   /** The partitions that are read of one of the topics. */
   IntStream partitions(TopicImage topic) {
     return partitions.isEmpty()

@@ -104,6 +104,9 @@ public final class ConditionalRequest {
     done.future().onSuccess(settled -> answer(settled, request, release));
     List<PlainRecord> records = message.getRecords();
     boolean isNamed = records.stream().anyMatch(record -> record.getPartition() != null);
+    if (message.getIfEndOffset() != null) {
+      session.routing.onWriteIfEndOffset(topic, records);
+    }
     KeyPartitions keys = new KeyPartitions(loop, topic, isNamed ? List.of() : records, true);
     Promise<Boolean> turn = Promise.promise();
     turn.future()

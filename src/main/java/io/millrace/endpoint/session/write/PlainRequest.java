@@ -96,6 +96,7 @@ public final class PlainRequest {
     }
     request[0] = Request.begin(session, message, size);
     OldRecords.check(session, topic, message.getRecords());
+    session.routing.onPlainWrite(topic, message.getRecords());
     frame.retain();
     if (isCrowded || (acks == Acks.NONE && hasBacklog())) {
       session.pauseUntil(settled.future());

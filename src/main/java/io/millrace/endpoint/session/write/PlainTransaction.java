@@ -70,6 +70,7 @@ public final class PlainTransaction {
     for (TopicRecords one : all) {
       TopicImage topic = WrittenKeys.admit(access, one.getTopic(), one.getRecords());
       OldRecords.check(session, topic, one.getRecords());
+      session.routing.onPlainWrite(topic, one.getRecords());
       keys.add(new KeyPartitions(loop, topic, one.getRecords(), false));
       if (topics.put(one.getTopic(), split(topic, one.getRecords())) != null) {
         throw new StreamException(

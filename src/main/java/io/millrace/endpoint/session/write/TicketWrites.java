@@ -131,6 +131,7 @@ public final class TicketWrites {
     TopicImage topic = WrittenKeys.admit(access, message.getTopic(), records);
     requireValid(session, records);
     OldRecords.check(session, topic, records);
+    session.routing.onPlainWrite(topic, records);
     long producerId = access.producers(topic).verify(message.getProducer());
     PlainBatch batch = toBatch(loop, topic, message.getPartition(), records);
     boolean hasMovedKeys = topic.splits().isStale(batch.partitionCount());
@@ -169,6 +170,7 @@ public final class TicketWrites {
     TopicImage topic = WrittenKeys.admit(access, message.getTopic(), records);
     requireValid(session, records);
     OldRecords.check(session, topic, records);
+    session.routing.onPlainWrite(topic, records);
     ProducerTokens tokens = access.producers(topic);
     long deadlineNanos = loop.requestDeadline();
     Runnable release = reserve(frame, records);

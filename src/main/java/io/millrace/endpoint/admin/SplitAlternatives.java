@@ -1,0 +1,105 @@
+package io.millrace.endpoint.admin;
+
+import io.millrace.model.ShellCommand;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.SplitObstacle;
+import io.millrace.model.image.TopicImage;
+import java.util.TreeMap;
+
+/**
+ * The other ways to more partitions, for a topic whose split is refused. Each text ends with one
+ * command line in quotes.
+ *
+ * @param values the topic's settings in force
+ * @param showsSettings whether the user may see them; otherwise the commands have placeholders
+ */
+record SplitAlternatives(TopicImage topic, SettingValues values, boolean showsSettings) {
+  /** The length of a topic's name, less the room for a suffix. */
+  private static final int MAX_STEM_CHARS = 240;
+
+  String around(SplitObstacle obstacle) {
+    return switch (obstacle) {
+      case STATE -> "Its partition count cannot change";
+      case MIRROR ->
+          "Split the topic in the source cluster, and the mirror follows. Or end the mirroring first: '%s'"
+              .formatted(
+                  ShellCommand.of(
+                      "millrace link promote --topic=" + topic.name(),
+                      topic.readOnlyMirror().orElseThrow().link()));
+      case PRESENCE -> "Move its clients to a topic with more partitions: '%s'".formatted(create());
+      case KEY_INDEX ->
+          "You can add partitions for new keys, if no Kafka producer writes to it. Stop its writers, and run: '%s && %s; %s'"
+              .formatted(
+                  alter("--config key.index.enable=false"),
+                  addPartitions(),
+                  alter("--config key.index.enable=true"));
+      case COMPACTION ->
+          "Copy it, and move its clients to the copy, where groups have no offsets. Stop its writers, and run: '%s && %s | %s'"
+              .formatted(
+                  create(),
+                  command("consume --format json"),
+                  ShellCommand.of("millrace produce --input records", successor()));
+      case MESSAGE_IDS -> {
+        String window = "--config " + TopicSettings.MESSAGE_ID_WINDOW_MS.name() + "=";
+        Object present = showsSettings ? values.get(TopicSettings.MESSAGE_ID_WINDOW_MS) : "MS";
+        yield "Stop the writers that use ids, and run: '%s && %s; %s'"
+            .formatted(alter(window + 0), split(""), alter(window + present));
+      }
+    };
+  }
+
+  String aroundOrderedQueue() {
+    return "Stop the producers, wait until 'millrace queue list' shows no backlog, and run: '%s'"
+        .formatted(addPartitions());
+  }
+
+  String byForce() {
+    return "If that is acceptable, force the split: '%s'".formatted(split(" --force"));
+  }
+
+  private String split(String options) {
+    return command("topic split --from " + topic.partitions().size() + options);
+  }
+
+  private String addPartitions() {
+    return alter("--partitions " + doubled());
+  }
+
+  private String alter(String options) {
+    return command("topic alter " + options);
+  }
+
+  private String command(String words) {
+    return ShellCommand.of("millrace " + words, topic.name().value());
+  }
+
+  private String create() {
+    StringBuilder line = new StringBuilder("millrace topic create --partitions " + doubled());
+    if (!topic.replicationGrows()) {
+      line.append(" --replication-factor ")
+          .append(topic.partitions().get(0).targetReplicas().size());
+    }
+    if (showsSettings) {
+      new TreeMap<>(topic.settings().given())
+          .forEach(
+              (name, value) ->
+                  line.append(" --config ").append(ShellCommand.quoted(name + "=" + value)));
+    } else {
+      line.append(" --config NAME=VALUE");
+    }
+    return ShellCommand.of(line.toString(), successor());
+  }
+
+  private String successor() {
+    TopicName name = topic.name();
+    return name.value().substring(0, Math.min(name.value().length(), MAX_STEM_CHARS))
+        + "-"
+        + doubled();
+  }
+
+  private int doubled() {
+    return 2 * topic.partitions().size();
+  }
+}
