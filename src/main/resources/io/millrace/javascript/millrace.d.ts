@@ -82,8 +82,8 @@ export interface NewRecord {
   key?: Bytes;
   value: Bytes;
   headers?: Header[];
-  /** By default that of the key, as Kafka's clients choose it. */
-  partition?: number;
+  /** By default that of the key, as Kafka's clients choose it. A consumed record keeps its number only where the target has it. */
+  partition?: number | undefined;
   timestampMs?: bigint | number;
 }
 
@@ -196,7 +196,7 @@ export interface Subscription extends Partial<Versioning> {
   /** That of an earlier subscription. */
   resumeToken?: string | null;
   timestampMs?: bigint | number;
-  /** So many of the records that this reader gets, in each partition. If the search for them ends early, onGap gets the cause incomplete. */
+  /** So many of the records that this reader gets, in each partition. A key is counted across splits. If the search for them ends early, onGap gets the cause incomplete. */
   lastRecords?: bigint | number;
   /**
    * A consumer group, whose members share the partitions. It continues behind the records that were processed. Whoever takes more than five

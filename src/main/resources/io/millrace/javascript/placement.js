@@ -6,6 +6,7 @@
 const MAX_KNOWN_KEYS = 1_000;
 const MAX_KNOWN_KEY_LENGTH = 256;
 const KNOWN_KEY_MS = 300_000;
+const KNOWN_COUNT_MS = 1_000;
 const MURMUR_SEED = 0x9747b28c;
 const MURMUR_MULTIPLIER = 0x5bd1e995;
 
@@ -109,5 +110,53 @@ export class Placement {
     this.#partitionCount = partitionCount;
     this.#looksUpKeys = looksUpKeys;
     if (!looksUpKeys && this.#knownKeys.size) this.#knownKeys.clear();
+  }
+}
+
+/**
+ * The partitions of consumed records that are sent on. Such a record keeps its number where the target has it, and is otherwise placed like a new
+ * one. A split of its source can give it any number.
+ */
+export class ForwardedPartitions {
+  #requests;
+
+  /** @type {Map<string, {count: Promise<number>, askedMs: number}>} By topic. */
+  #counts = new Map();
+
+  /** @param {import('./requests.js').Requests} requests */
+  constructor(requests) {
+    this.#requests = requests;
+  }
+
+  /**
+   * The step that removes the numbers which the target lacks; null if no record needs it.
+   * @param {Record<string, any>[]} originals the records as the application gave them
+   * @param {{topic: string, records: PlainRecord[]}} given the same in the form that is sent
+   * @param {number} sinceMs
+   * @returns {(() => Promise<void>) | null}
+   */
+  fitting(originals, { topic, records }, sinceMs) {
+    const forwarded = records.filter((record, at) => record.partition > 0 && originals[at].offset !== undefined);
+    if (!forwarded.length) return null;
+    return async () => {
+      const count = await this.#countOf(topic, sinceMs);
+      for (const record of forwarded) if (record.partition >= count) delete record.partition;
+    };
+  }
+
+  /**
+   * The partition count; 0 if the broker does not describe the topic. The write then creates it, or is told why it cannot.
+   * @param {string} topic
+   * @param {number} sinceMs
+   */
+  #countOf(topic, sinceMs) {
+    const askedMs = performance.now();
+    const known = this.#counts.get(topic);
+    if (known && askedMs - known.askedMs < KNOWN_COUNT_MS) return known.count;
+    const count = this.#requests.add({ type: 'getMetadata', topics: [topic] }, sinceMs).then(({ topics }) => topics[0].partitions?.length ?? 0);
+    const forget = () => this.#counts.delete(topic);
+    count.then((found) => found || forget(), forget);
+    this.#counts.set(topic, { count, askedMs });
+    return count;
   }
 }

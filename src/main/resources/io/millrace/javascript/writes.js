@@ -4,6 +4,7 @@
  */
 import { OBJECT, requireKind, sendOptions, transactionEncodings } from './arguments.js';
 import { MillraceError, requireGlobals } from './errors.js';
+import { ForwardedPartitions } from './placement.js';
 import { toTopicRecords } from './records.js';
 import { Sender } from './sender.js';
 
@@ -29,6 +30,7 @@ const allEnded = (calls) => Promise.allSettled(calls).then(() => {});
 
 export class Writes {
   #requests;
+  #forwarded;
   #transactions = newTransactions();
 
   /** @type {Error | null} The reason of the last cancel. */
@@ -58,6 +60,7 @@ export class Writes {
   /** @param {import('./requests.js').Requests} requests */
   constructor(requests) {
     this.#requests = requests;
+    this.#forwarded = new ForwardedPartitions(requests);
   }
 
   /** @param {Record<string, any>} message */
@@ -78,7 +81,8 @@ export class Writes {
     const given = toTopicRecords(topic, records, encoding !== null);
     const type = messageId !== undefined ? 'produceWithId' : Object.keys(condition).length ? 'produceIf' : 'produceRecords';
     const head = Object.assign({ type, messageId }, condition);
-    const sent = !encoding && !this.#lastTurn ? this.#submit(Object.assign(head, given)) : this.#sendInTurn(head, given, encoding);
+    const fit = this.#forwarded.fitting(records, given, performance.now());
+    const sent = !encoding && !fit && !this.#lastTurn ? this.#submit(Object.assign(head, given)) : this.#sendInTurn(head, given, encoding, fit);
     this.#note(sent, [given]);
     const reply = await sent;
     if (reply.type === 'conditionFailed') {
@@ -133,12 +137,15 @@ export class Writes {
    * @param {object} head the message without its records
    * @param {TopicRecords} given
    * @param {Encoding | null} encoding
+   * @param {(() => Promise<void>) | null} fit
    */
-  async #sendInTurn(head, given, encoding) {
+  async #sendInTurn(head, given, encoding, fit) {
     const sinceMs = performance.now();
     const release = this.#requests.hold(given);
     const cancellation = this.#cancellation;
-    const turn = Promise.allSettled([encoding ? this.#encode(given, encoding, sinceMs, this.#earlier()) : given, this.#lastTurn?.then(() => {})]);
+    const earlier = encoding && this.#earlier();
+    const encode = () => (encoding && earlier ? this.#encode(given, encoding, sinceMs, earlier) : given);
+    const turn = Promise.allSettled([fit ? fit().then(encode) : encode(), this.#lastTurn?.then(() => {})]);
     this.#lastTurn = turn;
     const [encoded] = await turn;
     if (this.#lastTurn === turn) this.#lastTurn = null;
@@ -175,10 +182,12 @@ export class Writes {
     requireKind('the records by topic', recordsByTopic, OBJECT);
     const encodings = transactionEncodings(Object.keys(recordsByTopic), options);
     const given = Object.entries(recordsByTopic).map(([topic, records], at) => toTopicRecords(topic, records, encodings[at] !== null));
+    const fits = Object.values(recordsByTopic).flatMap((records, at) => this.#forwarded.fitting(records, given[at], sinceMs) ?? []);
     const earlier = this.#earlier();
-    const committed = Promise.all([this.#lastCommit, earlier.writes]).then(async () =>
-      this.#commit(await Promise.all(encodings.map((each, at) => (each ? this.#encode(given[at], each, sinceMs, earlier) : given[at]))), sinceMs),
-    );
+    const committed = Promise.all([this.#lastCommit, earlier.writes]).then(async () => {
+      if (fits.length) await Promise.all(fits.map((fit) => fit()));
+      return this.#commit(await Promise.all(encodings.map((each, at) => (each ? this.#encode(given[at], each, sinceMs, earlier) : given[at]))), sinceMs);
+    });
     this.#lastCommit = committed.catch(() => {}); // The error is for the caller of this one, not for the next.
     this.#note(committed, given);
     return committed;
