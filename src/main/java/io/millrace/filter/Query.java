@@ -50,8 +50,11 @@ public final class Query {
   /** Whether erasure markers can pass. */
   private final boolean tellsErasures;
 
+  /** Whether the reader keeps a row for each partition and key. */
+  private final boolean isOfTable;
+
   private Query(@Nullable Condition allowed, Condition asked, @Nullable Projection select) {
-    this(allowed, asked, select, null, null, false);
+    this(allowed, asked, select, null, null, false, false);
   }
 
   private Query(
@@ -60,7 +63,9 @@ public final class Query {
       @Nullable Projection chosen,
       @Nullable Projection shown,
       @Nullable ValueView view,
-      boolean tellsErasures) {
+      boolean tellsErasures,
+      boolean isOfTable) {
+    this.isOfTable = isOfTable;
     this.chosen = chosen;
     this.shown = shown;
     this.view = view;
@@ -158,7 +163,7 @@ public final class Query {
     }
     where.fields().forEach(shown::requireTestable);
     return new Query(
-        limit, where, select == null ? null : select.within(shown), shown, null, false);
+        limit, where, select == null ? null : select.within(shown), shown, null, false, false);
   }
 
   /**
@@ -172,7 +177,8 @@ public final class Query {
       return this;
     }
     ValueView resolved = new ValueView(schemaVersion, shown);
-    return new Query(allowed, asked.in(resolved), chosen, shown, resolved, tellsErasures);
+    return new Query(
+        allowed, asked.in(resolved), chosen, shown, resolved, tellsErasures, isOfTable);
   }
 
   /**
@@ -180,7 +186,12 @@ public final class Query {
    * erased one of its matches. Call it last.
    */
   public Query tellingErasures() {
-    return new Query(allowed, asked, chosen, shown, view, true);
+    return new Query(allowed, asked, chosen, shown, view, true, isOfTable);
+  }
+
+  /** The same query for a table. Call it after {@link #within}. */
+  public Query ofTable() {
+    return new Query(allowed, asked, chosen, shown, view, tellsErasures, true);
   }
 
   public boolean isEverything() {
@@ -311,7 +322,7 @@ public final class Query {
    */
   public void appendTo(RecordBatchBuilder batch, RecordFields record) {
     if (record.isErasure()) {
-      record.appendErasureTo(batch, allows(record) == Condition.Truth.TRUE);
+      record.appendErasureTo(batch, allows(record) == Condition.Truth.TRUE, isOfTable);
       var unused = record.takeMissed();
     } else if (view != null && select != null) {
       record.appendResolvedTo(batch, view, chosen);
@@ -393,6 +404,7 @@ public final class Query {
         && Objects.equals(allowed, query.allowed)
         && asked.equals(query.asked)
         && tellsErasures == query.tellsErasures
+        && isOfTable == query.isOfTable
         && Objects.equals(view, query.view)
         && (view == null || Objects.equals(chosen, query.chosen))
         && Objects.equals(select, query.select);
@@ -400,6 +412,6 @@ public final class Query {
 
   @Override
   public int hashCode() {
-    return Objects.hash(allowed, asked, select, view, tellsErasures);
+    return Objects.hash(allowed, asked, select, view, tellsErasures, isOfTable);
   }
 }

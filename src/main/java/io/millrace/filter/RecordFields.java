@@ -33,6 +33,7 @@ public final class RecordFields {
   private final Map<Field, Datum> known = new HashMap<>(4);
   private final @Nullable Erasure erasure;
   private final boolean hasOwnKey;
+  private final boolean hasRow;
   private final boolean lacksKeySchema;
   private @Nullable Map<ValueView, Content> views;
   private boolean hasMissed;
@@ -44,6 +45,7 @@ public final class RecordFields {
     this.decoder = decoder;
     this.erasure = Erasure.of(record);
     this.hasOwnKey = record.keySizeBytes() >= 0;
+    this.hasRow = hasOwnKey || Erasure.rowKeyOf(record) != null;
     this.lacksKeySchema = erasure != null && erasure.lacksKeySchema(record);
     this.key = new Content(true, Erasure.keyOf(record), paths.ofKey());
     this.value = new Content(false, record.value(), paths.ofValue());
@@ -128,7 +130,7 @@ public final class RecordFields {
 
   /** The {@link RowChanges#rowOf} its key; null without a key. */
   public @Nullable String row() {
-    return key.stored == null || !hasOwnKey ? null : RowChanges.rowOf(key.stored);
+    return key.stored == null || !hasRow ? null : RowChanges.rowOf(key.stored);
   }
 
   /** Whether it is an erasure marker; then its key is that of the erased records. */
@@ -141,12 +143,12 @@ public final class RecordFields {
     return lacksKeySchema ? field.equals(Field.STORED_KEY) : field.isOfKey();
   }
 
-  /** Adds the erasure marker to a batch. */
-  void appendErasureTo(RecordBatchBuilder batch, boolean showsKey) {
+  /** Adds the erasure marker to a batch. For a table, one that removes a row is a tombstone. */
+  void appendErasureTo(RecordBatchBuilder batch, boolean showsKey, boolean isForTable) {
     batch.appendErasureAt(
         offset,
         timestampMs,
-        showsKey && hasOwnKey ? key.stored : null,
+        showsKey && (isForTable ? hasRow : hasOwnKey) ? key.stored : null,
         showsKey ? headers : ErasureMarker.headersWithoutKey(Objects.requireNonNull(erasure)));
   }
 

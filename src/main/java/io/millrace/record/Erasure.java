@@ -73,6 +73,15 @@ public record Erasure(long markerOffset, @Nullable ByteBuffer key, long erasedOf
     return key == null && record.isErasure() ? header(record, ErasureMarker.KEY_HEADER) : key;
   }
 
+  /**
+   * A view of the key whose row a record sets or removes in its partition; null if there is none.
+   */
+  public static @Nullable ByteBuffer rowKeyOf(RecordReader record) {
+    return record.isErasure() && header(record, ErasureMarker.MOVED_HEADER) != null
+        ? keyOf(record)
+        : record.key();
+  }
+
   private static @Nullable ByteBuffer header(RecordReader record, String name) {
     for (RecordHeader header : record.headers()) {
       if (header.key().equals(name)) {

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Only the first form deletes the key for indexes, compaction and Kafka's consumers. Instead of
- * "key", a marker may name another {@link Erasure.Tag}.
+ * "key", a marker may name another {@link Erasure.Tag}. With {@link #MOVED_HEADER}, the second form
+ * also removes the key from its partition's index and from tables.
  *
  * <p>The batch's header identifies a marker: its delete horizon (KIP-534) is {@link #HORIZON_MS}.
  * Producers cannot send a delete horizon, so their records never count, whatever headers they have.
@@ -33,6 +34,9 @@ public final class ErasureMarker {
 
   /** The header with the key, in a marker that is no tombstone. */
   public static final String KEY_HEADER = "millrace.erase.key";
+
+  /** The header that names the partition with the tombstone, after a split has moved the key. */
+  public static final String MOVED_HEADER = "millrace.erase.moved";
 
   /**
    * 1 January 2200. The record's timestamp is stored as a difference from it, which Go's clients
@@ -57,6 +61,14 @@ public final class ErasureMarker {
     return isTombstone
         ? build(key, headers(tag.text, null, keyHeaders), nowMs)
         : build(null, headers(tag.text, key, keyHeaders), nowMs);
+  }
+
+  /** A marker without a key for an ancestor whose index knows a key that has moved on. */
+  public static ByteBuffer ofMovedKey(
+      ByteBuffer key, Erasure.Tag tag, int toPartition, List<RecordHeader> keyHeaders, long nowMs) {
+    List<RecordHeader> headers = headers(tag.text, key, keyHeaders);
+    headers.add(RecordHeader.ofText(MOVED_HEADER, Integer.toString(toPartition)));
+    return build(null, headers, nowMs);
   }
 
   /**

@@ -14,11 +14,13 @@ import io.millrace.testing.Await;
 import io.millrace.testing.Http;
 import io.millrace.testing.Seeds;
 import io.millrace.testing.TestNodes;
+import io.millrace.testing.Tools;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,13 +29,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -52,7 +57,11 @@ final class SplitKeysIT {
 
   @BeforeAll
   static void start() throws IOException {
-    nodes = TestNodes.start(folder, 1, Map.of());
+    nodes =
+        TestNodes.start(
+            folder,
+            1,
+            Map.of("log.cleaner.backoff.ms", "100", "log.checkpoint.interval.ms", "100"));
     http = nodes.http(1);
     vertx = Vertx.vertx();
     client = BlockingConsumer.open(settings());
@@ -199,5 +208,147 @@ final class SplitKeysIT {
     // when // then
     assertThat(last("large", "key = '" + stayed + "'", 3).values()).containsExactly("a1");
     assertThat(last("large", "key = '" + moved + "'", 3).values()).containsExactly("b3");
+  }
+
+  private static String erase(String topic, String key) throws IOException {
+    return http.post("/v1/topics/" + topic + "/erasures", JsonObject.of("key", key))
+        .getString("id");
+  }
+
+  private static void awaitRewrite(String topic, String id) throws Exception {
+    JsonObject request = JsonObject.of("id", id, "rewriteNow", true);
+    Await.until(
+        () -> {
+          JsonObject status = http.post("/v1/topics/" + topic + "/erasures/status", request);
+          Await.require(status.getBoolean("complete"), status.encode());
+          return status;
+        });
+  }
+
+  private static void enableIndex(String topic) throws IOException {
+    JsonObject settings = JsonObject.of("settings", Map.of("key.index.enable", "true"));
+    http.call("PATCH", "/v1/topics/" + topic, settings);
+  }
+
+  private static boolean isOnDisk(String text) throws IOException {
+    try (Stream<Path> files = Files.walk(nodes.data(1))) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".log")).toList()) {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, true", "false, false", "true, true", "true, false"})
+  void shouldWriteTheTombstoneOnlyWhereTheKeyContinues(boolean isIndexed, boolean isInChildren)
+      throws Exception {
+    // given
+    String topic = "erased-" + isIndexed + "-" + isInChildren;
+    String key = keyIn(3, 4);
+    String secret = "secret of " + topic;
+    create(topic, Map.of("erasure.enable", "true"));
+    for (int count : List.of(1, 2, 4)) {
+      write(topic, keyIn(0, 4), "other");
+      if (count == 1 || isInChildren) {
+        write(topic, key, secret);
+      }
+      if (count < 4) {
+        split(topic, count);
+      }
+    }
+    if (isIndexed) {
+      enableIndex(topic);
+    }
+    assertThat(isOnDisk(secret)).isTrue();
+
+    // when
+    String id = erase(topic, key);
+    write(topic, key, "new");
+
+    // then
+    Subscription ofKey = Subscription.topics(topic).where("key = '" + key + "'");
+    assertThat(read(ofKey.from(StartPosition.earliest())).values())
+        .containsOnlyOnce("marker in 0", "marker in 1", "marker in 2")
+        .filteredOn(value -> !value.startsWith("marker"))
+        .containsExactly("tombstone in 3", "new");
+    if (isInChildren) { // A rewrite takes seconds.
+      awaitRewrite(topic, id);
+      assertThat(isOnDisk(secret)).isFalse();
+    }
+    if (isIndexed) {
+      assertThat(client.latest(topic, key)).map(ConsumerRecord::partition).contains(3);
+      assertThat(read(ofKey.from(StartPosition.table())).values()).containsExactly("new");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "key LIKE 'room%'", "value = 'old'"})
+  void shouldRemoveTheRowOfEachPartitionFromAnOpenTable(String where) throws Exception {
+    // given
+    String topic = "table-" + where.length();
+    String key = keyIn(1, 2);
+    create(topic, Map.of("erasure.enable", "true"));
+    write(topic, key, "old");
+    split(topic, 1);
+    write(topic, key, "old");
+    enableIndex(topic);
+    Map<String, String> rows = new ConcurrentHashMap<>();
+    Consumer table =
+        Consumer.create(vertx, settings())
+            .handler(
+                row -> rows.compute(row.partition() + row.keyText(), (id, old) -> row.valueText()));
+    try {
+      Subscription all = Subscription.topics(topic).from(StartPosition.table());
+      table.subscribe(where.isEmpty() ? all : all.where(where)).await();
+      awaitRows(rows, 2);
+
+      // when
+      erase(topic, key);
+
+      // then
+      awaitRows(rows, 0);
+    } finally {
+      table.close().await();
+    }
+  }
+
+  private static void awaitRows(Map<String, String> rows, int count) {
+    Await.until(
+        () -> {
+          Await.require(rows.size() == count, rows.toString());
+          return rows;
+        });
+  }
+
+  @Test
+  void shouldForwardRecordsInJavaScript() throws Exception {
+    // given
+    Tools.requireNode();
+    Path module =
+        Files.writeString(folder.resolve("millrace.mjs"), http.text("GET", "/millrace.js"));
+    Path output = folder.resolve("output.txt");
+
+    // when
+    Process node =
+        new ProcessBuilder(
+                "node",
+                "--experimental-websocket",
+                "src/test/resources/javascript/splits.mjs",
+                module.toUri().toString(),
+                "http://" + nodes.address(1, Listener.HTTP))
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+
+    // then
+    try {
+      boolean succeeded = node.waitFor(90, TimeUnit.SECONDS) && node.exitValue() == 0;
+      assertThat(succeeded).as(Files.readString(output)).isTrue();
+    } finally {
+      node.destroyForcibly();
+    }
   }
 }

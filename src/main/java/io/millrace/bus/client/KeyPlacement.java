@@ -7,6 +7,7 @@ import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.record.KeyHash;
 import io.millrace.record.RecordReader;
 import io.millrace.record.RecordSlice;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -25,9 +27,13 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 
 /**
- * The hash by which the producers of a topic without a key index place its keys. It is judged by a
- * sample of the oldest and the newest records, partition by partition. What cannot be read in time
- * is left out, so the search never fails.
+ * The hash by which the producers of a topic place its keys. It is judged by a sample of the oldest
+ * and the newest records, partition by partition. What cannot be read in time is left out, so the
+ * search never fails.
+ *
+ * <p>A record from before a split is judged by the partition count that it had. It only chooses
+ * among the hashes that fit the later records, since the key's next record decides where its
+ * tombstone belongs.
  *
  * <p>Threading: the event loop of its clients; one sample at a time is read on a worker.
  */
@@ -43,6 +49,7 @@ final class KeyPlacement {
   private final TimeSource time;
   private final long deadlineNanos;
   private final Set<Hash> fitting = EnumSet.allOf(Hash.class);
+  private final Set<Hash> fittingBeforeSplits = EnumSet.allOf(Hash.class);
   private int keys;
   private boolean hasLeftOut;
 
@@ -84,9 +91,15 @@ final class KeyPlacement {
 
   /** The partition of a key; empty if it may be in any. */
   OptionalInt partitionOf(ByteBuffer key) {
-    return fitting.isEmpty() || (keys == 0 && hasLeftOut)
-        ? OptionalInt.empty()
-        : OptionalInt.of(fitting.iterator().next().partitionFor(key, topic.partitions().size()));
+    if (fitting.isEmpty() || (keys == 0 && hasLeftOut && topic.splits().isEmpty())) {
+      return OptionalInt.empty();
+    }
+    Hash best =
+        fitting.stream()
+            .filter(fittingBeforeSplits::contains)
+            .findFirst()
+            .orElse(fitting.iterator().next());
+    return OptionalInt.of(best.partitionFor(key, topic.partitions().size()));
   }
 
   private Future<Void> sampleFrom(int first, List<OffsetResult> ends) {
@@ -127,14 +140,16 @@ final class KeyPlacement {
 
   /** Drops the hashes that would put a key elsewhere; false if a batch cannot be read. */
   private boolean check(int partition, RecordSlice slice, long offset) throws IOException {
-    int partitions = topic.partitions().size();
     try (StoredRecords records = StoredRecords.of(slice, offset, DECOMPRESSION_BYTES)) {
       for (int i = 0; i < SAMPLE_RECORDS && records.hasMore() && !records.isDamaged(); i++) {
         RecordReader record = records.current();
         ByteBuffer key = record.isErasure() ? null : record.key();
         if (key != null) {
           keys++;
-          fitting.removeIf(hash -> hash.partitionFor(key, partitions) != partition);
+          Optional<TopicSplits.Split> split = topic.splits().following(partition, record.offset());
+          int count = split.map(TopicSplits.Split::parents).orElse(topic.partitions().size());
+          (split.isPresent() ? fittingBeforeSplits : fitting)
+              .removeIf(hash -> hash.partitionFor(key, count) != partition);
         }
         records.skip();
       }

@@ -12,7 +12,9 @@ import io.millrace.model.OffsetResult;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.record.Erasure;
 import io.millrace.record.ErasureMarker;
 import io.millrace.record.KeyHash;
@@ -41,7 +43,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A key gets a marker in every partition, since writers may name any. A reader of all partitions
  * could get another partition's tombstone after the key's next record. So the marker is a tombstone
- * only where a key index knows the key, or else where {@link KeyPlacement} expects it.
+ * only where a key index knows the key, or else where {@link KeyPlacement} expects it. An ancestor
+ * of the key's partition gets none: it would lie behind the boundary, where nothing orders it with
+ * the key's later records.
  *
  * <p>Threading: the event loop of its clients.
  */
@@ -87,10 +91,24 @@ public final class MarkerWrites {
 
   /** Erases a key from all partitions; a failure in one does not stop the others. */
   public Future<?> eraseKey(List<KeyForm> forms) {
-    return topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)
-        ? inTurn(forms, this::eraseIndexed)
-        : KeyPlacement.of(clients, topic, time)
-            .compose(placement -> inTurn(forms, form -> eraseHashed(form, placement)));
+    boolean isIndexed = topic.settings().get(TopicSettings.KEY_INDEX_ENABLE);
+    if (isIndexed && topic.splits().isEmpty()) {
+      return inTurn(forms, form -> eraseIndexed(form, hashed(form)));
+    }
+    return KeyPlacement.of(clients, topic, time)
+        .compose(
+            placement ->
+                inTurn(
+                    forms,
+                    form ->
+                        isIndexed
+                            ? eraseIndexed(
+                                form, placement.partitionOf(form.bytes()).orElse(hashed(form)))
+                            : eraseHashed(form, placement)));
+  }
+
+  private int hashed(KeyForm form) {
+    return KeyHash.partitionFor(form.bytes(), topic.partitions().size());
   }
 
   private static Future<?> inTurn(List<KeyForm> forms, Function<KeyForm, Future<?>> call) {
@@ -103,31 +121,71 @@ public final class MarkerWrites {
 
   private Future<?> eraseHashed(KeyForm form, KeyPlacement placement) {
     OptionalInt own = placement.partitionOf(form.bytes());
-    Map<Integer, ByteBuffer> markers =
-        inAllPartitions(marker(form, form.isUsual() && own.isEmpty(), List.of()));
-    own.ifPresent(partition -> markers.put(partition, marker(form, form.isUsual(), List.of())));
-    return appendAll(markers);
+    return inEach(
+        topic.partitions().stream().map(PartitionImage::partition).toList(),
+        partition ->
+            form.isUsual() && own.orElse(partition) == partition
+                ? appendTombstoneUnlessSplit(partition, form)
+                : append(partition, marker(form, false, List.of())));
   }
 
-  private Future<?> eraseIndexed(KeyForm form) {
-    return tombstones(form, Map.of())
+  /**
+   * A split that has begun meanwhile refuses the tombstone, like any record that was placed by the
+   * old count. The partition's records are then erased without one, and the erasure fails.
+   */
+  private Future<?> appendTombstoneUnlessSplit(int partition, KeyForm form) {
+    return append(partition, marker(form, true, List.of()), topic.partitions().size())
+        .recover(
+            cause ->
+                isOfSplit(StreamException.of(cause).code())
+                    ? append(partition, marker(form, false, List.of()))
+                        .compose(written -> Future.failedFuture(cause))
+                    : Future.failedFuture(cause));
+  }
+
+  /**
+   * @param own the partition of the key's hash
+   */
+  private Future<?> eraseIndexed(KeyForm form, int own) {
+    return holders(form, Map.of())
         .compose(
             known -> {
-              Map<Integer, ByteBuffer> markers = inAllPartitions(marker(form, false, List.of()));
               if (known.isEmpty() && form.isUsual()) {
-                int hashed = KeyHash.partitionFor(form.bytes(), markers.size());
-                known.put(hashed, marker(form, true, List.of()));
+                known.put(own, List.of());
               }
-              markers.putAll(known);
+              Map<Integer, ByteBuffer> removals = removals(form, own, known);
+              Map<Integer, ByteBuffer> markers = inAllPartitions(marker(form, false, List.of()));
+              markers.putAll(removals);
               // The key may enter a partition between the lookup and its marker.
               return appendAll(markers)
-                  .compose(written -> tombstones(form, Map.copyOf(committed)))
+                  .compose(written -> holders(form, Map.copyOf(committed)))
                   .compose(
-                      late -> {
-                        late.keySet().removeAll(known.keySet());
+                      holders -> {
+                        Map<Integer, ByteBuffer> late = removals(form, own, holders);
+                        late.keySet().removeAll(removals.keySet());
                         return appendAll(late);
                       });
             });
+  }
+
+  /**
+   * The markers that remove the key from the indexes of its holders. The tombstone of an ancestor
+   * goes to the key's own partition, where the key's next record then follows it.
+   */
+  private Map<Integer, ByteBuffer> removals(
+      KeyForm form, int own, Map<Integer, List<RecordHeader>> holders) {
+    Map<Integer, ByteBuffer> markers = new TreeMap<>();
+    holders.forEach((partition, headers) -> markers.put(partition, marker(form, true, headers)));
+    for (TopicSplits.Boundary ancestor : topic.splits().ancestorsOf(own)) {
+      List<RecordHeader> headers = holders.get(ancestor.partition());
+      if (headers != null) {
+        markers.putIfAbsent(own, marker(form, true, headers));
+        markers.put(
+            ancestor.partition(),
+            ErasureMarker.ofMovedKey(form.bytes(), form.tag(), own, headers, time.wallClockMs()));
+      }
+    }
+    return markers;
   }
 
   private Map<Integer, ByteBuffer> inAllPartitions(ByteBuffer marker) {
@@ -142,13 +200,13 @@ public final class MarkerWrites {
   }
 
   /**
-   * The tombstones for the partitions whose index knows the key.
+   * The partitions whose index knows the key, each with the headers that its tombstone needs.
    *
    * @param markers a record behind its partition's marker is not erased, and does not count
    */
-  private Future<Map<Integer, ByteBuffer>> tombstones(
+  private Future<Map<Integer, List<RecordHeader>>> holders(
       KeyForm form, Map<Integer, BatchResult> markers) {
-    Map<Integer, ByteBuffer> tombstones = new TreeMap<>();
+    Map<Integer, List<RecordHeader>> holders = new TreeMap<>();
     return clients
         .keys()
         .find(topic, OptionalInt.empty(), List.of(form.bytes()), deadlineNanos)
@@ -163,9 +221,9 @@ public final class MarkerWrites {
                 inEach(
                     knowing,
                     partition ->
-                        tombstone(form, partition)
-                            .onSuccess(one -> one.ifPresent(it -> tombstones.put(partition, it)))))
-        .map(tombstones);
+                        keyHeaders(form, partition)
+                            .onSuccess(one -> one.ifPresent(it -> holders.put(partition, it)))))
+        .map(holders);
   }
 
   private static boolean knowsKey(KeyOffsets found, @Nullable BatchResult marker) {
@@ -175,9 +233,9 @@ public final class MarkerWrites {
   }
 
   /** Empty if the bytes are another key in the partition's latest record. */
-  private Future<Optional<ByteBuffer>> tombstone(KeyForm form, int partition) {
+  private Future<Optional<List<RecordHeader>>> keyHeaders(KeyForm form, int partition) {
     if (form.tag() == Erasure.Tag.ANY) {
-      return Future.succeededFuture(Optional.of(marker(form, true, List.of())));
+      return Future.succeededFuture(Optional.of(List.of()));
     }
     return clients
         .keys()
@@ -189,10 +247,21 @@ public final class MarkerWrites {
               }
               try (RecordReader record = RecordReader.of(found.batch(), 0, Long.MAX_VALUE)) {
                 return record.advance() && Erasure.Tag.of(record) == form.tag()
-                    ? Optional.of(marker(form, true, Erasure.Tag.headersOf(record)))
+                    ? Optional.of(copyOf(Erasure.Tag.headersOf(record)))
                     : Optional.empty();
               }
             });
+  }
+
+  /** Headers that outlive the reader of their record. */
+  private static List<RecordHeader> copyOf(List<RecordHeader> headers) {
+    return headers.stream()
+        .map(
+            one ->
+                one.value() == null
+                    ? one
+                    : new RecordHeader(one.key(), ByteBuffer.wrap(Buffers.toArray(one.value()))))
+        .toList();
   }
 
   private ByteBuffer marker(KeyForm form, boolean isTombstone, List<RecordHeader> keyHeaders) {
@@ -267,20 +336,32 @@ public final class MarkerWrites {
     }
   }
 
-  private Future<?> append(int partition, ByteBuffer marker) {
-    return retry.until(deadlineNanos, MarkerWrites::isRetried, () -> appendOnce(partition, marker));
+  private Future<BatchResult> append(int partition, ByteBuffer marker) {
+    return append(partition, marker, TopicSplits.NO_COUNT);
+  }
+
+  private Future<BatchResult> append(int partition, ByteBuffer marker, int partitionCount) {
+    return retry.until(
+        deadlineNanos,
+        MarkerWrites::isRetried,
+        () -> appendOnce(partition, marker, partitionCount));
   }
 
   private static boolean isRetried(ErrorCode code) {
-    return code.retriable() || code == ErrorCode.UNKNOWN_OUTCOME;
+    return !isOfSplit(code) && (code.retriable() || code == ErrorCode.UNKNOWN_OUTCOME);
   }
 
-  private Future<BatchResult> appendOnce(int partition, ByteBuffer marker) {
+  private static boolean isOfSplit(ErrorCode code) {
+    return code == ErrorCode.SPLIT_IN_PROGRESS || code == ErrorCode.STALE_PARTITION_COUNT;
+  }
+
+  private Future<BatchResult> appendOnce(int partition, ByteBuffer marker, int partitionCount) {
     OwnedBuffer batch = new OwnedBuffer(Unpooled.wrappedBuffer(Buffers.toArray(marker)));
     return clients
         .append(
             new ProduceRequest.Entry(
-                topic.partitionId(partition), batch, Optional.empty(), AppendOrigin.ERASURE),
+                    topic.partitionId(partition), batch, Optional.empty(), AppendOrigin.ERASURE)
+                .placedBy(partitionCount, clients.image()),
             deadlineNanos)
         .map(
             result -> {

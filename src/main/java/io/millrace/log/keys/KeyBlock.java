@@ -6,6 +6,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.record.AbortedBatchFilter;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.Erasure;
 import io.millrace.record.ErasureFilter;
 import io.millrace.record.RecordReader;
 import java.io.IOException;
@@ -123,7 +124,7 @@ public final class KeyBlock {
       while (record.advance()) {
         contentBytes += Math.max(0, record.keySizeBytes()) + Math.max(0, record.valueSizeBytes());
         long offset = record.offset() + shift;
-        ByteBuffer key = offset < endOffset ? null : record.key();
+        ByteBuffer key = offset < endOffset ? null : Erasure.rowKeyOf(record);
         if (key != null && !takesKeys()) {
           endOffset = offset;
           return;

@@ -108,6 +108,14 @@ public record TopicSplits(List<Split> all) {
     return Optional.empty();
   }
 
+  /** The split before whose boundary a record lies; empty if it came after the last one. */
+  public Optional<Split> following(int partition, long offset) {
+    return all.stream()
+        .filter(split -> partition < split.boundaries().size())
+        .filter(split -> offset < split.boundaries().get(partition).offset())
+        .findFirst();
+  }
+
   /**
    * True if a split has moved a key into this child. A later one may have moved it on.
    *

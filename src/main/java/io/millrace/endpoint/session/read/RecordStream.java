@@ -87,7 +87,8 @@ public final class RecordStream {
    */
   public Query filterBy(
       Query query, Object source, ClientAccess access, boolean tellsProgress, boolean isTable) {
-    SharedFilters.Filter acquired = shared.filters.acquire(query, source);
+    SharedFilters.Filter acquired =
+        shared.filters.acquire(isTable ? query.ofTable() : query, source);
     releaseFilter();
     interests.keepOnly(List.of());
     filter = new StreamFilter(this, cursors, acquired, access, tellsProgress, isTable);
