@@ -18,8 +18,10 @@ final class ElectionWatchdog {
 
   private final RaftNodeImpl node;
   private final RaftLoop loop;
+  private final Candidacy candidacy;
 
-  ElectionWatchdog(RaftNodeImpl node, RaftLoop loop) {
+  ElectionWatchdog(RaftNodeImpl node, RaftLoop loop, Candidacy candidacy) {
+    this.candidacy = candidacy;
     this.node = node;
     this.loop = loop;
   }
@@ -33,7 +35,7 @@ final class ElectionWatchdog {
     if (!RaftNodeStatus.isTerminal(node.getStatus())) {
       RaftState state = node.state();
       if (state.leader() != null) {
-        loop.elections().onLeader();
+        candidacy.onLeader();
       }
       if (state.leaderState() == null
           && state.leader() != null

@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>nothing is sent once the fuse has blown;
  *   <li>a member without a vote sends no vote requests, since the library would count its own vote;
+ *   <li>the messages of elections pass through {@link Candidacy};
  *   <li>a member takes the later term for which its pre-vote was refused;
  *   <li>parts of a snapshot that the leader does not have are deleted, see {@link SnapshotInstall};
  *   <li>a member that is far behind reports where its log ends, see {@link RefusedAppend};
@@ -55,6 +56,7 @@ final class RaftLink implements Transport {
   private final Map<MemberId, Boolean> answeredProbes = new HashMap<>();
   private final AtomicBoolean hasDeferredVote = new AtomicBoolean();
   private @Nullable RaftNodeImpl node;
+  private @Nullable Candidacy candidacy;
   private volatile long removedInTerm;
 
   RaftLink(RaftConfig config, RaftTransport transport, RaftLoop loop, Fuse fuse, Clock clock) {
@@ -68,8 +70,9 @@ final class RaftLink implements Transport {
   }
 
   /** Sets the node; call this before it starts. */
-  void attach(RaftNodeImpl newNode) {
+  void attach(RaftNodeImpl newNode, Candidacy newCandidacy) {
     node = newNode;
+    candidacy = newCandidacy;
   }
 
   @Override
@@ -140,7 +143,7 @@ final class RaftLink implements Transport {
 
   private void handle(ByteBuffer bytes) {
     RaftNodeImpl receiver = node;
-    if (receiver == null) {
+    if (receiver == null || candidacy == null) {
       return;
     }
     RaftMessage message;
@@ -173,7 +176,8 @@ final class RaftLink implements Transport {
     if (message instanceof InstallSnapshotRequest snapshot) {
       forgetLater(receiver, snapshot);
     }
-    receiver.handle(message instanceof RefusedAppend refused ? refused.rewind(receiver) : message);
+    candidacy.deliver(
+        message instanceof RefusedAppend refused ? refused.rewind(receiver) : message);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.millrace.metadata.raft;
 import io.microraft.exception.RaftException;
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
+import io.microraft.impl.task.PreVoteTimeoutTask;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -33,9 +34,16 @@ final class RaftLoop implements RaftNodeExecutor {
     void stop();
   }
 
+  /** The replacement of the library's timers for a pre-vote and for an election that begin. */
+  interface ElectionTimer {
+    void onPreVote(long timeoutMs);
+
+    void onElection(long timeoutMs);
+  }
+
   private final Scheduler scheduler;
   private final Fuse fuse;
-  private final ElectionBackoff elections = new ElectionBackoff();
+  private @Nullable ElectionTimer electionTimer;
   private volatile @Nullable Thread inlining;
 
   RaftLoop(Scheduler scheduler, Fuse fuse) {
@@ -105,16 +113,18 @@ final class RaftLoop implements RaftNodeExecutor {
 
   @Override
   public void schedule(Runnable task, long delay, TimeUnit unit) {
-    if (task instanceof LeaderElectionTimeoutTask) {
-      scheduler.schedule(
-          guarded(elections.onElection(task)), elections.timeoutMs(unit.toMillis(delay)));
+    if (electionTimer != null && task instanceof LeaderElectionTimeoutTask) {
+      electionTimer.onElection(unit.toMillis(delay));
+    } else if (electionTimer != null && task instanceof PreVoteTimeoutTask) {
+      electionTimer.onPreVote(unit.toMillis(delay));
     } else {
       scheduler.schedule(guarded(task), unit.toMillis(delay));
     }
   }
 
-  ElectionBackoff elections() {
-    return elections;
+  /** Sets the timer of elections; call this before the node starts. */
+  void attach(ElectionTimer timer) {
+    electionTimer = timer;
   }
 
   /** Runs an action; tasks that it submits to this loop run at once, before this method returns. */

@@ -92,10 +92,12 @@ final class RaftReplica {
             builder::setRestoredState, () -> begin(builder, self, config.initialMembers()));
     RaftNodeImpl built = (RaftNodeImpl) builder.build();
     this.node = built;
-    this.electionWatchdog = new ElectionWatchdog(built, loop);
+    Candidacy candidacy = new Candidacy(built, loop);
+    this.electionWatchdog = new ElectionWatchdog(built, loop, candidacy);
     this.handover = new LeadershipHandover(built, loop);
     state.attach(node);
-    link.attach(built);
+    loop.attach(candidacy);
+    link.attach(built, candidacy);
     transport.onReceive(link::receive);
   }
 

@@ -36,12 +36,6 @@ final class VoterWait {
   private static final long TELL_EVERY_MS = 10_000;
   private static final long FIRST_TELL_MS = 2_000;
 
-  private record LogEnd(int term, long index) {
-    boolean isAfter(LogEnd other) {
-      return term != other.term ? term > other.term : index > other.index;
-    }
-  }
-
   private final long waitMs;
   private final Clock clock;
   private final Map<RaftEndpoint, LogEnd> heard = new HashMap<>();
@@ -72,11 +66,9 @@ final class VoterWait {
     } else if (message instanceof VoteRequest ask) {
       return onCandidate(node, ask, new LogEnd(ask.getLastLogTerm(), ask.getLastLogIndex()));
     } else if (message instanceof PreVoteResponse answer && answer.isGranted()) {
-      LogEnd own =
-          new LogEnd(state.log().lastLogOrSnapshotTerm(), state.log().lastLogOrSnapshotIndex());
       // A voter that grants has no later log, and may not know yet that it is a voter.
       hear(answer.getSender(), new LogEnd(0, 0));
-      return mayElect(node, own);
+      return mayElect(node, LogEnd.of(state));
     } else if (message instanceof PreVoteResponse && refusing.add(message.getSender())) {
       // It may lead without this member, which needs time to read that from its metadata.
       lastArrivalMs = clock.millis();

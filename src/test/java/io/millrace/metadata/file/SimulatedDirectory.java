@@ -61,6 +61,7 @@ public final class SimulatedDirectory implements MetadataDirectory {
   private int refusedOpening;
   private final Set<String> syncSites = new TreeSet<>();
   private Predicate<String> ignoredSyncs = what -> false;
+  private Runnable whenSynced = () -> {};
 
   /** How many calls changed or synced something. */
   public int calls() {
@@ -86,7 +87,13 @@ public final class SimulatedDirectory implements MetadataDirectory {
     String site = callSite() + " " + suffix;
     syncSites.add(site);
     call();
+    whenSynced.run();
     return !ignoredSyncs.test(site);
+  }
+
+  /** Runs a task within each sync. */
+  public void whenSynced(Runnable task) {
+    whenSynced = task;
   }
 
   /** The line of the code that called this directory, as {@code Class:line}. */

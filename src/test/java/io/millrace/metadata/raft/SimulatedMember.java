@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
 
 /**
  * One member in a simulation, and the plainest of controllers: while it leads it gives away
@@ -67,9 +68,9 @@ final class SimulatedMember implements MetadataLog.Listener {
         RaftMetadataLog.open(
             new RaftConfig(Path.of("unused"), id, initialMembers, settings, earlierRuns),
             directory,
-            network.transportOf(id.key()),
+            network.transportOf(id.key(), scheduler::blockedNanos),
             new RaftReplica.Dependencies(
-                scheduler, new MonotonicClock(time::monotonicNanos), new Random(random.nextLong())),
+                scheduler, new MonotonicClock(scheduler::nanos), new Random(random.nextLong())),
             Runnable::run);
     log.subscribe(this);
   }
@@ -86,6 +87,21 @@ final class SimulatedMember implements MetadataLog.Listener {
   /** It stops in good order, which takes some time. */
   void stop() {
     log.close().thenRun(() -> network.unplug(id.key()));
+  }
+
+  /** From now on, each fsync blocks the thread of Raft for so long. */
+  void slowDisk(LongSupplier fsyncMs) {
+    directory.whenSynced(() -> scheduler.block(fsyncMs.getAsLong()));
+  }
+
+  /** Blocks the thread of Raft. */
+  void freeze(long ms) {
+    scheduler.block(ms);
+  }
+
+  /** The term that it leads in; 0 if it does not lead. */
+  long term() {
+    return term;
   }
 
   boolean isAlive() {

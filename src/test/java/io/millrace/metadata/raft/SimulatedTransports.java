@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * The transports of Raft's members, which delay, lose, double and reorder, and can be cut one way.
@@ -25,6 +26,8 @@ final class SimulatedTransports {
   private final Set<Way> cut = new HashSet<>();
   private final Set<Way> keeping = new HashSet<>();
   private final List<Runnable> kept = new ArrayList<>();
+  private final Map<Way, Long> lastArrivalNanos = new HashMap<>();
+  private boolean keepsOrder;
   private double lossRate;
   private double doubleRate;
   private int maxDelayMs = 1;
@@ -74,19 +77,46 @@ final class SimulatedTransports {
     receivers.remove(member);
   }
 
+  /** Whether the messages of each way arrive in their order, as on one connection. */
+  void keepOrder(boolean keeps) {
+    keepsOrder = keeps;
+  }
+
   RaftTransport transportOf(String member) {
+    return transportOf(member, () -> 0);
+  }
+
+  /**
+   * @param blockedNanos how long the sender's thread is blocked before a message leaves
+   */
+  RaftTransport transportOf(String member, LongSupplier blockedNanos) {
     return new RaftTransport() {
       @Override
       public void send(String memberKey, ByteBuffer message) {
+        if (blockedNanos.getAsLong() == 0) {
+          leave(memberKey, message);
+        } else {
+          time.after(
+              blockedNanos.getAsLong(),
+              () -> {
+                if (receivers.containsKey(member)) {
+                  leave(memberKey, message);
+                }
+              });
+        }
+      }
+
+      private void leave(String memberKey, ByteBuffer message) {
         messages++;
-        if (!cut.contains(new Way(member, memberKey)) && random.nextDouble() >= lossRate) {
-          if (keeping.contains(new Way(member, memberKey))) {
-            kept.add(() -> deliver(memberKey, message));
+        Way way = new Way(member, memberKey);
+        if (!cut.contains(way) && random.nextDouble() >= lossRate) {
+          if (keeping.contains(way)) {
+            kept.add(() -> deliver(way, message));
             return;
           }
-          deliver(memberKey, message);
+          deliver(way, message);
           if (random.nextDouble() < doubleRate) {
-            deliver(memberKey, message.duplicate());
+            deliver(way, message.duplicate());
           }
         }
       }
@@ -98,11 +128,15 @@ final class SimulatedTransports {
     };
   }
 
-  private void deliver(String to, ByteBuffer message) {
-    time.afterMs(
-        random.nextInt(maxDelayMs + 1),
+  private void deliver(Way way, ByteBuffer message) {
+    long atNanos = time.monotonicNanos() + random.nextInt(maxDelayMs + 1) * SimulatedTime.MS;
+    if (keepsOrder) {
+      atNanos = lastArrivalNanos.merge(way, atNanos, Math::max);
+    }
+    time.after(
+        atNanos - time.monotonicNanos(),
         () -> {
-          Consumer<ByteBuffer> receiver = receivers.get(to);
+          Consumer<ByteBuffer> receiver = receivers.get(way.to());
           if (receiver != null) {
             receiver.accept(message);
           }
