@@ -816,7 +816,7 @@
 # Whether workers may renew their locks. [boolean, true or false]
 #group.share.renew.acknowledge.enable: true
 
-# Where a queue starts in a topic that it has not consumed before. [string, latest, earliest, or a duration such as by_duration:PT1H]
+# Where a queue starts in a topic that it has not consumed before. Unless this is set, it reads all of a topic that is newer than itself. [string, latest, earliest, or a duration such as by_duration:PT1H]
 #group.share.auto.offset.reset: "latest"
 
 # Whether workers get the records of open and aborted transactions. [choice, one of read_uncommitted, read_committed]

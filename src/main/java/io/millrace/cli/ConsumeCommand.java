@@ -208,7 +208,9 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
     try (AdminSession session = AdminSession.of(settings)) {
       beginOutput(settings, session.admin())
           .ifPresent(version -> settings.put("filter.schema.version", Integer.toString(version)));
-      settings.putIfAbsent("auto.offset.reset", reset(subscription.start(), session.admin()));
+      if (!isAtEnd(subscription.start(), session.admin())) {
+        settings.putIfAbsent("auto.offset.reset", "earliest");
+      }
       ends = until == null ? null : ConsumeEnds.find(session.admin(), until, topics, partitions);
     }
     Vertx vertx = CommandVertx.open();
@@ -274,21 +276,16 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /**
-   * The place to go on at if a position is not in the log: the first record that is left, so that
-   * none is skipped; the end, if the start is there or beyond it.
-   */
-  private static String reset(@Nullable StartPosition start, Admin admin)
+  /** True if a start is at the end or beyond it, so that a reset to earliest would replay. */
+  private static boolean isAtEnd(@Nullable StartPosition start, Admin admin)
       throws InterruptedException {
-    boolean isAtEnd = start instanceof StartPosition.Latest;
     if (start instanceof StartPosition.Offsets given) {
       Map<TopicPartition, OffsetAnswer> ends =
           AdminSession.await(admin.offsets(given.offsets().keySet(), Admin.LATEST));
-      isAtEnd =
-          given.offsets().entrySet().stream()
-              .anyMatch(each -> isBeyond(each.getValue(), ends.get(each.getKey())));
+      return given.offsets().entrySet().stream()
+          .anyMatch(each -> isBeyond(each.getValue(), ends.get(each.getKey())));
     }
-    return isAtEnd ? "latest" : "earliest";
+    return start instanceof StartPosition.Latest;
   }
 
   private static boolean isBeyond(long offset, @Nullable OffsetAnswer end) {

@@ -5,6 +5,7 @@ import io.millrace.client.Admin;
 import io.millrace.client.GroupDetails;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.share.QueueDescription;
 import io.millrace.model.share.QueuePartition;
@@ -18,6 +19,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A change of a group's committed offsets, for {@code group reset} and {@code group seek}. */
 record GroupReset(String group, ResetTarget target, boolean dryRun) {
@@ -31,7 +35,7 @@ record GroupReset(String group, ResetTarget target, boolean dryRun) {
   /** Sets the offsets in these partitions, and shows them. */
   void run(Admin admin, List<TopicPartition> chosen, OutputOption output, PrintWriter out)
       throws InterruptedException {
-    requireNoMembers(admin);
+    requireNoReaders(admin, chosen);
     List<Change> changes = changes(admin, chosen);
     long dropped = dropped(admin, changes);
     if (!dryRun) {
@@ -68,10 +72,11 @@ record GroupReset(String group, ResetTarget target, boolean dryRun) {
   }
 
   /**
-   * Refuses a group that has members. The broker does so in any case; checked here, a dry run
-   * reports it too.
+   * Refuses a queue that has workers, and a group whose members read one of the topics. The broker
+   * does so in any case; checked here, a dry run reports it too.
    */
-  private void requireNoMembers(Admin admin) throws InterruptedException {
+  private void requireNoReaders(Admin admin, List<TopicPartition> chosen)
+      throws InterruptedException {
     GroupDetails details;
     try {
       details = AdminSession.await(admin.describeGroup(group));
@@ -82,7 +87,13 @@ record GroupReset(String group, ResetTarget target, boolean dryRun) {
       throw e;
     }
     int members = details.members().size();
-    if (members > 0) {
+    Set<TopicName> topics = chosen.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+    boolean isRead =
+        details.members().stream()
+            .flatMap(
+                each -> Stream.concat(each.assignment().stream(), each.targetAssignment().stream()))
+            .anyMatch(partition -> topics.contains(partition.topic()));
+    if (isRead || (members > 0 && GroupReport.isQueue(details))) {
       throw new StreamException(
           ErrorCode.NON_EMPTY_GROUP,
           "group '%s' has %s, whose next commits would undo a reset; stop them first"

@@ -464,11 +464,11 @@ public final class Admin {
   }
 
   /**
-   * Sets committed offsets of a group without members, and creates the group if it does not exist.
+   * Sets committed offsets of a group, and creates the group if it does not exist.
    *
-   * @return completes when all are committed; fails with NON_EMPTY_GROUP while the group has
-   *     members, or with the error of the first offset that was refused (others may be committed
-   *     then)
+   * @return completes when all are committed; fails with NON_EMPTY_GROUP while a member reads one
+   *     of the topics, or with the error of the first offset that was refused (others may be
+   *     committed then)
    */
   public Future<Void> resetOffsets(String group, Map<TopicPartition, Long> offsets) {
     return groups.reset(group, offsets);

@@ -4,6 +4,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,8 @@ public final class ConsumerSettings {
       Setting.choice("auto.offset.reset", OffsetReset.LATEST)
           .doc(
               "Where to start if the subscription has no start offset, or if the offset is"
-                  + " out of range.");
+                  + " out of range. Unless this is set, a consumer whose next record was deleted"
+                  + " continues at the oldest one.");
   public static final Setting<Integer> FETCH_MAX_BYTES =
       Setting.integer("fetch.max.bytes", 8_388_608, 1, Integer.MAX_VALUE)
           .doc("Maximum bytes in flight or buffered in this client; one batch may exceed it.");
@@ -110,6 +112,11 @@ public final class ConsumerSettings {
     EARLIEST,
     LATEST,
     NONE;
+
+    /** The value of {@code onOutOfRange} in the stream protocol. */
+    String policy() {
+      return this == NONE ? "error" : name().toLowerCase(Locale.ROOT);
+    }
 
     /** The start of a subscription that does not name one; null if it has to. */
     @Nullable StartPosition start() {

@@ -48,7 +48,7 @@ final class ConsumerStream implements Connection.Listener {
   private final int schemaVersion;
   private final ConsumerDelivery delivery;
   private final JitteredBackoff backoff;
-  private final OffsetReset reset;
+  private final SettingValues settings;
   private final ReconnectTimeout reconnectTimeout;
   private final @Nullable GroupMembership group; // Null without a group.id.
   private final ConsumerSeeks seeks;
@@ -71,7 +71,7 @@ final class ConsumerStream implements Connection.Listener {
   ConsumerStream(
       SettingValues settings, EventLoop loop, Wire.Opener opener, RandomGenerator random) {
     this.loop = loop;
-    this.reset = settings.get(ConsumerSettings.AUTO_OFFSET_RESET);
+    this.settings = settings;
     this.schemaVersion = settings.get(ConsumerSettings.FILTER_SCHEMA_VERSION);
     this.backoff = JitteredBackoff.ofRetries(settings, random);
     this.connection = new Connection(settings, loop, opener, random, this);
@@ -149,6 +149,7 @@ final class ConsumerStream implements Connection.Listener {
       whenOpen.fail(ClientExceptions.closed("consumer"));
       return;
     }
+    OffsetReset reset = settings.get(ConsumerSettings.AUTO_OFFSET_RESET);
     StartPosition start = subscription.start() == null ? reset.start() : subscription.start();
     if (start == null) {
       whenOpen.fail(
@@ -228,9 +229,9 @@ final class ConsumerStream implements Connection.Listener {
     }
     delivery.credit().onNewStream();
     CreditWindow.Grant credit = handover == null ? delivery.moreCredit() : CreditWindow.Grant.NONE;
-    Subscribe message = fields.subscribe(streamId, subscription, reset, credit);
+    Subscribe message = fields.subscribe(streamId, subscription, settings, broker, credit);
     if (group != null) {
-      message = group.join(message);
+      message = group.join(message, broker);
     }
     if (hasVersion) {
       connection.send(new UseSchemaVersion(streamId, null, schemaVersion));
@@ -304,7 +305,7 @@ final class ConsumerStream implements Connection.Listener {
 
   @Override
   public List<String> features() {
-    return List.of(Features.SPLITS);
+    return List.of(Features.SPLITS, Features.START_RULE);
   }
 
   @Override

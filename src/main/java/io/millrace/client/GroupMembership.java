@@ -11,6 +11,7 @@ import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.Revoked;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,9 +47,7 @@ final class GroupMembership {
   private final Set<TopicPartition> assigned = new LinkedHashSet<>();
   private final Set<TopicPartition> revoking = new HashSet<>();
 
-  /** The finished offsets of the partitions that it has, or has lost with a stream. */
-  private final Map<TopicPartition, Long> reached = new LinkedHashMap<>();
-
+  private final MemberStart start = new MemberStart();
   private RebalanceListener listener = NOBODY;
   private String memberId = "";
   private int memberEpoch;
@@ -86,7 +85,7 @@ final class GroupMembership {
     life++;
     memberId = Long.toHexString(random.nextLong()) + Long.toHexString(random.nextLong());
     memberEpoch = 0;
-    reached.clear();
+    start.clear();
     offsets.begin();
     int intervalMs = settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS) / SIGNS_PER_INTERVAL;
     signs = loop.repeat(Math.max(1, intervalMs), this::showLife);
@@ -103,7 +102,7 @@ final class GroupMembership {
    * member. The broker is not to commit by itself, since credit does not tell what the application
    * has processed.
    */
-  Subscribe join(Subscribe message) {
+  Subscribe join(Subscribe message, Welcome broker) {
     message.put("group", settings.get(ConsumerSettings.GROUP_ID));
     message.put("instanceId", given(ConsumerSettings.GROUP_INSTANCE_ID));
     message.put("assignor", given(ConsumerSettings.GROUP_REMOTE_ASSIGNOR));
@@ -113,18 +112,12 @@ final class GroupMembership {
     message.put("maxPollIntervalMs", settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS));
     message.put("rebalanceTimeoutMs", settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS));
     noteReached();
-    if (!reached.isEmpty() && Set.of("latest", "last").contains(message.getStart())) {
-      // The start applies where the group has no offset yet, and the end of the log has moved on.
-      StartFields from = StartFields.of(StartPosition.offsets(reached));
-      message.put("start", from.start());
-      message.put("offsets", from.offsets());
-      message.put("lastRecords", null);
-    }
+    start.applyTo(message, broker);
     return message;
   }
 
   private void noteReached() {
-    offsets.positions(assigned).forEach((partition, at) -> reached.put(partition, at.offset()));
+    offsets.positions(assigned).forEach((partition, at) -> start.onReached(partition, at.offset()));
   }
 
   private @Nullable String given(Setting<String> setting) {
@@ -157,11 +150,11 @@ final class GroupMembership {
       TopicPartition partition = TopicPartition.of(position.getTopic(), position.getPartition());
       assigned.add(partition);
       positions.put(partition, position.getNextOffset());
+      start.onAssigned(partition, position);
       stream.receiver().begin(position);
       commits.onAssigned(position);
       stream.pauses().onBegun(partition);
     }
-    reached.putAll(positions);
     if (!positions.isEmpty()) {
       target().onAssigned(positions.keySet());
       loop.runReporting(() -> listener.onAssigned(positions));
@@ -173,7 +166,7 @@ final class GroupMembership {
     Set<TopicPartition> gone =
         new LinkedHashSet<>(AdminGroupRequests.partitions(message.getPartitions()));
     gone.retainAll(assigned);
-    reached.keySet().removeAll(gone);
+    start.onRevoked(gone);
     stream.receiver().drop(gone);
     stream.topUp();
     if (message.getLost()) {

@@ -1,13 +1,14 @@
 package io.millrace.client;
 
-import io.millrace.client.ConsumerSettings.OffsetReset;
+import io.millrace.model.config.SettingValues;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.SubscribeFiltered;
+import io.millrace.protocol.stream.message.Welcome;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link StartPosition} as the fields of a {@code Subscribe} or {@code Seek} message. */
@@ -51,7 +52,14 @@ record StartFields(
   }
 
   Subscribe subscribe(
-      int streamId, Subscription wanted, OffsetReset reset, CreditWindow.Grant credit) {
+      int streamId,
+      Subscription wanted,
+      SettingValues settings,
+      Welcome broker,
+      CreditWindow.Grant credit) {
+    boolean isNearest =
+        !settings.isGiven(ConsumerSettings.AUTO_OFFSET_RESET)
+            && broker.getFeatures().contains(Features.START_RULE);
     return Subscribe.newBuilder()
         .setStreamId(streamId)
         .setTopics(wanted.topics())
@@ -66,7 +74,7 @@ record StartFields(
         .setCreditBytes(credit.bytes())
         .setOnSlow(wanted.skipsWhenSlow() ? "skip" : "wait")
         .setOnOutOfRange(
-            reset == OffsetReset.NONE ? "error" : reset.name().toLowerCase(Locale.ROOT))
+            isNearest ? "nearest" : settings.get(ConsumerSettings.AUTO_OFFSET_RESET).policy())
         .build();
   }
 

@@ -3,7 +3,6 @@ package io.millrace.group;
 import io.millrace.group.GroupRecord.GroupAge;
 import io.millrace.group.GroupRecord.GroupAgeStored;
 import io.millrace.model.Feature;
-import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
@@ -17,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * The ages of groups, which tell the topics that were created after a group began. Such a topic has
- * no history for the group, so a member of the stream protocol reads it from its first record.
+ * no history for the group, so a queue or a member of the stream protocol reads all of it.
  *
  * <p>A group whose only topic is deleted loses its offsets, and then its other records. It would
  * take a new topic of that name for an old one. So its age is kept for the offsets' retention.
@@ -27,10 +26,12 @@ final class GroupAges {
 
   private final Offsets offsets;
   private final Map<String, GroupAge> byGroup = new HashMap<>();
+  private final FirstSubscriptions subscriptions;
   private long sizeBytes;
 
-  GroupAges(Offsets offsets) {
+  GroupAges(Offsets offsets, FirstSubscriptions subscriptions) {
     this.offsets = offsets;
+    this.subscriptions = subscriptions;
   }
 
   void replay(GroupAgeStored record) {
@@ -80,10 +81,15 @@ final class GroupAges {
 
   /** Stores the age of a group that has a member, unless it is stored. */
   void onMember(GroupBatch batch, String groupId) {
+    onUse(batch, groupId, batch.image().version());
+  }
+
+  /** The same for a subscription in this image, which may have been refused. */
+  void onUse(GroupBatch batch, String groupId, long imageVersion) {
     GroupAge stored = byGroup.get(groupId);
     if ((stored == null || stored.idleSinceMs() != IN_USE)
         && batch.image().supports(Feature.NEW_TOPICS)) {
-      GroupAge age = ageOf(groupId, batch.image().version());
+      GroupAge age = ageOf(groupId, imageVersion);
       store(batch, groupId, new GroupAge(age.imageVersion(), IN_USE, age.droppedTopics()));
     }
   }
@@ -92,17 +98,16 @@ final class GroupAges {
    * Makes topics old for a group whose offsets in them are deleted or have expired. Its next member
    * then begins where its subscription says.
    */
-  void onOffsetsDropped(GroupBatch batch, String groupId, Stream<PartitionId> partitions) {
+  void onOffsetsDropped(GroupBatch batch, String groupId, Stream<TopicId> topicIds) {
     GroupAge age = byGroup.get(groupId);
     if (age == null) {
       return;
     }
     ClusterImage image = batch.image();
+    List<TopicImage> topics = topicIds.distinct().flatMap(id -> image.topic(id).stream()).toList();
+    topics.forEach(topic -> subscriptions.delete(batch, groupId, topic));
     List<TopicId> added =
-        partitions
-            .map(PartitionId::topicId)
-            .distinct()
-            .flatMap(id -> image.topic(id).stream())
+        topics.stream()
             .filter(
                 newTopicsOf(groupId)
                     .or(
@@ -121,6 +126,11 @@ final class GroupAges {
     }
   }
 
+  /** Deletes what a group remembers of topics that have been missing for so long. */
+  void expireMissingTopics(GroupBatch batch, String groupId, long retentionMs) {
+    subscriptions.expire(batch, groupId, retentionMs);
+  }
+
   /** Starts or ends the retention of the age of a group that has neither members nor offsets. */
   void onIdle(GroupBatch batch, String groupId, long retentionMs) {
     GroupAge age = byGroup.get(groupId);
@@ -132,6 +142,7 @@ final class GroupAges {
   }
 
   void delete(GroupBatch batch, String groupId) {
+    subscriptions.deleteAll(batch, groupId);
     if (has(groupId)) {
       batch.append(new GroupAgeStored(groupId, null));
     }

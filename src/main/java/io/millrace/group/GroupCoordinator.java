@@ -30,7 +30,9 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
   private final GroupContext context;
   private final Groups groups = new Groups();
   private final Offsets offsets = new Offsets();
-  private final GroupAges ages = new GroupAges(offsets);
+  private final FirstSubscriptions subscriptions = new FirstSubscriptions();
+  private final GroupAges ages = new GroupAges(offsets, subscriptions);
+  private final PartitionOrigins origins;
   private final ClassicRequests classicRequests;
   private final ConsumerRequests consumerRequests;
   private final StreamsRequests streamsRequests;
@@ -58,8 +60,9 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     this.producers = new OffsetProducers(context.config().maxProducers());
     this.growth = new GroupGrowth(groups, offsets, parts.memory());
     this.offsetRequests = new OffsetRequests(groups, offsets, ages, context.config(), growth);
-    this.shareRequests = new ShareRequests(groups, offsets, context, growth);
-    this.offsetFetches = new OffsetFetches(groups, offsets, ages);
+    this.shareRequests = new ShareRequests(groups, offsets, ages, context, growth);
+    this.origins = new PartitionOrigins(groups, offsets, ages, subscriptions, growth);
+    this.offsetFetches = new OffsetFetches(groups, offsets, origins);
     this.transactionalCommits = new TransactionalCommits(offsetRequests, producers);
     this.expiry = new OffsetExpiry(groups, offsets, ages, context);
     this.reports = new GroupReports(groups, offsets);
@@ -88,7 +91,9 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     } else if (request instanceof GroupRequest.WriteMarker marker) {
       transactionalCommits.writeMarker(batch, requestId, marker);
     } else if (request instanceof GroupRequest.FindAddedPartitions find) {
-      batch.reply(requestId, offsetFetches.findAdded(batch.image(), find));
+      batch.reply(requestId, origins.findAdded(batch.image(), find));
+    } else if (request instanceof GroupRequest.FindOrigins find) {
+      batch.reply(requestId, origins.find(batch, find));
     } else if (request instanceof GroupRequest.DeleteOffsets delete) {
       offsetRequests.delete(batch, requestId, delete);
     } else if (request instanceof GroupRequest.DeleteGroup delete) {
@@ -212,6 +217,9 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     } else if (record instanceof GroupRecord.GroupAgeStored age) {
       ages.replay(age);
       return;
+    } else if (record instanceof GroupRecord.FirstSubscriptionStored first) {
+      subscriptions.replay(first);
+      return;
     }
     groups.onChanged(record.groupId());
     if (record instanceof GroupRecord.ClassicGroupStored stored) {
@@ -267,7 +275,8 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
 
   @Override
   public void countMemory() {
-    account.set(groups.sizeBytes() + offsets.sizeBytes() + ages.sizeBytes());
+    account.set(
+        groups.sizeBytes() + offsets.sizeBytes() + ages.sizeBytes() + subscriptions.sizeBytes());
   }
 
   @Override

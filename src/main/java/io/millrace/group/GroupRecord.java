@@ -32,7 +32,10 @@ public sealed interface GroupRecord {
   record OffsetCommitted(String groupId, PartitionId partition, @Nullable OffsetCommitValue value)
       implements GroupRecord {}
 
-  /** The age of a group of the consumer protocol; it can outlast the group's other records. */
+  /**
+   * The age of a queue, or a group of the consumer protocol; it can outlast the group's other
+   * records.
+   */
   record GroupAgeStored(String groupId, @Nullable GroupAge value) implements GroupRecord {}
 
   /**
@@ -45,6 +48,27 @@ public sealed interface GroupRecord {
   record GroupAge(long imageVersion, long idleSinceMs, List<TopicId> droppedTopics) {
     public GroupAge {
       droppedTopics = List.copyOf(droppedTopics);
+    }
+  }
+
+  /** A group's first subscription to a topic or a pattern; it lasts as long as the group's age. */
+  record FirstSubscriptionStored(String groupId, Subscribed to, @Nullable FirstSubscription value)
+      implements GroupRecord {}
+
+  /** The name of a topic, or a pattern. */
+  record Subscribed(String name, boolean isPattern) {}
+
+  /**
+   * The state of a topic at a group's first subscription to it.
+   *
+   * @param imageVersion a topic that was created in a later image did not exist then
+   * @param sinceMs the time of the subscription; without a topic, since when that is missing
+   * @param topicId empty for a pattern, and for a topic that was missing or has been deleted
+   */
+  record FirstSubscription(
+      long imageVersion, long sinceMs, Optional<TopicId> topicId, int partitionCount) {
+    FirstSubscription(long imageVersion, long sinceMs) {
+      this(imageVersion, sinceMs, Optional.empty(), 0);
     }
   }
 

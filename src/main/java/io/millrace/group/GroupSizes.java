@@ -28,6 +28,7 @@ final class GroupSizes {
 
   private static final long OFFSET_BYTES = 150;
   private static final long OFFSETS_OF_GROUP_BYTES = 200;
+  private static final long SUBSCRIBED_BYTES = 160;
 
   private GroupSizes() {}
 
@@ -54,6 +55,11 @@ final class GroupSizes {
     return age == null
         ? 0
         : ENTRY_BYTES + bytesOf(groupId) + ENTRY_BYTES / 3 * age.droppedTopics().size();
+  }
+
+  /** Of one entry in {@link FirstSubscriptions}. */
+  static long of(GroupRecord.Subscribed to) {
+    return SUBSCRIBED_BYTES + bytesOf(to.name());
   }
 
   /** Of a member, whose id is also in records and in the cause of a rebalance. */

@@ -98,10 +98,11 @@ final class OffsetExpiry {
           }
         });
     expired.forEach(partition -> Offsets.delete(batch, groupId, partition));
-    if ((group != null && group.hasMembers())
+    ages.expireMissingTopics(batch, groupId, retentionMs);
+    if ((group != null && (group.hasMembers() || group.isKeptEmpty()))
         || expired.size() < positions.size()
         || !unstable.isEmpty()) {
-      ages.onOffsetsDropped(batch, groupId, expired.stream());
+      ages.onOffsetsDropped(batch, groupId, expired.stream().map(PartitionId::topicId));
       return;
     }
     if (expired.stream().allMatch(partition -> Offsets.isOrphan(batch.image(), partition))) {
@@ -109,7 +110,7 @@ final class OffsetExpiry {
     } else {
       ages.delete(batch, groupId);
     }
-    if (group != null && !group.isKeptEmpty()) {
+    if (group != null) {
       group.delete(batch);
     }
   }

@@ -2,23 +2,17 @@ package io.millrace.group;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
-import io.millrace.model.TopicId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupReply.CommittedOffset;
 import io.millrace.model.group.GroupRequest.FetchOffsets;
-import io.millrace.model.group.GroupRequest.FindAddedPartitions;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
-import io.millrace.model.image.TopicSplits;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +25,10 @@ final class OffsetFetches {
 
   private final Groups groups;
   private final Offsets offsets;
-  private final GroupAges ages;
+  private final PartitionOrigins origins;
 
-  OffsetFetches(Groups groups, Offsets offsets, GroupAges ages) {
-    this.ages = ages;
+  OffsetFetches(Groups groups, Offsets offsets, PartitionOrigins origins) {
+    this.origins = origins;
     this.groups = groups;
     this.offsets = offsets;
   }
@@ -44,34 +38,6 @@ final class OffsetFetches {
     GroupError refusal = group == null ? GroupError.NONE : group.offsetRules().checkFetch(request);
     List<CommittedOffset> found = refusal.isError() ? List.of() : found(batch.image(), request);
     batch.reply(requestId, new GroupReply.OffsetsFetched(refusal, found));
-  }
-
-  /** The partitions that are newer than the group's first commit in their topic, or the group. */
-  GroupReply.AddedPartitions findAdded(ClusterImage image, FindAddedPartitions request) {
-    Map<TopicId, Integer> initialCounts = new HashMap<>();
-    offsets
-        .of(request.groupId())
-        .forEach(
-            (partition, value) -> {
-              if (value.initialPartitionCount() > 0) {
-                initialCounts.merge(partition.topicId(), value.initialPartitionCount(), Math::min);
-              }
-            });
-    List<TopicPartition> added = new ArrayList<>();
-    Predicate<TopicImage> isNew = ages.newTopicsOf(request.groupId());
-    for (TopicPartition asked : request.partitions()) {
-      TopicImage topic = image.topic(asked.topic()).orElse(null);
-      if (topic == null) {
-        // The member's node has a newer image, and the member asks again.
-        return new GroupReply.AddedPartitions(
-            GroupError.of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION), List.of());
-      }
-      if (isNew.test(topic)
-          || asked.partition() >= initialCounts.getOrDefault(topic.id(), Integer.MAX_VALUE)) {
-        added.add(asked);
-      }
-    }
-    return new GroupReply.AddedPartitions(GroupError.NONE, added);
   }
 
   private List<CommittedOffset> found(ClusterImage image, FetchOffsets request) {
@@ -85,46 +51,10 @@ final class OffsetFetches {
       boolean startsAtZero =
           stored.offset() == NONE
               && !stored.error().isError()
-              && isNewChild(image, request.groupId(), one);
+              && origins.startsChildAtZero(image, request.groupId(), one);
       found.add(startsAtZero ? atZero(one) : stored);
     }
     return found;
-  }
-
-  /**
-   * True if a split has created a partition after the group began. Kafka's consumers would start at
-   * its end by default, and skip records. A consumer may know the child before this node does.
-   */
-  private boolean isNewChild(ClusterImage image, String groupId, TopicPartition name) {
-    TopicImage topic = image.topic(name.topic()).orElse(null);
-    if (topic == null) {
-      return false;
-    }
-    int child = name.partition();
-    for (TopicSplits.Split split : topic.splits().all()) {
-      if (child / split.parents() == 1) {
-        Group group = groups.find(groupId);
-        return (group != null
-                && group.hasMembers()
-                && group.isSubscribedTo(topic.name())
-                && ages.precedes(groupId, topic.id(), split)
-                && !hasAddedLater(group, topic.partitionId(child)))
-            || offsets.of(groupId).entrySet().stream()
-                .anyMatch(
-                    each ->
-                        each.getKey().topicId().equals(topic.id())
-                            && each.getValue().initialPartitionCount() > 0
-                            && each.getValue().initialPartitionCount() <= child);
-      }
-    }
-    return false;
-  }
-
-  /** True if a group that has committed elsewhere took up the topic when the child existed. */
-  private boolean hasAddedLater(Group group, PartitionId child) {
-    return group instanceof ConsumerGroup consumers
-        && consumers.foundAtSubscription(child)
-        && offsets.hasAny(group.groupId());
   }
 
   private List<CommittedOffset> all(ClusterImage image, FetchOffsets request) {
@@ -165,7 +95,7 @@ final class OffsetFetches {
         if (!stored.contains(topic.partitionId(child))
             && topic.splits().ancestorsOf(child).stream()
                 .anyMatch(each -> stored.contains(topic.partitionId(each.partition())))
-            && isNewChild(image, groupId, name)) {
+            && origins.startsChildAtZero(image, groupId, name)) {
           starts.add(atZero(name));
         }
       }

@@ -95,7 +95,9 @@ final class OffsetRequests {
   private GroupError checkCommit(GroupBatch batch, GroupRequest.CommitOffsets request) {
     Group group = groups.find(request.groupId());
     if (group != null) {
-      return group.offsetRules().checkCommit(batch, request);
+      return isResetOfUnreadTopics(group, request)
+          ? GroupError.NONE
+          : group.offsetRules().checkCommit(batch, request);
     }
     if (request.generation() < 0) {
       return GroupError.NONE;
@@ -104,6 +106,17 @@ final class OffsetRequests {
         offsets.hasAny(request.groupId())
             ? ErrorCode.UNKNOWN_MEMBER_ID
             : ErrorCode.GROUP_ID_NOT_FOUND);
+  }
+
+  /** No member's commit can undo such a reset, so the rule is that for deleting offsets. */
+  private static boolean isResetOfUnreadTopics(Group group, GroupRequest.CommitOffsets request) {
+    return !request.identifiesMember()
+        && !request.offsets().isEmpty()
+        && !group.offsetRules().checkOffsetDelete().isError()
+        && request.offsets().stream()
+            .map(commit -> commit.partition().topic())
+            .distinct()
+            .noneMatch(group::isSubscribedTo);
   }
 
   private GroupError commitOne(
@@ -173,7 +186,8 @@ final class OffsetRequests {
         results.stream()
             .filter(result -> !result.error().isError())
             .map(result -> Objects.requireNonNull(existing(batch.image(), result.partition())))
-            .filter(partition -> offsets.has(request.groupId(), partition)));
+            .filter(partition -> offsets.has(request.groupId(), partition))
+            .map(PartitionId::topicId));
     batch.reply(requestId, new GroupReply.OffsetsDeleted(GroupError.NONE, results));
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.group;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
@@ -25,13 +26,16 @@ import org.jspecify.annotations.Nullable;
 final class ShareRequests {
   private final Groups groups;
   private final Offsets offsets;
+  private final GroupAges ages;
   private final GroupContext context;
   private final GroupGrowth growth;
 
   /** The groups whose state is being changed. */
   private final Set<String> changing = new HashSet<>();
 
-  ShareRequests(Groups groups, Offsets offsets, GroupContext context, GroupGrowth growth) {
+  ShareRequests(
+      Groups groups, Offsets offsets, GroupAges ages, GroupContext context, GroupGrowth growth) {
+    this.ages = ages;
     this.groups = groups;
     this.offsets = offsets;
     this.context = context;
@@ -44,7 +48,11 @@ final class ShareRequests {
     if (request instanceof ShareHeartbeat heartbeat) {
       batch.reply(requestId, heartbeat(batch, heartbeat));
     } else if (request instanceof GroupRequest.OpenShareGroup) {
-      batch.reply(requestId, new GroupReply.Done(open(batch, groupId)));
+      GroupError error = open(batch, groupId);
+      if (!error.isError()) {
+        storeAge(batch, groupId);
+      }
+      batch.reply(requestId, new GroupReply.Done(error));
     } else if (request instanceof GroupRequest.DescribeShareOffsets) {
       ask(
           batch,
@@ -97,8 +105,16 @@ final class ShareRequests {
     if (error.isError()) {
       return ConsumerHeartbeatDone.refused(error);
     }
+    storeAge(batch, groupId);
     groups.put(group);
     return group.heartbeat(batch, request);
+  }
+
+  /** An older coordinator would leave the age behind when it deletes the queue. */
+  private void storeAge(GroupBatch batch, String groupId) {
+    if (batch.image().supports(Feature.FIRST_SUBSCRIPTIONS)) {
+      ages.onMember(batch, groupId);
+    }
   }
 
   private static GroupError validate(ShareHeartbeat request) {
@@ -215,7 +231,10 @@ final class ShareRequests {
         && !error.isError()
         && groups.find(groupId) instanceof ShareGroup group) {
       offsets.deleteAll(batch, groupId);
+      ages.delete(batch, groupId);
       group.delete(batch);
+    } else if (!error.isError() && question.request() instanceof ShareStateRequest.Delete delete) {
+      ages.onOffsetsDropped(batch, groupId, delete.topics().stream());
     }
     reply(batch, question, error, answer.offsets());
   }

@@ -135,7 +135,10 @@ public enum Feature {
   GATEWAYS(13),
 
   /** Topics split, and batches name the partition count by which their keys were placed. */
-  SPLITS(13);
+  SPLITS(13),
+
+  /** Groups and queues store their first subscription to each topic, also a refused one. */
+  FIRST_SUBSCRIPTIONS(14);
 
   private final int version;
 

@@ -11,14 +11,14 @@ import java.util.OptionalInt;
 /**
  * The settings of a queue at one time.
  *
- * @param start the value of {@code share.auto.offset.reset}
+ * @param start the value of {@code share.auto.offset.reset}; empty unless it is set
  */
 public record ShareConfig(
     int lockMs,
     int deliveryLimit,
     int maxLocks,
     boolean renews,
-    String start,
+    Optional<String> start,
     Isolation isolation,
     boolean isByKey,
     int keyWindow,
@@ -37,7 +37,8 @@ public record ShareConfig(
         group.get(OwnShareSettings.DELIVERY_COUNT_LIMIT),
         group.get(OwnShareSettings.PARTITION_MAX_RECORD_LOCKS),
         group.get(OwnShareSettings.RENEW_ACKNOWLEDGE_ENABLE),
-        group.get(OwnShareSettings.AUTO_OFFSET_RESET),
+        Optional.of(group.get(OwnShareSettings.AUTO_OFFSET_RESET))
+            .filter(value -> group.isGiven(OwnShareSettings.AUTO_OFFSET_RESET)),
         group.get(OwnShareSettings.ISOLATION_LEVEL) == ShareSettings.IsolationLevel.READ_COMMITTED
             ? Isolation.COMMITTED
             : Isolation.UNCOMMITTED,

@@ -4,6 +4,8 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.group.GroupError;
+import io.millrace.model.group.GroupReply;
+import io.millrace.model.group.GroupRequest;
 import io.millrace.model.share.ShareStateReply;
 import io.millrace.model.share.ShareStateRequest;
 import java.nio.ByteBuffer;
@@ -23,6 +25,9 @@ public interface SharePeers {
 
   /** Creates a share group unless it exists. */
   void openGroup(String groupId, Consumer<GroupError> whenAnswered);
+
+  /** Asks the coordinator of a queue's group how old partitions are. */
+  void findOrigins(GroupRequest.FindOrigins request, Consumer<GroupReply.Origins> whenAnswered);
 
   /** Appends a batch of dead letters with acks=all. */
   void append(PartitionId partition, ByteBuffer batch, Consumer<BatchResult> whenAnswered);

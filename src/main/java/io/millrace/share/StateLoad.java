@@ -1,12 +1,20 @@
 package io.millrace.share;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StartRule;
+import io.millrace.model.StartRule.Asked;
+import io.millrace.model.StartRule.Origin;
+import io.millrace.model.StartRule.Position;
+import io.millrace.model.StartRule.Start;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ShareSettings;
+import io.millrace.model.group.GroupRequest.FindOrigins;
 import io.millrace.model.group.ShareProgress;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.share.ShareLimits;
 import io.millrace.model.share.SharePage;
 import io.millrace.model.share.ShareStateReply;
@@ -85,27 +93,47 @@ final class StateLoad {
     }
   }
 
-  /**
-   * A partition that was added is read whole: its records are newer than the queue. They wait even
-   * before a worker asks.
-   */
+  /** The records of a partition that was added wait even before a worker asks. */
   private void begin(boolean isAdded) {
     ShareLimits fetching = listener.fetching();
-    if (fetching == null && !isAdded) {
+    ClusterImage image = context.image().get();
+    if (isAdded) {
+      begin(Origin.ADDED, false);
+    } else if (fetching == null) {
       listener.onNotLoaded(
           new StreamException(
               ErrorCode.NOT_FOUND,
               "queue '%s' has not read %s yet".formatted(groupId, log.name())));
-      return;
+    } else if (!image.supports(Feature.FIRST_SUBSCRIPTIONS)) {
+      begin(Origin.OLD, fetching.startsAtEarliest());
+    } else {
+      List<String> names =
+          image.topic(id.topicId()).stream().map(topic -> topic.name().value()).toList();
+      context
+          .peers()
+          .findOrigins(
+              new FindOrigins(groupId, image.version(), names, "", List.of(id)),
+              found -> {
+                if (succeeded(found.error().code(), found.error().reason())) {
+                  begin(found.partitions().get(0).origin(), fetching.startsAtEarliest());
+                }
+              });
     }
+  }
+
+  /**
+   * @param fromEarliest the worker's wish, which wins over the queue's setting
+   */
+  private void begin(Origin origin, boolean fromEarliest) {
     ShareConfig config = context.configOf(groupId);
+    Asked asked = fromEarliest ? Asked.PAST : config.start().isEmpty() ? Asked.END : Asked.POLICY;
     OffsetResult end = log.end(config.isolation());
-    Optional<Duration> age = ShareSettings.age(config.start());
+    Optional<Duration> age = config.start().flatMap(ShareSettings::age);
     if (!succeeded(end.error(), end.reason())) {
       return;
-    } else if (isAdded
-        || (fetching != null && fetching.startsAtEarliest())
-        || config.start().equals("earliest")) {
+    } else if (StartRule.decide(Position.NONE, origin, asked) == Start.OFFSET_ZERO) {
+      create(0);
+    } else if (fromEarliest || config.start().equals(Optional.of("earliest"))) {
       create(end.logStartOffset());
     } else if (age.isEmpty()) {
       create(end.offset());

@@ -458,7 +458,7 @@ paths:
         - {name: onSlow, in: query, schema: {type: string, enum: [wait, skip], default: wait}}
         - name: onOutOfRange
           in: query
-          schema: {type: string, enum: [earliest, latest, error], default: earliest}
+          schema: {type: string, enum: [earliest, latest, nearest, error], default: earliest}
         - name: isolation
           in: query
           description: committed (the default) excludes the records of transactions that are open or were aborted.

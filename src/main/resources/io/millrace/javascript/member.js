@@ -1,5 +1,6 @@
 /** The part of a reader that is a member of a group: its partitions, their commits, and its return after a lost connection. */
 import { ManualCommits } from './commits.js';
+import { toCursor } from './history.js';
 import { keyOf } from './positions.js';
 import { randomId } from './writes.js';
 
@@ -25,6 +26,9 @@ export class GroupMember {
 
   /** @type {Map<string, Position>} Its positions when its connection ended. */
   #kept = new Map();
+
+  /** @type {Map<string, string>} The id that each topic had at first. The subscription's own offsets are in that topic. */
+  #firstIds = new Map();
 
   /** @type {Map<string, bigint>} The offsets that it knows the group to have. */
   #committed = new Map();
@@ -64,12 +68,21 @@ export class GroupMember {
     return [...this.#kept.values()];
   }
 
-  /** The fields of the subscription with which it joins, or joins again. */
-  get joining() {
+  /**
+   * The fields of the subscription with which it joins, or joins again.
+   * @param {import('./queue.js').Stream} stream
+   */
+  joining(stream) {
     // The start applies where the group has no offset yet, and the end of the log has moved on.
     const isMoving = this.#kept.size > 0 && ['latest', 'last'].includes(this.#options.start ?? 'latest');
+    /** @type {Position[] | undefined} */
+    const offsets = isMoving ? this.kept : this.#options.offsets;
+    // With the ids of their topics, the offsets are not applied to a later topic of the same name.
+    const ids = offsets?.map((each) => [keyOf(each), { partition: each.partition, nextOffset: 0, topicId: isMoving ? this.#positions.topicIdOf(keyOf(each)) : this.#firstIds.get(each.topic) }]);
+    const known = [...new Map(/** @type {[string, Message][]} */ (ids)).values()].filter(({ topicId }) => topicId);
     return {
-      ...(isMoving && { start: 'offsets', offsets: this.kept, lastRecords: null }),
+      ...(isMoving && { start: 'offsets', offsets, lastRecords: null }),
+      ...(offsets && stream.has('startRule') && { resumeToken: toCursor(stream.clusterId(), known) }),
       ...(this.#memberId && { memberId: this.#memberId, memberEpoch: this.#memberEpoch }),
     };
   }
@@ -119,6 +132,7 @@ export class GroupMember {
     for (const position of positions) {
       const key = keyOf(position);
       const start = BigInt(position.nextOffset);
+      if (!this.#firstIds.has(position.topic)) this.#firstIds.set(position.topic, position.topicId);
       const isSameLog = this.#positions.topicIdOf(key) === position.topicId;
       const kept = isSameLog ? this.#kept.get(key)?.offset ?? start : start;
       this.#positions.move(position, kept > start && start >= (this.#committed.get(key) ?? Infinity) ? kept : start);

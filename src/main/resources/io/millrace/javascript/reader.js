@@ -141,7 +141,7 @@ export class Reader {
     this.#owed = { records: 0, bytes: 0 };
     if (this.#table) this.#table.isRestarting = false;
     if (this.#member) {
-      Object.assign(message, this.#member.joining);
+      Object.assign(message, this.#member.joining(this.#stream));
     } else if (this.#wasOpen) {
       // Another cluster, as after a failover, has the same offsets but other epochs.
       const resumeToken = this.#clusterId === this.#stream.clusterId() ? this.resumeToken : null;

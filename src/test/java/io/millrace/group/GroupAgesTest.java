@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.StartRule.Origin;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -14,6 +15,7 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -145,6 +147,76 @@ class GroupAgesTest {
     // then
     assertThat(isNew("g", OLD)).isFalse();
     assertThat(isNew("g", LATER)).isTrue();
+  }
+
+  /** Subscribes now, and returns the origin of each topic's first partition. */
+  private List<Origin> subscribe(String pattern, TopicName... topics) {
+    ClusterImage image = driver.image();
+    GroupReply.Origins reply =
+        driver.ask(
+            new GroupRequest.FindOrigins(
+                "g",
+                image.version(),
+                Stream.of(topics).map(TopicName::value).toList(),
+                pattern,
+                Stream.of(topics)
+                    .flatMap(name -> image.topic(name).stream())
+                    .map(topic -> topic.partitionId(0))
+                    .toList()));
+    reply.error().requireNone();
+    return reply.partitions().stream().map(GroupReply.PartitionOrigin::origin).toList();
+  }
+
+  @Test
+  void shouldTellAnAwaitedTopicFromANewerOneThatExistedWhenItWasNamed() {
+    // given
+    TopicName matched = new TopicName("matched");
+    TopicName added = new TopicName("added");
+    subscribe("", OLD, LATER);
+    subscribe("m.*");
+
+    // when
+    List.of(LATER, matched, added).forEach(this::create);
+    driver.reload();
+
+    // then the answers stay, although each subscription is stored
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(subscribe("", OLD, LATER, added))
+          .containsExactly(Origin.OLD, Origin.AWAITED_TOPIC, Origin.NEWER_TOPIC);
+      assertThat(subscribe("m.*", matched)).containsExactly(Origin.AWAITED_TOPIC);
+    }
+  }
+
+  @Test
+  void shouldKeepNothingOfARefusedGroupAfterTheRetentionOfOffsets() {
+    // given
+    subscribe("", OLD, LATER);
+    assertThat(driver.keyCount()).isPositive();
+
+    // when
+    driver.advance(8 * DAY_MS);
+
+    // then
+    assertThat(driver.keyCount()).isZero();
+  }
+
+  @Test
+  void shouldForgetTheDeletedTopicsOfAGroupThatLasts() {
+    // given
+    driver.ask(new GroupRequest.OpenShareGroup("g"));
+    subscribe("", OLD);
+    int keys = driver.keyCount();
+    create(LATER);
+    subscribe("", LATER);
+
+    // when
+    driver.deleteTopic(LATER);
+    driver.advance(8 * DAY_MS);
+
+    // then
+    assertThat(driver.keyCount()).isEqualTo(keys);
+    create(LATER);
+    assertThat(subscribe("", LATER)).containsExactly(Origin.NEWER_TOPIC);
   }
 
   @Test

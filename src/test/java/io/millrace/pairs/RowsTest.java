@@ -49,6 +49,7 @@ class RowsTest {
               Feature.ADDED_PARTITIONS,
               Feature.SPLITS,
               Feature.NEW_TOPICS,
+              Feature.FIRST_SUBSCRIPTIONS,
               Feature.STORED_LOCKS,
               Feature.SIEVES,
               Feature.GATEWAYS,

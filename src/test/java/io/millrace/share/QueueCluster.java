@@ -4,6 +4,7 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StartRule;
 import io.millrace.model.StateMemory;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -12,6 +13,8 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.ShareSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.group.GroupError;
+import io.millrace.model.group.GroupReply;
+import io.millrace.model.group.GroupRequest;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.share.QueueHeaders;
@@ -246,6 +249,16 @@ final class QueueCluster {
       call(
           reply -> reply.accept(GroupError.NONE),
           GroupError.of(ErrorCode.REQUEST_TIMED_OUT),
+          whenAnswered);
+    }
+
+    @Override
+    public void findOrigins(
+        GroupRequest.FindOrigins request, Consumer<GroupReply.Origins> whenAnswered) {
+      var old = new GroupReply.PartitionOrigin(StartRule.Origin.OLD, false, Long.MAX_VALUE);
+      call(
+          reply -> reply.accept(new GroupReply.Origins(GroupError.NONE, 0, List.of(old))),
+          GroupReply.Origins.refused(GroupError.of(ErrorCode.REQUEST_TIMED_OUT)),
           whenAnswered);
     }
 

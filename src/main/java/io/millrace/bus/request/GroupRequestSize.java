@@ -45,6 +45,9 @@ public final class GroupRequestSize {
       size += OBJECT_BYTES * sizeOf(fetch.partitions());
     } else if (request instanceof GroupRequest.FindAddedPartitions find) {
       size += OBJECT_BYTES * find.partitions().size();
+    } else if (request instanceof GroupRequest.FindOrigins find) {
+      size += OBJECT_BYTES * (find.topics().size() + find.partitions().size());
+      size += find.pattern().length();
     } else if (request instanceof GroupRequest.DeleteOffsets delete) {
       size += OBJECT_BYTES * delete.partitions().size();
     }

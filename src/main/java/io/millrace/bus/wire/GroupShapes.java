@@ -35,7 +35,8 @@ final class GroupShapes {
               GroupRequest.DescribeShareOffsets.class,
               GroupRequest.ResetShareOffsets.class,
               GroupRequest.DeleteShareOffsets.class,
-              GroupRequest.FindAddedPartitions.class));
+              GroupRequest.FindAddedPartitions.class,
+              GroupRequest.FindOrigins.class));
   static final RecordShape REPLIES =
       ShapeFactory.body(
           GroupReply.class,
@@ -52,7 +53,8 @@ final class GroupShapes {
               GroupReply.StreamsHeartbeatDone.class,
               GroupReply.StreamsDescribed.class,
               GroupReply.ShareOffsets.class,
-              GroupReply.AddedPartitions.class));
+              GroupReply.AddedPartitions.class,
+              GroupReply.Origins.class));
 
   private GroupShapes() {}
 }

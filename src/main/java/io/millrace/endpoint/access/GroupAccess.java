@@ -42,6 +42,7 @@ public final class GroupAccess {
           Map.entry(GroupRequest.CommitInTransaction.class, Operation.READ),
           Map.entry(GroupRequest.FetchOffsets.class, Operation.DESCRIBE),
           Map.entry(GroupRequest.FindAddedPartitions.class, Operation.DESCRIBE),
+          Map.entry(GroupRequest.FindOrigins.class, Operation.READ),
           Map.entry(GroupRequest.Describe.class, Operation.DESCRIBE),
           Map.entry(GroupRequest.DescribeStreams.class, Operation.DESCRIBE),
           Map.entry(GroupRequest.DeleteOffsets.class, Operation.DELETE),

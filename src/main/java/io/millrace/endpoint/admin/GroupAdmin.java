@@ -85,7 +85,7 @@ public final class GroupAdmin {
    *
    * @param from the committed offsets before it
    * @param to one for each partition
-   * @param memberCount a group with members refuses it
+   * @param memberCount the members that have to stop first; 0 if none reads the topic
    * @param dropped for a queue, the numbers of unfinished records below the new offsets
    */
   public record Reset(
@@ -253,8 +253,8 @@ public final class GroupAdmin {
   }
 
   /**
-   * Sets committed offsets, each with its own result; fails with NON_EMPTY_GROUP while the group
-   * has members.
+   * Sets committed offsets, each with its own result; fails with NON_EMPTY_GROUP while a member
+   * reads one of the topics.
    */
   public Future<List<PartitionResult>> reset(String group, List<OffsetCommit> offsets) {
     require(READ, offsets.stream().map(OffsetCommit::partition).toList());
@@ -334,7 +334,7 @@ public final class GroupAdmin {
                     new Reset(
                         from.result(),
                         to.result(),
-                        described.result().map(found -> found.members().size()).orElse(0),
+                        described.result().map(found -> blockingMembers(found, topic)).orElse(0),
                         dropped));
     return validateOnly
         ? plan
@@ -346,6 +346,20 @@ public final class GroupAdmin {
                           results.forEach(GroupAdmin::requireMoved);
                           return wanted;
                         }));
+  }
+
+  /** All members, unless they are consumers and none of them reads the topic. */
+  private int blockingMembers(GroupReply.Described group, String topic) {
+    boolean isRead =
+        group.type() == GroupType.SHARE
+            || group.members().stream()
+                .map(this::member)
+                .anyMatch(
+                    each ->
+                        each.topics().contains(topic)
+                            || each.assigned().stream()
+                                .anyMatch(partition -> partition.topic().value().equals(topic)));
+    return isRead ? group.members().size() : 0;
   }
 
   private Future<List<OffsetCommit>> offsetsAt(TopicImage topic, long timestampMs) {

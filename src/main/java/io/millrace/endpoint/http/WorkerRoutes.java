@@ -9,6 +9,7 @@ import io.millrace.endpoint.OutgoingMemory;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.session.RefusedStream;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.queue.QueueTake;
 import io.millrace.model.ErrorCode;
@@ -83,7 +84,20 @@ final class WorkerRoutes implements HttpRoutes {
             ContentDecoder.isAsked("decode", context.request().getParam("decode")));
     body.refuseOthers();
     memory.requireRoom();
-    QueueTake take = new QueueTake(sessions, access, options);
+    try {
+      answer(context, new QueueTake(sessions, access, options));
+    } catch (StreamException e) {
+      RefusedStream.refuse(
+              sessions,
+              e,
+              () ->
+                  QueueTake.storeAttempt(
+                      sessions, access, options.group(), options.topics(), options.fromEarliest()))
+          .onFailure(context::fail);
+    }
+  }
+
+  private void answer(RoutingContext context, QueueTake take) {
     waiting.add(take);
     context.addEndHandler(ended -> take.cancel());
     if (context.response().closed()) {

@@ -61,6 +61,7 @@ public final class SessionRouting {
   private boolean isRoute;
   private boolean moves;
   private boolean wantsAncestors;
+  private boolean knowsStartRule;
   private long askedAtAgeMs;
 
   /** The last topic to which the client has written a record with both a key and a partition. */
@@ -210,12 +211,18 @@ public final class SessionRouting {
     learnsNodes = isTcp() && features.contains(Features.NODES);
     moves = features.contains(Features.MOVES);
     wantsAncestors = features.contains(Features.SPLITS);
+    knowsStartRule = features.contains(Features.START_RULE);
     onImage();
   }
 
   /** True if the client orders the partitions of split topics in its own buffers. */
   public boolean wantsAncestors() {
     return wantsAncestors;
+  }
+
+  /** True if the client has announced {@link Features#START_RULE}. */
+  public boolean knowsStartRule() {
+    return knowsStartRule;
   }
 
   /** Tells the client of changed topics, and of changed addresses of the nodes. */

@@ -8,6 +8,7 @@ import io.millrace.group.GroupRecord.ClassicGroupStored;
 import io.millrace.group.GroupRecord.ConsumerGroupEpoch;
 import io.millrace.group.GroupRecord.ConsumerMemberStored;
 import io.millrace.group.GroupRecord.CurrentAssignmentStored;
+import io.millrace.group.GroupRecord.FirstSubscriptionStored;
 import io.millrace.group.GroupRecord.OffsetCommitted;
 import io.millrace.group.GroupRecord.StreamsGroupStored;
 import io.millrace.group.GroupRecord.StreamsMemberStored;
@@ -21,6 +22,7 @@ import io.millrace.group.record.StoredClassicGroup;
 import io.millrace.group.record.StoredConsumerGroup;
 import io.millrace.group.record.StoredConsumerMember;
 import io.millrace.group.record.StoredCurrentAssignment;
+import io.millrace.group.record.StoredFirstSubscription;
 import io.millrace.group.record.StoredGroupAge;
 import io.millrace.group.record.StoredOffset;
 import io.millrace.group.record.StoredShareGroup;
@@ -30,9 +32,11 @@ import io.millrace.group.record.StoredStreamsMember;
 import io.millrace.group.record.StoredStreamsTopology;
 import io.millrace.group.record.StoredTargetAssignment;
 import io.millrace.group.record.StoredTargetEpoch;
+import io.millrace.group.record.SubscriptionKey;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The codec of {@link GroupRecord}s: their keys and values in {@code __consumer_offsets}.
@@ -41,7 +45,7 @@ import java.util.List;
  */
 public final class GroupRecordCodec extends AvroRecordCodec<GroupRecord> {
   static final ReleasedSchemas RELEASED =
-      new ReleasedSchemas("group-schemas", List.of("v1", "v2", "v3", "v4", "v5"));
+      new ReleasedSchemas("group-schemas", List.of("v1", "v2", "v3", "v4", "v5", "v6"));
 
   static final List<RecordKind<? extends GroupRecord, ?, ?, ?>> KINDS =
       List.of(
@@ -185,7 +189,33 @@ public final class GroupRecordCodec extends AvroRecordCodec<GroupRecord> {
                       age.getImageVersion(),
                       age.getIdleSinceMs(),
                       age.getDroppedTopicIds().stream().map(TopicId::parse).toList()),
-              (key, value) -> new GroupRecord.GroupAgeStored(key.getGroupId(), value)));
+              (key, value) -> new GroupRecord.GroupAgeStored(key.getGroupId(), value)),
+          new RecordKind<>(
+              (short) 14,
+              FirstSubscriptionStored.class,
+              SubscriptionKey::new,
+              StoredFirstSubscription::new,
+              record ->
+                  new SubscriptionKey(
+                      record.groupId(), record.to().name(), record.to().isPattern()),
+              FirstSubscriptionStored::value,
+              first ->
+                  new StoredFirstSubscription(
+                      first.imageVersion(),
+                      first.sinceMs(),
+                      first.topicId().map(TopicId::toString).orElse(null),
+                      first.partitionCount()),
+              first ->
+                  new GroupRecord.FirstSubscription(
+                      first.getImageVersion(),
+                      first.getSinceMs(),
+                      Optional.ofNullable(first.getTopicId()).map(TopicId::parse),
+                      first.getPartitionCount()),
+              (key, value) ->
+                  new FirstSubscriptionStored(
+                      key.getGroupId(),
+                      new GroupRecord.Subscribed(key.getName(), key.getIsPattern()),
+                      value)));
 
   public GroupRecordCodec() {
     super(KINDS, RELEASED);

@@ -45,7 +45,8 @@ public final class MetadataRecordCodec {
    * release's folder of resources has only the schemas that it added or changed.
    */
   static final List<String> RELEASES =
-      List.of("v1", "v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12", "v13");
+      List.of(
+          "v1", "v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12", "v13", "v14");
 
   static final List<Schema> CURRENT = RecordDecoding.schemas();
 

@@ -101,6 +101,11 @@ public final class SettingValues {
     return given.isEmpty() ? others : new SettingValues(this, others);
   }
 
+  /** True if a setting has a value of its own, even one that equals its default. */
+  public boolean isGiven(Setting<?> setting) {
+    return given.containsKey(setting.name());
+  }
+
   /** The given values as they were written, except that durations and sizes are numbers. */
   public Map<String, String> given() {
     return given;

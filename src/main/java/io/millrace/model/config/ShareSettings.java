@@ -36,7 +36,8 @@ public final class ShareSettings {
       Setting.text("group.share.auto.offset.reset", "latest")
           .restricted(
               "latest, earliest, or a duration such as by_duration:PT1H", ShareSettings::isStart)
-          .doc("Where a queue starts in a topic that it has not consumed before.");
+          .doc(
+              "Where a queue starts in a topic that it has not consumed before. Unless this is set, it reads all of a topic that is newer than itself.");
   public static final Setting<IsolationLevel> GROUP_SHARE_ISOLATION_LEVEL =
       Setting.choice("group.share.isolation.level", IsolationLevel.READ_UNCOMMITTED)
           .inAnyCase()

@@ -1,5 +1,6 @@
 package io.millrace.model.group;
 
+import io.millrace.model.StartRule;
 import io.millrace.model.TopicPartition;
 import java.util.List;
 import java.util.Optional;
@@ -140,6 +141,27 @@ public sealed interface GroupReply {
 
   /** The partitions that are known to be newer than the group's first commit in their topic. */
   record AddedPartitions(GroupError error, List<TopicPartition> partitions) implements GroupReply {}
+
+  /**
+   * The origins of partitions, in the order of the request.
+   *
+   * @param nowMs the coordinator's time
+   */
+  record Origins(GroupError error, long nowMs, List<PartitionOrigin> partitions)
+      implements GroupReply {
+    public static Origins refused(GroupError error) {
+      return new Origins(error, 0, List.of());
+    }
+  }
+
+  /**
+   * A group's past in one partition.
+   *
+   * @param isCommitted false also for the offset 0 that is assumed in the child of a split
+   * @param subscribedMs the time of the first subscription to its topic; {@link Long#MAX_VALUE} if
+   *     that is unknown
+   */
+  record PartitionOrigin(StartRule.Origin origin, boolean isCommitted, long subscribedMs) {}
 
   /**
    * The description of a group. A group that does not exist is {@link GroupState#DEAD} with

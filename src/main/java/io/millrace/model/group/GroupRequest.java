@@ -237,6 +237,22 @@ public sealed interface GroupRequest<R extends GroupReply> {
   record FindAddedPartitions(String groupId, List<TopicPartition> partitions)
       implements GroupRequest<GroupReply.AddedPartitions> {}
 
+  /**
+   * Stores the group's first subscription to each of these topics, and returns the origins of some
+   * partitions. A group that is unknown begins with it.
+   *
+   * @param imageVersion of the image in which the reader subscribed
+   * @param topics the names in the subscription, or the matches of its pattern in that image
+   * @param pattern empty for none
+   */
+  record FindOrigins(
+      String groupId,
+      long imageVersion,
+      List<String> topics,
+      String pattern,
+      List<PartitionId> partitions)
+      implements GroupRequest<GroupReply.Origins> {}
+
   /** Deletes committed offsets of topics that no member is subscribed to (KIP-496). */
   record DeleteOffsets(String groupId, List<TopicPartition> partitions)
       implements GroupRequest<GroupReply.OffsetsDeleted> {}

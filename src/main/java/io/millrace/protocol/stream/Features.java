@@ -186,5 +186,11 @@ public final class Features {
   /** The server knows describeMetadataVersion. */
   public static final String METADATA_VERSION = "metadataVersion";
 
+  /**
+   * The server takes onOutOfRange {@code nearest}, and a resume token beside the offsets of a
+   * member. The client sends onOutOfRange {@code latest} only if its user has chosen that.
+   */
+  public static final String START_RULE = "startRule";
+
   private Features() {}
 }

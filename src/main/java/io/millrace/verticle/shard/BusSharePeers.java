@@ -94,6 +94,15 @@ final class BusSharePeers implements SharePeers {
   }
 
   @Override
+  public void findOrigins(
+      GroupRequest.FindOrigins request, Consumer<GroupReply.Origins> whenAnswered) {
+    call(
+        clients -> clients.askGroup(request, this::deadlineNanos),
+        (code, reason) -> GroupReply.Origins.refused(new GroupError(code, reason)),
+        whenAnswered);
+  }
+
+  @Override
   public void append(PartitionId partition, ByteBuffer batch, Consumer<BatchResult> whenAnswered) {
     call(
         clients -> {

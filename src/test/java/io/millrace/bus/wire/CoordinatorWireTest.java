@@ -12,6 +12,7 @@ import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.Scope;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StartRule;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -154,6 +155,8 @@ class CoordinatorWireTest {
     return Stream.of(
         new GroupRequest.ShareHeartbeat("g", "m", ORIGIN, 0, "rack", List.of("a", "b")),
         new GroupRequest.ShareHeartbeat("g", "m", ORIGIN, -1, null, null),
+        new GroupRequest.FindOrigins(
+            "g", 7, List.of("flights"), "f.*", List.of(new PartitionId(new TopicId(1, 2), 3))),
         new GroupRequest.OpenShareGroup("g"),
         new GroupRequest.DescribeShareOffsets("g"),
         new GroupRequest.ResetShareOffsets("g", Map.of(SHARE_OFFSET.partition(), 1L << 40)),
@@ -184,6 +187,12 @@ class CoordinatorWireTest {
             GroupError.NONE,
             List.of(new GroupReply.CommittedOffset(PARTITION, -1, -1, "", GroupError.NONE))),
         new GroupReply.AddedPartitions(GroupError.NONE, List.of(PARTITION)),
+        new GroupReply.Origins(
+            GroupError.NONE,
+            9,
+            Stream.of(StartRule.Origin.values())
+                .map(origin -> new GroupReply.PartitionOrigin(origin, true, 8))
+                .toList()),
         new GroupReply.OffsetsDeleted(GroupError.NONE, List.of()),
         new GroupReply.Described(
             GroupError.NONE,

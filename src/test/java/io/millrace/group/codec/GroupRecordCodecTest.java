@@ -88,7 +88,8 @@ class GroupRecordCodecTest {
             "000a0267026d",
             "000b0267",
             "000c0267026d",
-            "000d0267");
+            "000d0267",
+            "000e02670e666c696768747300");
   }
 
   /** Or a node that is not upgraded yet could not take a group over. */
@@ -97,7 +98,7 @@ class GroupRecordCodecTest {
   void shouldWriteWhatTheFirstReleaseReadsIfItCanSayIt(GroupRecord record) {
     // given
     boolean isNew =
-        record.getClass().getSimpleName().matches("(Streams|Share|GroupAge).*")
+        record.getClass().getSimpleName().matches("(Streams|Share|GroupAge|FirstSubscription).*")
             || (record instanceof GroupRecord.OffsetCommitted offset
                 && offset.value().initialPartitionCount() > 0)
             || (record instanceof GroupRecord.ConsumerMemberStored member

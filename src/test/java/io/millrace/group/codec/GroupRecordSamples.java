@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 /** Facts of every kind, with and without a value. */
 final class GroupRecordSamples {
   static final TopicId TOPIC = new TopicId(-5, 77);
+  private static final GroupRecord.Subscribed FLIGHTS =
+      new GroupRecord.Subscribed("flights", false);
   private static final ClientOrigin ORIGIN = new ClientOrigin("app", "/127.0.0.1");
   private static final OpaqueBytes BYTES = OpaqueBytes.of(new byte[] {0, -1, 7});
 
@@ -103,7 +105,12 @@ final class GroupRecordSamples {
         new GroupRecord.ShareGroupStored("g", new GroupRecord.ShareGroupValue(4, -7, "why")),
         new GroupRecord.ShareMemberStored("g", "m", shareMember()),
         new GroupRecord.GroupAgeStored(
-            "g", new GroupRecord.GroupAge(4_711, -1, List.of(new TopicId(1, 2)))));
+            "g", new GroupRecord.GroupAge(4_711, -1, List.of(new TopicId(1, 2)))),
+        new GroupRecord.FirstSubscriptionStored("g", FLIGHTS, firstSubscription()));
+  }
+
+  private static GroupRecord.FirstSubscription firstSubscription() {
+    return new GroupRecord.FirstSubscription(4_711, 9, Optional.of(new TopicId(1, 2)), 3);
   }
 
   private static ShareMember shareMember() {
@@ -168,6 +175,7 @@ final class GroupRecordSamples {
         new GroupRecord.StreamsMemberStored("g", "m", null),
         new GroupRecord.ShareGroupStored("g", null),
         new GroupRecord.ShareMemberStored("g", "m", null),
-        new GroupRecord.GroupAgeStored("g", null));
+        new GroupRecord.GroupAgeStored("g", null),
+        new GroupRecord.FirstSubscriptionStored("g", FLIGHTS, null));
   }
 }

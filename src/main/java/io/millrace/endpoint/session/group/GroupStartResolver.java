@@ -1,80 +1,111 @@
 package io.millrace.endpoint.session.group;
 
-import io.millrace.endpoint.access.GroupAccess;
+import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.read.RecordStream;
 import io.millrace.endpoint.session.read.StartResolver;
+import io.millrace.endpoint.session.read.StartResolver.GroupPast;
+import io.millrace.endpoint.session.read.StartResolver.StartPosition;
 import io.millrace.endpoint.session.read.StartSpec;
 import io.millrace.endpoint.session.read.StreamCursor;
+import io.millrace.endpoint.session.read.SubscribedTopics;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StreamException;
+import io.millrace.model.StartRule;
+import io.millrace.model.StartRule.Origin;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupReply.CommittedOffset;
-import io.millrace.model.group.GroupReply.OffsetsFetched;
+import io.millrace.model.group.GroupReply.PartitionOrigin;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupRequest.FetchOffsets;
+import io.millrace.model.group.GroupRequest.FindOrigins;
+import io.millrace.model.image.DeletedTopics;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ResumeToken;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The lookup of the positions at which a member starts to read its partitions: the group's
- * committed offset; without one, the start of the subscription; in partitions that were created
- * after the subscription, the group, or the group's first commit in their topic, their beginning,
- * so that no record is missed.
+ * The lookup of the positions at which a member starts to read its partitions. It gathers the
+ * group's past for {@link StartRule}: its commits, and the origins of the partitions.
  *
  * <p>Threading: its session's.
  */
 final class GroupStartResolver {
   private final RecordStream stream;
   private final SessionLoop loop;
-  private final GroupAccess groups;
+  private final GroupRequests requests;
   private final String group;
   private final StartSpec start;
   private final boolean isReconnected;
+  private final long imageVersion;
+  private final List<String> topics;
+  private final String pattern;
   private final Map<TopicId, Integer> knownPartitions = new HashMap<>();
+
+  /** The coordinator's time of this subscription. An earlier one is that of another member. */
+  private long subscribedMs = Long.MAX_VALUE;
 
   GroupStartResolver(
       RecordStream stream,
-      GroupAccess groups,
+      GroupRequests requests,
       GroupOptions options,
       StartSpec start,
-      List<TopicImage> topics) {
+      SubscribedTopics subscribed) {
     this.stream = stream;
     this.loop = stream.session().loop();
-    this.groups = groups;
+    this.requests = requests;
     this.group = options.group();
     this.isReconnected = options.memberEpoch() > MemberRequests.JOINING_EPOCH;
     this.start = start;
-    topics.forEach(topic -> knownPartitions.put(topic.id(), topic.partitions().size()));
+    this.imageVersion = loop.image().version();
+    this.pattern = subscribed.patternText();
+    List<TopicImage> found = subscribed.topics();
+    this.topics = found.stream().map(topic -> topic.name().value()).toList();
+    found.forEach(topic -> knownPartitions.put(topic.id(), topic.partitions().size()));
   }
 
   /**
    * Start positions.
    *
-   * @param committed positions that the group has; a partition that is missing has none
-   * @param skippedFrom the first offsets of partitions that begin at their end, although the group
-   *     has read their topic before
+   * @param committed the partitions in which the group has an offset
    */
-  record Found(
-      Map<PartitionId, StartResolver.StartPosition> positions,
-      Map<PartitionId, ResumeToken.Position> committed,
-      Map<PartitionId, StartResolver.StartPosition> skippedFrom) {
-    StartResolver.StartPosition place(PartitionId partition) {
+  record Found(Map<PartitionId, StartPosition> positions, Set<PartitionId> committed) {
+    StartPosition place(PartitionId partition) {
       return Objects.requireNonNull(
           positions.get(partition), "a start position that was requested");
     }
+  }
+
+  /**
+   * Tells the coordinator of the subscription, for the case that the member gets no partition. If
+   * that fails, {@link #find} tells it.
+   */
+  void storeSubscription() {
+    if (loop.image().supports(Feature.FIRST_SUBSCRIPTIONS)) {
+      requests.ask(originsOf(List.of())).onSuccess(this::onOrigins);
+    }
+  }
+
+  private FindOrigins originsOf(List<PartitionId> partitions) {
+    return new FindOrigins(group, imageVersion, topics, pattern, partitions);
+  }
+
+  private void onOrigins(GroupReply.Origins reply) {
+    subscribedMs = Math.min(subscribedMs, reply.nowMs());
   }
 
   /**
@@ -83,132 +114,188 @@ final class GroupStartResolver {
    */
   Future<Found> find(List<StreamCursor> cursors) {
     List<TopicPartition> names = cursors.stream().map(StreamCursor::name).toList();
-    FetchOffsets request = new FetchOffsets(group, null, GroupRequest.NO_GENERATION, names, true);
-    return groups
+    return fetchOffsets(names, true)
+        .compose(
+            offsets ->
+                findOrigins(cursors, offsets)
+                    .compose(origins -> resolve(cursors, offsets, origins)));
+  }
+
+  private Future<List<CommittedOffset>> fetchOffsets(List<TopicPartition> names, boolean isStable) {
+    return ask(new FetchOffsets(group, null, GroupRequest.NO_GENERATION, names, isStable))
+        .map(GroupReply.OffsetsFetched::offsets);
+  }
+
+  private <R extends GroupReply> Future<R> ask(GroupRequest<R> request) {
+    return requests
+        .groups()
         .ask(request, loop.requestDeadline())
         .answer()
-        .compose(fetched -> findAdded(fetched).compose(added -> resolve(cursors, fetched, added)));
+        .map(GroupReply::requireSuccess);
   }
 
   /**
-   * The partitions without an offset that are newer than the group. A missing offset alone does not
-   * show that: another member of a new group may have committed first.
+   * The origins of the partitions that may lack a commit. A missing offset alone does not show that
+   * a partition is new: another member of a new group may have committed first.
    */
-  private Future<Set<TopicPartition>> findAdded(OffsetsFetched fetched) {
-    List<TopicPartition> open =
-        fetched.offsets().stream()
-            .filter(each -> each.offset() < 0)
-            .map(CommittedOffset::partition)
-            .filter(this::maySkipRecords)
+  private Future<Map<PartitionId, PartitionOrigin>> findOrigins(
+      List<StreamCursor> cursors, List<CommittedOffset> offsets) {
+    List<StreamCursor> open =
+        IntStream.range(0, cursors.size())
+            .filter(i -> offsets.get(i).offset() <= 0)
+            .mapToObj(cursors::get)
             .toList();
     if (open.isEmpty() || !loop.image().supports(Feature.ADDED_PARTITIONS)) {
-      return Future.succeededFuture(Set.of());
+      return Future.succeededFuture(Map.of());
+    } else if (!loop.image().supports(Feature.FIRST_SUBSCRIPTIONS)) {
+      return findAdded(open);
     }
-    return groups
-        .ask(new GroupRequest.FindAddedPartitions(group, open), loop.requestDeadline())
-        .answer()
+    List<PartitionId> ids = open.stream().map(cursor -> cursor.partition).toList();
+    return ask(originsOf(ids))
+        .onSuccess(this::onOrigins)
         .map(
-            added -> {
-              added.error().requireNone();
-              return Set.copyOf(added.partitions());
-            });
+            reply ->
+                IntStream.range(0, ids.size())
+                    .boxed()
+                    .collect(Collectors.toMap(ids::get, reply.partitions()::get)));
   }
 
-  /**
-   * False if the subscription starts at the first record, or at an offset of its own choice. The
-   * offsets of a member that reconnects may be those of a deleted topic with the same name.
-   */
-  private boolean maySkipRecords(TopicPartition partition) {
-    return start instanceof StartSpec.Offsets named
-        ? isReconnected || !names(named, partition)
-        : !(start instanceof StartSpec.Earliest || start instanceof StartSpec.Resume);
-  }
-
-  /**
-   * True if the client knows its position in a child, for which the coordinator assumes offset 0.
-   */
-  private boolean hasOwnStartInChild(StreamCursor cursor) {
-    return !loop.image().ancestorsOf(cursor.partition).isEmpty()
-        && (start instanceof StartSpec.Resume
-            || start instanceof StartSpec.Earliest
-            || (start instanceof StartSpec.Offsets named && names(named, cursor.name())));
-  }
-
-  private static boolean names(StartSpec.Offsets named, TopicPartition partition) {
-    return named
-        .byTopic()
-        .getOrDefault(partition.topic().value(), Map.of())
-        .containsKey(partition.partition());
+  /** An older coordinator only tells which partitions are not old. */
+  private Future<Map<PartitionId, PartitionOrigin>> findAdded(List<StreamCursor> open) {
+    List<TopicPartition> names = open.stream().map(StreamCursor::name).toList();
+    PartitionOrigin awaited = new PartitionOrigin(Origin.AWAITED_TOPIC, false, Long.MAX_VALUE);
+    return ask(new GroupRequest.FindAddedPartitions(group, names))
+        .map(added -> Set.copyOf(added.partitions()))
+        .map(
+            added ->
+                open.stream()
+                    .filter(cursor -> added.contains(cursor.name()))
+                    .collect(Collectors.toMap(cursor -> cursor.partition, cursor -> awaited)));
   }
 
   private Future<Found> resolve(
-      List<StreamCursor> cursors, OffsetsFetched fetched, Set<TopicPartition> added) {
-    fetched.error().requireNone();
-    Map<PartitionId, ResumeToken.Position> committed = new HashMap<>();
-    List<StreamCursor> resumed = new ArrayList<>();
-    List<StreamCursor> asked = new ArrayList<>();
+      List<StreamCursor> cursors,
+      List<CommittedOffset> offsets,
+      Map<PartitionId, PartitionOrigin> origins) {
+    Map<PartitionId, GroupPast> pasts = new HashMap<>();
     for (int i = 0; i < cursors.size(); i++) {
-      StreamCursor cursor = cursors.get(i);
-      CommittedOffset found = fetched.offsets().get(i);
-      boolean isNowhere = found.error().code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      if (found.error().isError() && !isNowhere) {
-        throw new StreamException(found.error().code(), found.error().reason());
-      }
-      PartitionId partition = cursor.partition;
-      if (found.offset() == 0 && hasOwnStartInChild(cursor)) {
-        asked.add(cursor);
-        continue;
-      } else if (found.offset() >= 0) {
-        committed.put(
-            partition, new ResumeToken.Position(partition, found.offset(), found.leaderEpoch()));
-      }
-      // Resuming without a position reads a partition from its beginning.
-      boolean isNew =
-          added.contains(cursor.name())
-              || partition.partition() >= knownPartitions.getOrDefault(partition.topicId(), 0);
-      (found.offset() >= 0 || isNew ? resumed : asked).add(cursor);
+      PartitionId partition = cursors.get(i).partition;
+      pasts.put(partition, pastOf(partition, offsets.get(i), origins.get(partition)));
     }
+    Set<PartitionId> committed = new HashSet<>(pasts.keySet());
+    committed.removeIf(partition -> Objects.requireNonNull(pasts.get(partition)).commit() == null);
     StartResolver resolver = new StartResolver(stream);
-    Map<PartitionId, StartResolver.StartPosition> positions = new HashMap<>();
+    List<StreamCursor> atEnd = new ArrayList<>();
     return resolver
-        .resolve(new StartSpec.Resume(loop.image().clusterId(), committed), resumed)
-        .onSuccess(positions::putAll)
-        .compose(done -> resolver.resolve(start, asked))
-        .onSuccess(positions::putAll)
-        .compose(done -> inKnownTopics(start instanceof StartSpec.Latest ? asked : List.of()))
-        .compose(skipping -> resolver.resolve(new StartSpec.Earliest(), skipping))
-        .map(skippedFrom -> new Found(positions, committed, skippedFrom));
+        .resolve(start, cursors, pasts, atEnd)
+        .compose(positions -> withGaps(resolver, atEnd, origins, positions))
+        .map(positions -> new Found(positions, committed));
+  }
+
+  private GroupPast pastOf(
+      PartitionId partition, CommittedOffset fetched, @Nullable PartitionOrigin found) {
+    if (fetched.error().code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+      fetched.error().requireNone();
+    }
+    boolean isAssumed =
+        fetched.offset() == 0
+            && !loop.image().ancestorsOf(partition).isEmpty()
+            && (found == null || !found.isCommitted());
+    Origin stored = found == null ? Origin.OLD : found.origin();
+    boolean isLaterTopic = !knownPartitions.containsKey(partition.topicId());
+    boolean isAdded =
+        isAssumed || partition.partition() >= knownPartitions.getOrDefault(partition.topicId(), 0);
+    return new GroupPast(
+        fetched.offset() < 0 || isAssumed
+            ? null
+            : new ResumeToken.Position(partition, fetched.offset(), fetched.leaderEpoch()),
+        isAdded ? Origin.ADDED : stored,
+        start instanceof StartSpec.Resume || !(isLaterTopic || mayBeReplaced(partition, stored)));
+  }
+
+  /** True if the member's own offset may be one of a deleted topic with the same name. */
+  private boolean mayBeReplaced(PartitionId partition, Origin origin) {
+    if (origin == Origin.OLD || !(start instanceof StartSpec.Offsets own)) {
+      return false;
+    }
+    DeletedTopics deleted = loop.image().deletedTopics();
+    return own.readIn()
+        .map(
+            known ->
+                !known.contains(partition)
+                    && known.stream().map(PartitionId::topicId).anyMatch(deleted::contains))
+        .orElse(isReconnected && origin == Origin.AWAITED_TOPIC);
   }
 
   /**
-   * The cursors in whose topic the group has an offset for partition 0, as when a member has
-   * stopped before its first commit.
+   * Adds a gap to each start at the end that passes records which the group has asked for, as when
+   * a member has stopped before its first commit.
    */
-  private Future<List<StreamCursor>> inKnownTopics(List<StreamCursor> cursors) {
-    if (cursors.isEmpty()) {
-      return Future.succeededFuture(cursors);
+  private Future<Map<PartitionId, StartPosition>> withGaps(
+      StartResolver resolver,
+      List<StreamCursor> atEnd,
+      Map<PartitionId, PartitionOrigin> origins,
+      Map<PartitionId, StartPosition> positions) {
+    if (atEnd.isEmpty()) {
+      return Future.succeededFuture(positions);
     }
+    return committedTopics(atEnd)
+        .compose(
+            committed -> {
+              Map<Long, List<StreamCursor>> bySinceMs = new HashMap<>();
+              for (StreamCursor cursor : atEnd) {
+                PartitionOrigin origin = origins.get(cursor.partition);
+                long firstMs = origin == null ? Long.MAX_VALUE : origin.subscribedMs();
+                long sinceMs = committed.contains(cursor.name().topic()) ? 0 : firstMs;
+                if (sinceMs < subscribedMs) {
+                  bySinceMs.computeIfAbsent(sinceMs, any -> new ArrayList<>()).add(cursor);
+                }
+              }
+              return Future.all(
+                  bySinceMs.entrySet().stream()
+                      .map(each -> addGaps(resolver, each.getValue(), each.getKey(), positions))
+                      .toList());
+            })
+        .map(positions);
+  }
+
+  /** If the oldest record is already that new, so may be the deleted ones before it. */
+  private static Future<?> addGaps(
+      StartResolver resolver,
+      List<StreamCursor> cursors,
+      long sinceMs,
+      Map<PartitionId, StartPosition> positions) {
+    var oldest = resolver.find(new StartSpec.Earliest(), cursors);
+    var first = sinceMs == 0 ? oldest : resolver.find(new StartSpec.Timestamp(sinceMs), cursors);
+    return Future.all(oldest, first)
+        .onSuccess(
+            found ->
+                first
+                    .result()
+                    .forEach(
+                        (partition, skipped) -> {
+                          long start =
+                              Objects.requireNonNull(oldest.result().get(partition)).offset();
+                          long from =
+                              sinceMs > 0 && skipped.offset() == start ? 0 : skipped.offset();
+                          positions.computeIfPresent(
+                              partition, (id, end) -> end.afterGap(from, "reset"));
+                        }));
+  }
+
+  /** The topics of these cursors in which the group has an offset for partition 0. */
+  private Future<Set<TopicName>> committedTopics(List<StreamCursor> cursors) {
     List<TopicPartition> firsts =
         cursors.stream()
             .map(cursor -> new TopicPartition(cursor.name().topic(), 0))
             .distinct()
             .toList();
-    return groups
-        .ask(
-            new FetchOffsets(group, null, GroupRequest.NO_GENERATION, firsts, false),
-            loop.requestDeadline())
-        .answer()
+    return fetchOffsets(firsts, false)
         .map(
-            fetched -> {
-              fetched.error().requireNone();
-              Set<TopicName> known =
-                  fetched.offsets().stream()
-                      .filter(each -> each.offset() >= 0)
-                      .map(each -> each.partition().topic())
-                      .collect(Collectors.toSet());
-              return cursors.stream()
-                  .filter(cursor -> known.contains(cursor.name().topic()))
-                  .toList();
-            });
+            offsets ->
+                offsets.stream()
+                    .filter(each -> each.offset() >= 0)
+                    .map(each -> each.partition().topic())
+                    .collect(Collectors.toSet()));
   }
 }

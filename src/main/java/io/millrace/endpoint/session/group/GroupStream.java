@@ -16,7 +16,6 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.TopicPartitions;
 import io.millrace.protocol.stream.message.Assigned;
-import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Revoked;
 import io.millrace.protocol.stream.message.StreamPartition;
 import io.vertx.core.Future;
@@ -50,6 +49,7 @@ public final class GroupStream implements StreamMember {
   private final SessionLoop loop;
   private final GroupOptions options;
   private final GroupMembership membership;
+  private final GroupStartResolver starts;
   private final GroupAssignment assignment;
   private final MemberPositions acknowledgements;
   private final OffsetCommitter committer;
@@ -81,12 +81,8 @@ public final class GroupStream implements StreamMember {
             options,
             new MemberRequests(loop, options, session.origin(), topics, requests.groups()),
             this);
-    this.assignment =
-        new GroupAssignment(
-            loop,
-            access,
-            new GroupStartResolver(stream, requests.groups(), options, start, topics.topics()),
-            this);
+    this.starts = new GroupStartResolver(stream, requests, options, start, topics);
+    this.assignment = new GroupAssignment(loop, access, starts, this);
     this.acknowledgements = new MemberPositions(options.commitsByItself());
     this.committer =
         new OffsetCommitter(this, stream, options, membership, requests, acknowledgements);
@@ -96,6 +92,7 @@ public final class GroupStream implements StreamMember {
 
   /** Completes when the stream is a member; fails if it cannot become one. */
   Future<Void> join() {
+    starts.storeSubscription();
     membership.join();
     return joined.future();
   }
@@ -144,7 +141,7 @@ public final class GroupStream implements StreamMember {
           cursor.partition,
           cursor.name(),
           place.offset(),
-          found.committed().containsKey(cursor.partition) ? place.offset() : -1,
+          found.committed().contains(cursor.partition) ? place.offset() : -1,
           place.leaderEpoch());
     }
     try {
@@ -154,19 +151,6 @@ public final class GroupStream implements StreamMember {
       return;
     }
     tellAssigned(cursors);
-    for (StreamCursor cursor : cursors) {
-      StartResolver.StartPosition first = found.skippedFrom().get(cursor.partition);
-      if (first != null && first.offset() < cursor.position) {
-        session.send(
-            new Gap(
-                stream.id(),
-                cursor.name().topic().value(),
-                cursor.partition.partition(),
-                first.offset(),
-                cursor.position,
-                "reset"));
-      }
-    }
     pollTimeout.expectActivity(isActivityExpected());
     cursors.forEach(stream::toBehind);
     stream.pump();

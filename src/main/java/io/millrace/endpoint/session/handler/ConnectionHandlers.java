@@ -142,6 +142,7 @@ final class ConnectionHandlers {
                 Features.SPLITS,
                 Features.SPLIT_BOUNDARIES,
                 Features.METADATA_VERSION,
+                Features.START_RULE,
                 Features.TICKET_CHANGES,
                 Features.AUTH));
     if (loop.image().supports(Feature.PERSONAL_TICKETS)) {

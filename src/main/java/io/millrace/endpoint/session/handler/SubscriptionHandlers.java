@@ -2,12 +2,15 @@ package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.OpenStream;
+import io.millrace.endpoint.session.RefusedStream;
 import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.group.MemberClaims;
 import io.millrace.endpoint.session.group.OffsetCommitter;
 import io.millrace.endpoint.session.group.StreamSubscription;
 import io.millrace.endpoint.session.queue.QueueStream;
+import io.millrace.endpoint.session.queue.QueueTake;
 import io.millrace.endpoint.session.read.RecordStream;
 import io.millrace.endpoint.session.read.SharedReads;
 import io.millrace.endpoint.session.read.StartSpec;
@@ -35,6 +38,7 @@ import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.SubscribeWorker;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.netty.buffer.ByteBuf;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -69,7 +73,21 @@ final class SubscriptionHandlers {
         () ->
             new StreamSubscription(
                 session, reads, claims, message, query, selfGranting, access.filteringKeys());
-    session.streams().open(message.getStreamId(), message, message.getGroup() != null, stream);
+    String group = message.getGroup();
+    if (group == null || group.isEmpty()) {
+      session.streams().open(message.getStreamId(), message, group != null, stream);
+      return;
+    }
+    SessionLoop loop = session.loop();
+    Supplier<Future<?>> attempt =
+        () -> RefusedStream.storeAttempt(loop, access.filteringKeys(), group, message.getTopics());
+    session
+        .streams()
+        .open(
+            message.getStreamId(),
+            message,
+            true,
+            () -> RefusedStream.unless(loop, stream, attempt));
   }
 
   /** Opens a stream. */
@@ -110,7 +128,18 @@ final class SubscriptionHandlers {
   static void subscribeWorker(
       StreamSession session, SubscribeWorker message, ByteBuf frame, ClientAccess access) {
     Supplier<OpenStream> stream = () -> new QueueStream(session, message, access);
-    session.streams().open(message.getStreamId(), message, true, stream);
+    SessionLoop loop = session.loop();
+    Supplier<Future<?>> attempt =
+        () ->
+            QueueTake.storeAttempt(
+                loop, access, message.getGroup(), message.getTopics(), message.getFromEarliest());
+    session
+        .streams()
+        .open(
+            message.getStreamId(),
+            message,
+            true,
+            () -> RefusedStream.unless(loop, stream, attempt));
   }
 
   /** Makes the next stream show its records by their schema. */

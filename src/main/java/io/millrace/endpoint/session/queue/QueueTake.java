@@ -3,10 +3,12 @@ package io.millrace.endpoint.session.queue;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.endpoint.session.RecordSchemas;
+import io.millrace.endpoint.session.RefusedStream;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.quota.QuotaKey;
@@ -97,6 +99,28 @@ public final class QueueTake {
     }
     call.returnOnlyOwnRecords();
     return call.send();
+  }
+
+  /** Begins a queue whose worker is refused for a missing topic, also in the topics that exist. */
+  public static Future<?> storeAttempt(
+      SessionLoop loop,
+      ClientAccess client,
+      String group,
+      List<String> topics,
+      boolean fromEarliest) {
+    return RefusedStream.storeAttempt(loop, client, group, topics)
+        .compose(
+            stored -> {
+              List<String> existing =
+                  topics.stream()
+                      .filter(TopicName::isValid)
+                      .filter(name -> client.topic(Operation.READ, name) != null)
+                      .toList();
+              return existing.isEmpty()
+                  ? Future.succeededFuture()
+                  : new QueueFetcher(QueueAccess.of(loop, client, group), existing, fromEarliest)
+                      .begin();
+            });
   }
 
   /** Takes records; completes with the answer, which is in the heap. */

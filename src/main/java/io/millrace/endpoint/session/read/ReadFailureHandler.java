@@ -63,9 +63,12 @@ final class ReadFailureHandler {
     if (removed) {
       onDeletedRecords(result.logStartOffset());
     }
+    String cause = removed ? "retention" : "reset";
     switch (stream.options().whenOutOfRange()) {
-      case EARLIEST -> stream.gap(cursor, result.logStartOffset(), removed ? "retention" : "reset");
-      case LATEST -> stream.gap(cursor, result.lastStableOffset(), removed ? "retention" : "reset");
+      case EARLIEST -> stream.gap(cursor, result.logStartOffset(), cause);
+      case LATEST -> stream.gap(cursor, result.lastStableOffset(), cause);
+      case NEAREST ->
+          stream.gap(cursor, removed ? result.logStartOffset() : result.lastStableOffset(), cause);
       case ERROR -> {
         tell(result.error(), result.reason());
         stream.toEnded(cursor);

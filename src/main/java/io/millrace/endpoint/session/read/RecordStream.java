@@ -105,6 +105,10 @@ public final class RecordStream {
     return shared;
   }
 
+  boolean followsPattern() {
+    return cursors.followsPattern();
+  }
+
   StreamInterests interests() {
     return interests;
   }

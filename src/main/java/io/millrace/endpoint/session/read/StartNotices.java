@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The truncations and incomplete searches that a stream has met at its start or in a seek. They are
- * held back until the client knows the positions that it asked for.
+ * The truncations and gaps that a stream has met at its start or in a seek. They are held back
+ * until the client knows the positions that it asked for.
  *
  * <p>Threading: its session's.
  */
 final class StartNotices {
   private final RecordStream stream;
   private final Map<StreamCursor, Long> truncations = new LinkedHashMap<>();
-  private final Map<StreamCursor, Gap> incompleteStarts = new LinkedHashMap<>();
+  private final Map<StreamCursor, Gap> gapsBeforeStart = new LinkedHashMap<>();
 
   StartNotices(RecordStream stream) {
     this.stream = stream;
@@ -25,22 +25,22 @@ final class StartNotices {
   void add(StreamCursor cursor, StartResolver.StartPosition to) {
     if (to.isTruncated()) {
       truncations.put(cursor, to.commonEndOffset());
-    } else if (to.unsearchedOffset() < to.offset()) {
-      incompleteStarts.put(
+    } else if (to.skipped() != null) {
+      gapsBeforeStart.put(
           cursor,
           new Gap(
               stream.id(),
               cursor.topic.value(),
               cursor.partition.partition(),
-              to.unsearchedOffset(),
+              to.skipped().fromOffset(),
               to.offset(),
-              "incomplete"));
+              to.skipped().cause()));
     }
   }
 
   void remove(StreamCursor cursor) {
     truncations.remove(cursor);
-    incompleteStarts.remove(cursor);
+    gapsBeforeStart.remove(cursor);
   }
 
   /**
@@ -49,9 +49,9 @@ final class StartNotices {
    * @param onTruncated gets each cursor that a truncation has moved or ended
    */
   void tell(Consumer<StreamCursor> onTruncated) {
-    if (!incompleteStarts.isEmpty()) {
-      List<Gap> gaps = List.copyOf(incompleteStarts.values());
-      incompleteStarts.clear();
+    if (!gapsBeforeStart.isEmpty()) {
+      List<Gap> gaps = List.copyOf(gapsBeforeStart.values());
+      gapsBeforeStart.clear();
       gaps.forEach(stream.session()::send);
     }
     Map<StreamCursor, Long> told = Map.copyOf(truncations);

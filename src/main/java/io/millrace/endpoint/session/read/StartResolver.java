@@ -8,22 +8,28 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StartRule;
+import io.millrace.model.StartRule.Origin;
+import io.millrace.model.StartRule.Position;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.ResumeToken;
+import io.millrace.protocol.stream.WireFormat;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lookup of start positions in partitions: it asks the partitions for offsets where necessary.
- * The position of an earlier reader is compared with the present log, which may have been truncated
- * (KIP-320).
+ * The lookup of start positions in partitions. {@link StartRule} chooses the kind of start, and
+ * this asks the partitions for offsets where necessary. The position of an earlier reader is
+ * compared with the present log, which may have been truncated (KIP-320).
  *
  * <p>Threading: its loop's event loop.
  */
@@ -41,11 +47,23 @@ public final class StartResolver {
   private final Isolation isolation;
   private final SharedReads shared;
   private final @Nullable StreamFilter filter;
+  private boolean followsPattern;
+
+  /**
+   * True for a Java client before 0.10.0, which skips to the end after a gap unless told not to.
+   */
+  private boolean hasDefaultPolicyOfLatest;
+
   private int truncations;
 
   /** A resolver that counts the records which pass the stream's filter. */
   public StartResolver(RecordStream stream) {
     this(stream.session(), stream.shared(), stream.filter());
+    followsPattern = stream.followsPattern();
+    hasDefaultPolicyOfLatest =
+        stream.options().whenOutOfRange() == StreamOptions.OutOfRange.LATEST
+            && session.format() == WireFormat.AVRO
+            && !session.routing.knowsStartRule();
   }
 
   StartResolver(StreamSession session, SharedReads shared, @Nullable StreamFilter filter) {
@@ -62,8 +80,7 @@ public final class StartResolver {
    * @param leaderEpoch of the leader that served the record before it, -1 if unknown
    * @param proven whether the records before it are known to have existed
    * @param commonEndOffset up to here the log is unchanged since then, if that is below the offset
-   * @param unsearchedOffset from here to the offset, records that the client asked for may be left
-   *     out, since the search for them has ended early
+   * @param skipped the records before the offset that the client should have got; null for none
    * @param endOffset the end that the leader had, if it was asked for that; otherwise {@link
    *     Long#MAX_VALUE}
    */
@@ -72,14 +89,21 @@ public final class StartResolver {
       int leaderEpoch,
       boolean proven,
       long commonEndOffset,
-      long unsearchedOffset,
+      @Nullable Skipped skipped,
       long endOffset) {
     StartPosition(long offset, int leaderEpoch, boolean proven, long commonEndOffset) {
-      this(offset, leaderEpoch, proven, commonEndOffset, offset, Long.MAX_VALUE);
+      this(offset, leaderEpoch, proven, commonEndOffset, null, Long.MAX_VALUE);
     }
 
+    /** The same start, after a search that has ended early. */
     StartPosition incompleteFrom(long fromOffset) {
-      return new StartPosition(offset, leaderEpoch, proven, commonEndOffset, fromOffset, endOffset);
+      return afterGap(fromOffset, "incomplete");
+    }
+
+    /** The same start, with a gap for the offsets from this one on, if there are any. */
+    public StartPosition afterGap(long fromOffset, String cause) {
+      Skipped gap = fromOffset < offset ? new Skipped(fromOffset, cause) : null;
+      return new StartPosition(offset, leaderEpoch, proven, commonEndOffset, gap, endOffset);
     }
 
     static StartPosition at(long offset) {
@@ -87,7 +111,7 @@ public final class StartResolver {
     }
 
     private StartPosition inEpoch(int epoch, long end) {
-      return new StartPosition(offset, epoch, proven, commonEndOffset, unsearchedOffset, end);
+      return new StartPosition(offset, epoch, proven, commonEndOffset, skipped, end);
     }
 
     private static StartPosition had(ResumeToken.Position position, long commonEndOffset) {
@@ -100,6 +124,19 @@ public final class StartResolver {
     }
   }
 
+  /** The first offset and the cause of a gap that ends at a start position. */
+  record Skipped(long fromOffset, String cause) {}
+
+  /**
+   * A group's past in one partition.
+   *
+   * @param commit null if it has none there
+   * @param mayUseOwn false if the member's own position may be one of a deleted topic
+   */
+  public record GroupPast(ResumeToken.@Nullable Position commit, Origin origin, boolean mayUseOwn) {
+    private static final GroupPast NONE = new GroupPast(null, Origin.OLD, true);
+  }
+
   /** An offset request for one partition. */
   private record PartitionQuery(StreamCursor cursor, OffsetsRequest.Entry entry) {}
 
@@ -109,9 +146,74 @@ public final class StartResolver {
    */
   public Future<Map<PartitionId, StartPosition>> resolve(
       StartSpec start, Collection<StreamCursor> cursors) {
+    return resolve(start, cursors, Map.of(), new ArrayList<>(0));
+  }
+
+  /**
+   * The same for a member.
+   *
+   * @param atEnd gets the cursors that start at the end
+   */
+  public Future<Map<PartitionId, StartPosition>> resolve(
+      StartSpec start,
+      Collection<StreamCursor> cursors,
+      Map<PartitionId, GroupPast> pasts,
+      List<StreamCursor> atEnd) {
     if (start instanceof StartSpec.Resume resume) {
       requireThisCluster(resume.clusterId());
     }
+    StartOrigins own = new StartOrigins(start, followsPattern && pasts.isEmpty(), loop.image());
+    Map<PartitionId, StartPosition> positions = new LinkedHashMap<>();
+    Map<PartitionId, ResumeToken.Position> commits = new HashMap<>();
+    List<StreamCursor> asked = new ArrayList<>();
+    List<StreamCursor> committed = new ArrayList<>();
+    List<StreamCursor> first = new ArrayList<>();
+    List<StreamCursor> whole = new ArrayList<>();
+    for (StreamCursor cursor : cursors) {
+      GroupPast past = pasts.getOrDefault(cursor.partition, GroupPast.NONE);
+      boolean hasOwn = past.mayUseOwn() && start.hasPosition(cursor.topic, cursor.partition);
+      Position position = Position.of(past.commit() != null, hasOwn);
+      switch (StartRule.decide(position, past.origin().or(own.of(cursor)), start.asked())) {
+        case STORED_POSITION -> {
+          commits.put(cursor.partition, past.commit());
+          committed.add(cursor);
+        }
+        case OWN_POSITION -> asked.add(cursor);
+        case OFFSET_ZERO -> whole.add(cursor);
+        case FIRST_RECORD -> first.add(cursor);
+        case AS_ASKED -> {
+          asked.add(cursor);
+          if (start.asked() == StartRule.Asked.END) {
+            atEnd.add(cursor);
+          }
+        }
+      }
+    }
+    return find(start, asked)
+        .onSuccess(positions::putAll)
+        .compose(done -> find(new StartSpec.Resume(loop.image().clusterId(), commits), committed))
+        .onSuccess(positions::putAll)
+        .compose(done -> find(new StartSpec.Earliest(), first))
+        .onSuccess(positions::putAll)
+        .compose(done -> findOffsetZero(whole))
+        .onSuccess(positions::putAll)
+        .map(positions);
+  }
+
+  /** If offset 0 is deleted, the first read meets the gap and applies the reader's policy. */
+  private Future<Map<PartitionId, StartPosition>> findOffsetZero(List<StreamCursor> cursors) {
+    if (hasDefaultPolicyOfLatest) {
+      return find(new StartSpec.Earliest(), cursors)
+          .onSuccess(found -> found.replaceAll((id, oldest) -> oldest.afterGap(0, "retention")));
+    }
+    Map<PartitionId, StartPosition> positions = new LinkedHashMap<>();
+    cursors.forEach(cursor -> positions.put(cursor.partition, StartPosition.at(0)));
+    return Future.succeededFuture(positions);
+  }
+
+  /** Looks up what a start means in these partitions, whatever their origin. */
+  public Future<Map<PartitionId, StartPosition>> find(
+      StartSpec start, Collection<StreamCursor> cursors) {
     List<PartitionQuery> open = new ArrayList<>();
     Map<PartitionId, StartPosition> positions = new LinkedHashMap<>();
     for (StreamCursor cursor : cursors) {
@@ -128,7 +230,7 @@ public final class StartResolver {
   /** The start position, if it needs no request. */
   private static @Nullable StartPosition known(StartSpec start, StreamCursor cursor) {
     if (start instanceof StartSpec.Offsets offsets) {
-      Long offset = offsets.find(cursor.topic.value(), cursor.partition.partition());
+      Long offset = offsets.find(cursor.topic, cursor.partition);
       return offset == null
           ? null
           : new StartPosition(offset, -1, offsets.goesOn(), Long.MAX_VALUE);
@@ -143,30 +245,15 @@ public final class StartResolver {
 
   private OffsetsRequest.Entry question(StartSpec start, StreamCursor cursor) {
     PartitionId partition = cursor.partition;
-    if (start instanceof StartSpec.Earliest
-        || (start instanceof StartSpec.Offsets offsets
-            && (offsets.goesOn() || namesAncestor(offsets, cursor)))) {
+    if (start instanceof StartSpec.Earliest) {
       return new OffsetsRequest.Entry(partition, OffsetsRequest.EARLIEST);
     } else if (start instanceof StartSpec.Timestamp timestamp) {
       return new OffsetsRequest.Entry(partition, timestamp.timestampMs(), -1, isolation);
     } else if (start instanceof StartSpec.Resume resume) {
-      ResumeToken.Position position = resume.positions().get(partition);
-      // A partition that was created after the token is read from its beginning, so that no record
-      // is missed.
-      return position == null
-          ? new OffsetsRequest.Entry(partition, OffsetsRequest.EARLIEST)
-          : new OffsetsRequest.Entry(
-              partition, OffsetsRequest.END_OF_EPOCH, position.leaderEpoch());
+      int epoch = Objects.requireNonNull(resume.positions().get(partition)).leaderEpoch();
+      return new OffsetsRequest.Entry(partition, OffsetsRequest.END_OF_EPOCH, epoch);
     }
     return loop.sharedOffsets().endOf(partition, isolation);
-  }
-
-  /**
-   * True if the offsets may have been saved before a split, so that the child has unread records.
-   */
-  private boolean namesAncestor(StartSpec.Offsets offsets, StreamCursor child) {
-    return loop.image().ancestorsOf(child.partition).stream()
-        .anyMatch(each -> offsets.find(child.topic.value(), each.partition()) != null);
   }
 
   private void requireThisCluster(String clusterId) {

@@ -2,14 +2,19 @@ package io.millrace.endpoint.session.read;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StartRule;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.Subscribe;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The start that a client asks for, validated. */
@@ -25,11 +30,29 @@ public sealed interface StartSpec {
   /** An estimate of the heap of its positions. */
   default long heapBytes() {
     if (this instanceof Offsets offsets) {
-      return offsets.byTopic().entrySet().stream()
-          .mapToLong(topic -> 200 + topic.getKey().length() + 80L * topic.getValue().size())
-          .sum();
+      return 120L * offsets.readIn().map(Set::size).orElse(0)
+          + offsets.byTopic().entrySet().stream()
+              .mapToLong(topic -> 200 + topic.getKey().length() + 80L * topic.getValue().size())
+              .sum();
     }
     return this instanceof Resume resume ? 200 + 120L * resume.positions().size() : 0;
+  }
+
+  /** The kind of start that this is in a partition for which it has no position. */
+  default StartRule.Asked asked() {
+    if (this instanceof Offsets offsets) {
+      return offsets.goesOn() ? StartRule.Asked.CONTINUATION : StartRule.Asked.END;
+    } else if (this instanceof Resume) {
+      return StartRule.Asked.CONTINUATION;
+    }
+    return this instanceof Latest ? StartRule.Asked.END : StartRule.Asked.PAST;
+  }
+
+  /** True if it has a position in this partition. */
+  default boolean hasPosition(TopicName topic, PartitionId partition) {
+    return this instanceof Offsets offsets
+        ? offsets.find(topic, partition) != null
+        : this instanceof Resume resume && resume.positions().containsKey(partition);
   }
 
   /** Starts at the first offset in the log. */
@@ -44,11 +67,14 @@ public sealed interface StartSpec {
    * @param goesOn whether an earlier reader continues from them, so that a partition without an
    *     offset is newer and is read from its beginning; otherwise such a partition starts with the
    *     next new record
+   * @param readIn the partitions in which a member has already used these offsets, if it tells.
+   *     Their ids show whether a topic has been replaced since
    */
-  record Offsets(Map<String, Map<Integer, Long>> byTopic, boolean goesOn) implements StartSpec {
-    @Nullable Long find(String topic, int partition) {
-      Map<Integer, Long> ofTopic = byTopic.get(topic);
-      return ofTopic == null ? null : ofTopic.get(partition);
+  record Offsets(
+      Map<String, Map<Integer, Long>> byTopic, boolean goesOn, Optional<Set<PartitionId>> readIn)
+      implements StartSpec {
+    @Nullable Long find(TopicName topic, PartitionId partition) {
+      return byTopic.getOrDefault(topic.value(), Map.of()).get(partition.partition());
     }
   }
 
@@ -67,6 +93,13 @@ public sealed interface StartSpec {
    */
   static StartSpec of(Subscribe message) {
     String start = message.getStart();
+    String token = message.getResumeToken();
+    boolean hasOffsets = start.equals("offsets") || start.equals(CONTINUE);
+    if (hasOffsets && message.getGroup() != null && token != null && !token.isEmpty()) {
+      Set<PartitionId> readIn = new HashSet<>();
+      ResumeToken.parse(token).positions().forEach(position -> readIn.add(position.partition()));
+      return offsets(message.getOffsets(), start.equals(CONTINUE), Optional.of(readIn));
+    }
     if (start.equals(TABLE) && message.getResumeToken() != null) {
       start = "resume";
     } else if (start.equals(TABLE)) {
@@ -106,8 +139,8 @@ public sealed interface StartSpec {
         switch (start) {
           case "earliest" -> new Earliest();
           case "latest" -> new Latest();
-          case "offsets" -> offsets(offsets, false);
-          case CONTINUE -> offsets(offsets, true);
+          case "offsets" -> offsets(offsets, false, Optional.empty());
+          case CONTINUE -> offsets(offsets, true, Optional.empty());
           case "timestamp" -> new Timestamp(required(timestampMs, "timestampMs"));
           case "resume" -> {
             if (resumeToken == null) {
@@ -143,7 +176,8 @@ public sealed interface StartSpec {
     }
   }
 
-  private static Offsets offsets(List<StartOffset> offsets, boolean goesOn) {
+  private static Offsets offsets(
+      List<StartOffset> offsets, boolean goesOn, Optional<Set<PartitionId>> readIn) {
     Map<String, Map<Integer, Long>> byTopic = new HashMap<>();
     for (StartOffset offset : offsets) {
       if (offset.getOffset() < 0) {
@@ -158,7 +192,7 @@ public sealed interface StartSpec {
           .computeIfAbsent(offset.getTopic(), topic -> new HashMap<>())
           .put(offset.getPartition(), offset.getOffset());
     }
-    return new Offsets(byTopic, goesOn);
+    return new Offsets(byTopic, goesOn, readIn);
   }
 
   private static long required(@Nullable Long value, String field) {

@@ -147,13 +147,17 @@ public final class StreamCursors {
         .toList();
   }
 
+  boolean followsPattern() {
+    return !topics.endsWithItsTopics();
+  }
+
   /** Whether no cursor is left and none can be added. */
   public boolean isOver() {
     return size() == 0 && topics.endsWithItsTopics();
   }
 
   /**
-   * Adds cursors for new partitions, which start at their beginning so that no record is missed.
+   * Adds cursors for new partitions. They are newer than the stream, and start at offset 0.
    *
    * @throws StreamException LIMIT_EXCEEDED if they are too many; none is added then
    */
@@ -216,10 +220,8 @@ public final class StreamCursors {
 
   /** The cursors that a seek moves: those for which it has an offset. */
   public List<StreamCursor> movedBy(StartSpec start) {
-    if (start instanceof StartSpec.Offsets offsets) {
-      return all().stream()
-          .filter(c -> offsets.find(c.topic.value(), c.partition.partition()) != null)
-          .toList();
+    if (start instanceof StartSpec.Offsets) {
+      return all().stream().filter(c -> start.hasPosition(c.topic, c.partition)).toList();
     }
     return List.copyOf(all());
   }

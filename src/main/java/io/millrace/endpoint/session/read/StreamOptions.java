@@ -15,6 +15,8 @@ public record StreamOptions(boolean skipWhenSlow, OutOfRange whenOutOfRange, boo
   enum OutOfRange {
     EARLIEST,
     LATEST,
+    /** The oldest record after a deletion, and the end for a position beyond it. */
+    NEAREST,
     ERROR
   }
 
@@ -32,9 +34,11 @@ public record StreamOptions(boolean skipWhenSlow, OutOfRange whenOutOfRange, boo
         switch (message.getOnOutOfRange()) {
           case "earliest" -> OutOfRange.EARLIEST;
           case "latest" -> OutOfRange.LATEST;
+          case "nearest" -> OutOfRange.NEAREST;
           case "error" -> OutOfRange.ERROR;
           default ->
-              throw invalid("onOutOfRange", message.getOnOutOfRange(), "earliest, latest or error");
+              throw invalid(
+                  "onOutOfRange", message.getOnOutOfRange(), "earliest, latest, nearest or error");
         };
     return new StreamOptions(skip, outOfRange, selfGranting);
   }

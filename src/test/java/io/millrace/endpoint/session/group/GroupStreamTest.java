@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
@@ -20,6 +21,7 @@ import io.millrace.protocol.stream.message.DeleteOffsets;
 import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.FetchOffsets;
+import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.GetPosition;
 import io.millrace.protocol.stream.message.GroupDeleted;
 import io.millrace.protocol.stream.message.GroupDescribed;
@@ -639,6 +641,47 @@ final class GroupStreamTest {
     // then
     assertThat(SessionFixture.values(only(fixture.transport.take(), Records.class)))
         .containsExactly("first");
+  }
+
+  /** A Java client before 0.10.0 sends that policy by default. */
+  @Test
+  void shouldNotSkipAnAddedPartitionWithDeletedRecordsForADefaultPolicyOfLatest() {
+    // given
+    fixture.broker.offer(Feature.FIRST_SUBSCRIPTIONS);
+    fixture.broker.publishEpochs();
+    fixture.send(member(1).setStart("latest").setOnOutOfRange("latest").build());
+    fixture.send(new Unsubscribe(1));
+    fixture.broker.growTopic("t", 3);
+    TopicImage grown = fixture.broker.image().topics().iterator().next();
+    fixture.broker.append(grown, 2, "deleted");
+    fixture.broker.append(grown, 2, "kept");
+    fixture.broker.log(grown, 2).start = 1;
+    fixture.transport.take();
+
+    // when
+    fixture.send(member(2).setStart("latest").setOnOutOfRange("latest").build());
+    beats(2);
+
+    // then
+    List<SpecificRecord> messages = fixture.transport.take();
+    assertThat(only(messages, Gap.class)).containsExactly(new Gap(2, "t", 2, 0L, 1L, "retention"));
+    assertThat(SessionFixture.values(only(messages, Records.class))).containsExactly("kept");
+  }
+
+  @Test
+  void shouldResetTheOffsetsOfATopicThatNoMemberReads() {
+    // given
+    fixture.broker.topic("next", 1);
+    fixture.send(member(1).build());
+    fixture.transport.take();
+
+    // when
+    fixture.send(new ResetOffsets(3L, "g", List.of(new CommitPosition("next", 0, 7L, -1, ""))));
+
+    // then
+    assertThat(taken(OffsetsReset.class).get(0).getOffsets())
+        .extracting(CommittedPosition::getOffset, CommittedPosition::getErrorCode)
+        .containsExactly(tuple(7L, 0));
   }
 
   @Test

@@ -1,0 +1,110 @@
+package io.millrace.endpoint.session;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.admin.GroupRequests;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
+import io.millrace.model.group.GroupRequest;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * The subscription of a group or a queue that names a missing topic. Its refusal waits until the
+ * attempt is stored, so that the reader gets all of that topic when it tries again.
+ *
+ * <p>Threading: its session's.
+ */
+public final class RefusedStream implements OpenStream {
+  private final Future<Void> refusal;
+
+  private RefusedStream(Future<Void> refusal) {
+    this.refusal = refusal;
+  }
+
+  /**
+   * Creates a stream, or one that fails at its start if a topic is missing.
+   *
+   * @param storeAttempt its outcome does not change the refusal
+   */
+  public static OpenStream unless(
+      SessionLoop loop, Supplier<OpenStream> create, Supplier<Future<?>> storeAttempt) {
+    try {
+      return create.get();
+    } catch (StreamException e) {
+      return new RefusedStream(refuse(loop, e, storeAttempt));
+    }
+  }
+
+  /**
+   * Fails with the refusal of a missing topic, once the attempt is stored.
+   *
+   * @throws StreamException any other refusal
+   */
+  public static <T> Future<T> refuse(
+      SessionLoop loop, StreamException refusal, Supplier<Future<?>> storeAttempt) {
+    if (refusal.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+        || !loop.image().supports(Feature.FIRST_SUBSCRIPTIONS)) {
+      throw refusal;
+    }
+    return storeAttempt.get().transform(stored -> Future.failedFuture(refusal));
+  }
+
+  /** Begins a group with its subscription to those of these topics that the client may read. */
+  public static Future<?> storeAttempt(
+      SessionLoop loop, ClientAccess access, String group, List<String> topics) {
+    List<String> allowed =
+        topics.stream()
+            .distinct()
+            .filter(TopicName::isValid)
+            .filter(name -> access.allows(Operation.READ, ResourceType.TOPIC, name))
+            .limit(loop.limits().maxPartitions())
+            .toList();
+    return new GroupRequests(loop.admin(), access)
+        .ask(new GroupRequest.FindOrigins(group, loop.image().version(), allowed, "", List.of()));
+  }
+
+  @Override
+  public Future<Void> start(Future<Void> after) {
+    return after.transform(done -> refusal);
+  }
+
+  @Override
+  public long countHeap() {
+    return 0;
+  }
+
+  @Override
+  public boolean isMember() {
+    return true;
+  }
+
+  @Override
+  public void grant(long records, long bytes) {
+    // It sends no records.
+  }
+
+  @Override
+  public void pump() {
+    // It sends no records.
+  }
+
+  @Override
+  public void onImage() {
+    // The client subscribes again.
+  }
+
+  @Override
+  public Future<Void> leaveGroup() {
+    return Future.succeededFuture();
+  }
+
+  @Override
+  public Future<Void> close(boolean forGood) {
+    return Future.succeededFuture();
+  }
+}

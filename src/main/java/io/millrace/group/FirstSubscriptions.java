@@ -1,0 +1,140 @@
+package io.millrace.group;
+
+import io.millrace.group.GroupRecord.FirstSubscription;
+import io.millrace.group.GroupRecord.FirstSubscriptionStored;
+import io.millrace.group.GroupRecord.Subscribed;
+import io.millrace.model.TopicName;
+import io.millrace.model.group.GroupRequest.FindOrigins;
+import io.millrace.model.image.TopicImage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The first subscription of each group to each topic and pattern. It tells the partitions and
+ * topics that were created after the group asked for them, also before the group's first commit.
+ */
+final class FirstSubscriptions {
+  private final Map<String, Map<Subscribed, FirstSubscription>> byGroup = new HashMap<>();
+  private long sizeBytes;
+
+  void replay(FirstSubscriptionStored record) {
+    String groupId = record.groupId();
+    FirstSubscription value = record.value();
+    Map<Subscribed, FirstSubscription> own = byGroup.get(groupId);
+    if (own == null) {
+      own = new HashMap<>(2);
+      byGroup.put(groupId, own);
+      sizeBytes += GroupSizes.ofOffsets(groupId);
+    }
+    FirstSubscription before =
+        value == null ? own.remove(record.to()) : own.put(record.to(), value);
+    if ((before == null) != (value == null)) {
+      sizeBytes += (value == null ? -1 : 1) * GroupSizes.of(record.to());
+    }
+    if (own.isEmpty()) {
+      byGroup.remove(groupId);
+      sizeBytes -= GroupSizes.ofOffsets(groupId);
+    }
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  private Map<Subscribed, FirstSubscription> of(String groupId) {
+    return byGroup.getOrDefault(groupId, Map.of());
+  }
+
+  /** The first subscription to this very topic; empty if it was to another of the same name. */
+  Optional<FirstSubscription> to(String groupId, TopicImage topic) {
+    return Optional.ofNullable(of(groupId).get(nameOf(topic)))
+        .filter(first -> first.topicId().equals(Optional.of(topic.id())));
+  }
+
+  /** True if a topic was created after the group first named it, or subscribed to this pattern. */
+  boolean isAwaited(String groupId, TopicImage topic, String pattern) {
+    Map<Subscribed, FirstSubscription> own = of(groupId);
+    FirstSubscription first = own.getOrDefault(nameOf(topic), own.get(patternOf(pattern)));
+    return first != null && topic.createdVersion() > first.imageVersion();
+  }
+
+  /**
+   * The records for the parts of a subscription that are new.
+   *
+   * @param isAwaited the test for topics that need no record
+   */
+  List<FirstSubscriptionStored> missing(
+      GroupBatch batch, FindOrigins request, Predicate<TopicImage> isAwaited) {
+    String groupId = request.groupId();
+    FirstSubscription withoutTopic = new FirstSubscription(request.imageVersion(), batch.stampMs());
+    List<FirstSubscriptionStored> records = new ArrayList<>();
+    Subscribed pattern = patternOf(request.pattern());
+    if (!request.pattern().isEmpty() && !of(groupId).containsKey(pattern)) {
+      records.add(new FirstSubscriptionStored(groupId, pattern, withoutTopic));
+    }
+    for (String name : request.topics()) {
+      Subscribed to = new Subscribed(name, false);
+      TopicImage topic =
+          batch
+              .image()
+              .topic(new TopicName(name))
+              .filter(found -> found.createdVersion() <= request.imageVersion())
+              .orElse(null);
+      if (topic == null && !of(groupId).containsKey(to)) {
+        records.add(new FirstSubscriptionStored(groupId, to, withoutTopic));
+      } else if (topic != null && to(groupId, topic).isEmpty() && !isAwaited.test(topic)) {
+        FirstSubscription first =
+            new FirstSubscription(
+                request.imageVersion(),
+                batch.stampMs(),
+                Optional.of(topic.id()),
+                topic.partitions().size());
+        records.add(new FirstSubscriptionStored(groupId, to, first));
+      }
+    }
+    return records;
+  }
+
+  /** Deletes the subscriptions to topics that have been missing for the offsets' retention. */
+  void expire(GroupBatch batch, String groupId, long retentionMs) {
+    of(groupId)
+        .forEach(
+            (to, first) -> {
+              if (to.isPattern() || batch.image().topic(new TopicName(to.name())).isPresent()) {
+                return;
+              }
+              if (first.topicId().filter(batch.image().deletedTopics()::contains).isPresent()) {
+                FirstSubscription missing =
+                    new FirstSubscription(first.imageVersion(), batch.stampMs());
+                batch.append(new FirstSubscriptionStored(groupId, to, missing));
+              } else if (first.topicId().isEmpty()
+                  && batch.judgeMs() - first.sinceMs() >= retentionMs) {
+                batch.append(new FirstSubscriptionStored(groupId, to, null));
+              }
+            });
+  }
+
+  void delete(GroupBatch batch, String groupId, TopicImage topic) {
+    if (of(groupId).containsKey(nameOf(topic))) {
+      batch.append(new FirstSubscriptionStored(groupId, nameOf(topic), null));
+    }
+  }
+
+  void deleteAll(GroupBatch batch, String groupId) {
+    of(groupId)
+        .keySet()
+        .forEach(to -> batch.append(new FirstSubscriptionStored(groupId, to, null)));
+  }
+
+  private static Subscribed nameOf(TopicImage topic) {
+    return new Subscribed(topic.name().value(), false);
+  }
+
+  private static Subscribed patternOf(String pattern) {
+    return new Subscribed(pattern, true);
+  }
+}

@@ -1,0 +1,185 @@
+package io.millrace.group;
+
+import io.millrace.group.GroupRecord.FirstSubscriptionStored;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StartRule;
+import io.millrace.model.StartRule.Asked;
+import io.millrace.model.StartRule.Origin;
+import io.millrace.model.StartRule.Position;
+import io.millrace.model.StartRule.Start;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.group.GroupError;
+import io.millrace.model.group.GroupReply;
+import io.millrace.model.group.GroupRequest.FindAddedPartitions;
+import io.millrace.model.group.GroupRequest.FindOrigins;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * The facts that {@link StartRule} needs of a group or a queue: which partitions and topics are
+ * newer than it. They come from its age, its first subscriptions and its commits.
+ */
+final class PartitionOrigins {
+  private final Groups groups;
+  private final Offsets offsets;
+  private final GroupAges ages;
+  private final FirstSubscriptions subscriptions;
+  private final GroupGrowth growth;
+
+  PartitionOrigins(
+      Groups groups,
+      Offsets offsets,
+      GroupAges ages,
+      FirstSubscriptions subscriptions,
+      GroupGrowth growth) {
+    this.groups = groups;
+    this.offsets = offsets;
+    this.ages = ages;
+    this.subscriptions = subscriptions;
+    this.growth = growth;
+  }
+
+  /** The stored past of one group, with what a request says of its subscription. */
+  private final class Past {
+    private final String groupId;
+    private final String pattern;
+    private final Predicate<TopicImage> isNewer;
+    private final Map<TopicId, Integer> committedCounts = new HashMap<>();
+
+    Past(String groupId, String pattern) {
+      this.groupId = groupId;
+      this.pattern = pattern;
+      this.isNewer = ages.newTopicsOf(groupId);
+      offsets
+          .of(groupId)
+          .forEach(
+              (partition, value) -> {
+                if (value.initialPartitionCount() > 0) {
+                  committedCounts.merge(
+                      partition.topicId(), value.initialPartitionCount(), Math::min);
+                }
+              });
+    }
+
+    boolean isAwaited(TopicImage topic) {
+      return isNewer.test(topic) && subscriptions.isAwaited(groupId, topic, pattern);
+    }
+
+    Origin originOf(TopicImage topic, int partition) {
+      if (partition >= committedCounts.getOrDefault(topic.id(), Integer.MAX_VALUE)
+          || subscriptions
+              .to(groupId, topic)
+              .filter(first -> partition >= first.partitionCount())
+              .isPresent()) {
+        return Origin.ADDED;
+      }
+      return isAwaited(topic)
+          ? Origin.AWAITED_TOPIC
+          : isNewer.test(topic) ? Origin.NEWER_TOPIC : Origin.OLD;
+    }
+  }
+
+  GroupReply.Origins find(GroupBatch batch, FindOrigins request) {
+    ClusterImage image = batch.image();
+    String groupId = request.groupId();
+    if (image.version() < request.imageVersion()) {
+      return GroupReply.Origins.refused(
+          new GroupError(
+              ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+              "the coordinator's metadata is older than the reader's; retry shortly"));
+    }
+    Past past = new Past(groupId, request.pattern());
+    List<GroupReply.PartitionOrigin> found = new ArrayList<>();
+    for (PartitionId partition : request.partitions()) {
+      TopicImage topic = image.topic(partition.topicId()).orElse(null);
+      if (topic == null) {
+        return GroupReply.Origins.refused(GroupError.of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+      }
+      found.add(
+          new GroupReply.PartitionOrigin(
+              past.originOf(topic, partition.partition()),
+              offsets.find(groupId, partition) != null,
+              subscriptions
+                  .to(groupId, topic)
+                  .map(GroupRecord.FirstSubscription::sinceMs)
+                  .orElse(Long.MAX_VALUE)));
+    }
+    store(batch, request, past);
+    return new GroupReply.Origins(GroupError.NONE, batch.stampMs(), found);
+  }
+
+  /** Without memory nothing is stored: a reader that the coordinator has accepted can go on. */
+  private void store(GroupBatch batch, FindOrigins request, Past past) {
+    String groupId = request.groupId();
+    List<FirstSubscriptionStored> records = subscriptions.missing(batch, request, past::isAwaited);
+    long bytes = records.stream().mapToLong(record -> GroupSizes.of(record.to())).sum();
+    if (!growth.check(groupId, bytes).isError()) {
+      ages.onUse(batch, groupId, request.imageVersion());
+      records.forEach(batch::append);
+    }
+  }
+
+  /** The answer to a node before {@link Feature#FIRST_SUBSCRIPTIONS}: all that are not old. */
+  GroupReply.AddedPartitions findAdded(ClusterImage image, FindAddedPartitions request) {
+    Past past = new Past(request.groupId(), "");
+    List<TopicPartition> added = new ArrayList<>();
+    for (TopicPartition asked : request.partitions()) {
+      TopicImage topic = image.topic(asked.topic()).orElse(null);
+      if (topic == null) {
+        // The member's node has a newer image, and the member asks again.
+        return new GroupReply.AddedPartitions(
+            GroupError.of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION), List.of());
+      }
+      if (past.originOf(topic, asked.partition()) != Origin.OLD) {
+        added.add(asked);
+      }
+    }
+    return new GroupReply.AddedPartitions(GroupError.NONE, added);
+  }
+
+  /**
+   * True if a group without an offset in the child of a split starts there at offset 0. Kafka's
+   * consumers would start at its end by default, and skip records. A consumer may know the child
+   * before this node does.
+   */
+  boolean startsChildAtZero(ClusterImage image, String groupId, TopicPartition name) {
+    TopicImage topic = image.topic(name.topic()).orElse(null);
+    if (topic == null) {
+      return false;
+    }
+    int child = name.partition();
+    for (TopicSplits.Split split : topic.splits().all()) {
+      if (child / split.parents() == 1) {
+        Origin origin =
+            subscriptions.to(groupId, topic).isEmpty() && readsSince(groupId, topic, split, child)
+                ? Origin.ADDED
+                : new Past(groupId, "").originOf(topic, child);
+        return StartRule.decide(Position.NONE, origin, Asked.POLICY) == Start.OFFSET_ZERO;
+      }
+    }
+    return false;
+  }
+
+  /** True if a group that stores no subscriptions, as Kafka's, has read since before a split. */
+  private boolean readsSince(String groupId, TopicImage topic, TopicSplits.Split split, int child) {
+    Group group = groups.find(groupId);
+    if (group == null || !group.hasMembers() || !group.isSubscribedTo(topic.name())) {
+      return false;
+    }
+    // One that has committed elsewhere may have taken up the topic when the child existed.
+    boolean hasAddedLater =
+        group instanceof ConsumerGroup consumers
+            && consumers.foundAtSubscription(topic.partitionId(child))
+            && offsets.hasAny(groupId);
+    return ages.precedes(groupId, topic.id(), split) && !hasAddedLater;
+  }
+}
