@@ -137,6 +137,10 @@ public enum Feature {
   /** Topics split, and batches name the partition count by which their keys were placed. */
   SPLITS(13),
 
+  /**
+   * Indexes and tables know the erasure marker of a moved key. An older node would keep its row.
+   */
+  MOVED_KEY_MARKERS(14),
   /** Groups and queues store their first subscription to each topic, also a refused one. */
   FIRST_SUBSCRIPTIONS(14);
 

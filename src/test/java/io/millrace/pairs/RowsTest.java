@@ -46,6 +46,7 @@ class RowsTest {
               Feature.LINK_SAFEGUARDS,
               Feature.LOG_DOWNLOADS,
               Feature.HIDDEN_MARKERS,
+              Feature.MOVED_KEY_MARKERS,
               Feature.ADDED_PARTITIONS,
               Feature.SPLITS,
               Feature.NEW_TOPICS,
