@@ -11,7 +11,9 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -48,7 +50,11 @@ class ExpiredRecordsIT {
   }
 
   private static CommandResult load(String topic, long timestampMs) {
-    String line = JsonObject.of("key", "k", "value", "v", "timestampMs", timestampMs).encode();
+    return load(topic, "k", timestampMs);
+  }
+
+  private static CommandResult load(String topic, @Nullable String key, long timestampMs) {
+    String line = JsonObject.of("key", key, "value", "v", "timestampMs", timestampMs).encode();
     return broker.talk(utf8(line), "produce", topic, "--input", "records");
   }
 
@@ -61,30 +67,59 @@ class ExpiredRecordsIT {
   void shouldReportTimestampsInSeconds(String way) throws Exception {
     // given
     broker.done("topic", "create", way);
-    var records = List.of(JsonObject.of("value", "v", "timestampMs", IN_SECONDS));
-    String path = "/v1/topics/" + way + "/records";
     try (LogLines log = new LogLines(ExpiredWrites.class)) {
       // when
-      switch (way) {
-        case "kafka" -> {
-          try (var producer = KafkaClients.at(broker.kafka()).producer()) {
-            producer.send(new ProducerRecord<>(way, 0, IN_SECONDS, null, "v")).get();
-          }
-        }
-        case "tcp" -> assertThat(load(way, IN_SECONDS).exitCode()).isZero();
-        case "http" -> broker.web().post(path, records.toString());
-        case "conditional" -> broker.web().post(path + "?ifEndOffset=0", records.toString());
-        default -> {
-          var topics = List.of(JsonObject.of("topic", way, "records", records));
-          broker.web().post("/v1/transactions", JsonObject.of("topics", topics));
-        }
-      }
+      assertThat(write(way, way)).isTrue();
 
       // then
       assertThat(broker.done("why", "topic", way))
           .contains("already expired", "1970-01-21T17:13:20Z", "7 days", "seconds", "127.0.0.1");
       assertThat(log.all()).singleElement().asString().contains(way, "1970-01-21T17:13:20Z");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kafka", "tcp", "http", "conditional", "transaction"})
+  void shouldNotReportARecordThatTheTopicRefuses(String way) throws Exception {
+    // given: the record has no key
+    String topic = "keyed-" + way;
+    broker.done("topic", "create", topic, "--config", "cleanup.policy=compact,delete");
+    try (LogLines log = new LogLines(ExpiredWrites.class)) {
+      // when
+      assertThat(write(way, topic)).isFalse();
+
+      // then
+      assertThat(broker.talk("why", "topic", topic).out()).doesNotContain("expired");
+      assertThat(log.all()).isEmpty();
+    }
+  }
+
+  /** Writes a record whose timestamp is in seconds, and returns whether it is stored. */
+  private boolean write(String way, String topic) throws Exception {
+    var records = List.of(JsonObject.of("value", "v", "timestampMs", IN_SECONDS));
+    String path = "/v1/topics/" + topic + "/records";
+    return switch (way) {
+      case "kafka" -> {
+        try (var producer = KafkaClients.at(broker.kafka()).producer()) {
+          CompletableFuture<Boolean> isStored = new CompletableFuture<>();
+          producer.send(
+              new ProducerRecord<>(topic, 0, IN_SECONDS, null, "v"),
+              (where, refusal) -> isStored.complete(refusal == null));
+          yield isStored.get();
+        }
+      }
+      case "tcp" -> load(topic, null, IN_SECONDS).exitCode() == 0;
+      case "http" -> isPosted(path, records);
+      case "conditional" -> isPosted(path + "?ifEndOffset=0", records);
+      default -> {
+        var topics = List.of(JsonObject.of("topic", topic, "records", records));
+        yield isPosted("/v1/transactions", JsonObject.of("topics", topics));
+      }
+    };
+  }
+
+  private boolean isPosted(String path, Object json) throws Exception {
+    return broker.web().send("POST", path, json.toString()).statusCode() == 200;
   }
 
   @Test

@@ -267,11 +267,8 @@ public final class KafkaLoop {
     }
   }
 
-  /**
-   * Remembers the writer of a batch, and whether that has expired already, by the timestamp of its
-   * newest record.
-   */
-  public void onWrite(KafkaCall call, TopicImage topic, long newestMs) {
+  /** Remembers the writer of a batch. */
+  public void onWrite(KafkaCall call, TopicImage topic) {
     String clientId = Objects.requireNonNullElse(call.head().clientId(), "");
     logins()
         .journal()
@@ -279,7 +276,12 @@ public final class KafkaLoop {
         .unfencedWriters()
         .onWrite(
             topic.id(), SplitRisk.KAFKA_PRODUCER, clientId, call.connection().peer(), nowNanos());
+  }
+
+  /** Notes whether a stored batch has expired already, by the timestamp of its newest record. */
+  public void onStored(KafkaCall call, TopicImage topic, long newestMs) {
     if (ExpiredWrites.isOld(newestMs, services.listener().time().wallClockMs())) {
+      String clientId = Objects.requireNonNullElse(call.head().clientId(), "");
       logins()
           .journal()
           .refusals()

@@ -6,7 +6,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.PlainRecord;
 import java.util.List;
 
-/** The check of a session's writes for {@link ExpiredWrites}. */
+/** The check of a session's writes for {@link ExpiredWrites}, once their records are stored. */
 public final class OldRecords {
   private OldRecords() {}
 

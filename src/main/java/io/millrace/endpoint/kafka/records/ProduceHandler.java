@@ -124,18 +124,16 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
         }
         if (error == Errors.NONE && topic != null && range != null) {
           isResentHere |= couldBeOvertaken(call, topic, data.index(), range);
-          call.connection()
-              .loop()
-              .onWrite(
-                  call,
-                  topic,
-                  BatchHeader.claimedNewestMs(KafkaCall.bytes(call.frame()), range.offset()));
+          call.connection().loop().onWrite(call, topic);
+          long newestMs =
+              BatchHeader.claimedNewestMs(KafkaCall.bytes(call.frame()), range.offset());
           answer.expect(
               slot,
               topic.partitionId(data.index()),
               batch(call.frame(), range),
               transaction,
-              sequenced);
+              sequenced,
+              () -> call.connection().loop().onStored(call, topic, newestMs));
         } else {
           answer.refuse(slot, error, reason(error));
           answer.onDropped(

@@ -67,7 +67,9 @@ final class ProduceResponseBuilder {
   private Errors firstError = Errors.NONE;
 
   private record Expected(
-      PartitionProduceResponse slot, UnacknowledgedBatches.@Nullable Batch sequenced) {}
+      PartitionProduceResponse slot,
+      UnacknowledgedBatches.@Nullable Batch sequenced,
+      Runnable whenStored) {}
 
   /**
    * @param silent whether the client wants no response
@@ -94,7 +96,8 @@ final class ProduceResponseBuilder {
       PartitionId partition,
       OwnedBuffer batch,
       Optional<ProducerTransaction> transaction,
-      UnacknowledgedBatches.@Nullable Batch sequenced) {
+      UnacknowledgedBatches.@Nullable Batch sequenced,
+      Runnable whenStored) {
     KafkaLoop loop = call.connection().loop();
     if (batch.sizeBytes() > loop.maxBatchBytes()) {
       String reason = RequestSizes.batchTooLarge(batch.sizeBytes(), loop.maxBatchBytes());
@@ -117,7 +120,7 @@ final class ProduceResponseBuilder {
             Optional.empty(),
             sequenced == null ? AppendOrigin.CLIENT : origin(sequenced),
             transaction));
-    expected.add(new Expected(slot, sequenced));
+    expected.add(new Expected(slot, sequenced, whenStored));
   }
 
   /** Notes a partition. A request with only one needs no set. */
@@ -197,6 +200,7 @@ final class ProduceResponseBuilder {
         call.access().quotas().use(QuotaKey.PRODUCER_BYTE_RATE, (double) expansionBytes);
       }
       if (result.error() == ErrorCode.NONE) {
+        expected.get(i).whenStored().run();
         slot.setBaseOffset(result.baseOffset())
             .setLogAppendTimeMs(result.logAppendTimeMs())
             .setLogStartOffset(result.logStartOffset());

@@ -96,9 +96,10 @@ final class ProduceHandler implements MessageHandler<Produce> {
     }
     long deadline = Request.deadline(loop, message.getTimeoutMs());
     Request request = Request.begin(session, message, frame.readableBytes());
-    if (header.remaining() >= BatchHeader.SIZE_BYTES) {
-      OldRecords.check(session, topic, BatchHeader.claimedNewestMs(header, header.position()));
-    }
+    long newestMs =
+        header.remaining() < BatchHeader.SIZE_BYTES
+            ? -1
+            : BatchHeader.claimedNewestMs(header, header.position());
     boolean isResentHere = producerId < 0 && loop.partitions().isCrowded(partition);
     new Write(
             session,
@@ -109,7 +110,8 @@ final class ProduceHandler implements MessageHandler<Produce> {
             acks,
             deadline,
             isResentHere,
-            request)
+            request,
+            () -> OldRecords.check(session, topic, newestMs))
         .send();
   }
 
@@ -127,7 +129,8 @@ final class ProduceHandler implements MessageHandler<Produce> {
       Acks acks,
       long deadlineNanos,
       boolean isResentHere,
-      Request request) {
+      Request request,
+      Runnable whenStored) {
     void send() {
       SessionLoop loop = session.loop();
       // The batch is the last field, so it is at the end of the frame.
@@ -161,6 +164,9 @@ final class ProduceHandler implements MessageHandler<Produce> {
           done -> {
             frame.release();
             session.throttle().onExpanded(batch.expansionBytes());
+            if (done.error() == ErrorCode.NONE) {
+              whenStored.run();
+            }
             answer(request, message, acks, done);
           });
       if (!result.isComplete() && (isAwaited || loop.partitions().isCrowded(partition))) {

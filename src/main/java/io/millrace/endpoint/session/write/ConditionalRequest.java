@@ -94,7 +94,6 @@ public final class ConditionalRequest {
     long costBytes = PlainRequest.costBytes(frame.readableBytes(), message.getRecords().size());
     producers.reserve(costBytes);
     Request request = Request.begin(session, message, frame.readableBytes());
-    OldRecords.check(session, topic, message.getRecords());
     frame.retain();
     Runnable release =
         () -> {
@@ -199,6 +198,7 @@ public final class ConditionalRequest {
     }
     release.run();
     if (part.error() == ErrorCode.NONE) {
+      OldRecords.check(session, topic, message.getRecords());
       request.succeed(PlainRequest.reply(message.getRequestId(), List.of(part)));
     } else {
       request.refuseRecords(

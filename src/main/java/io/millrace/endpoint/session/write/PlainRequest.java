@@ -95,7 +95,6 @@ public final class PlainRequest {
       return;
     }
     request[0] = Request.begin(session, message, size);
-    OldRecords.check(session, topic, message.getRecords());
     session.routing.onPlainWrite(topic, message.getRecords());
     frame.retain();
     if (isCrowded || (acks == Acks.NONE && hasBacklog())) {
@@ -196,6 +195,7 @@ public final class PlainRequest {
     release(frame, size);
     Optional<PlainPart> failed =
         parts.values().stream().filter(part -> part.error() != ErrorCode.NONE).findFirst();
+    OldRecords.check(session, topic, failed.isEmpty() ? message.getRecords() : storedRecords());
     if (failed.isPresent()) {
       request.refuseRecords(topic.name().value(), failure(failed.get()));
     } else if (acks == Acks.NONE) {
@@ -204,6 +204,14 @@ public final class PlainRequest {
       request.succeed(reply(message.getRequestId(), parts.values()));
     }
     settled.complete();
+  }
+
+  private List<PlainRecord> storedRecords() {
+    return parts.values().stream()
+        .flatMap(part -> part.ranges().stream())
+        .flatMap(range -> range.getIndexes().stream())
+        .map(message.getRecords()::get)
+        .toList();
   }
 
   private void release(ByteBuf frame, int size) {

@@ -43,6 +43,7 @@ public final class PlainTransaction {
   private static final int RETRY_MS = 20;
 
   private final EndpointProducers producers;
+  private final StreamSession session;
   private final SessionLoop loop;
   private final KeyedWrites keyed;
   private final List<KeyPartitions> keys = new ArrayList<>();
@@ -64,12 +65,12 @@ public final class PlainTransaction {
       ClientAccess access,
       List<TopicRecords> all) {
     this.producers = producers;
+    this.session = session;
     this.loop = session.loop();
     this.keyed = session.streams().writes;
     this.deadlineNanos = Request.deadline(loop, 0);
     for (TopicRecords one : all) {
       TopicImage topic = WrittenKeys.admit(access, one.getTopic(), one.getRecords());
-      OldRecords.check(session, topic, one.getRecords());
       session.routing.onPlainWrite(topic, one.getRecords());
       keys.add(new KeyPartitions(loop, topic, one.getRecords(), false));
       if (topics.put(one.getTopic(), split(topic, one.getRecords())) != null) {
@@ -108,6 +109,17 @@ public final class PlainTransaction {
   }
 
   public Future<Outcome> write(Optional<CommitOffsets> offsets, Optional<CommitId> commitId) {
+    return writeInTurn(offsets, commitId)
+        .andThen(
+            outcome -> {
+              if (outcome.succeeded()) {
+                keys.forEach(one -> OldRecords.check(session, one.topic(), one.records()));
+              }
+            });
+  }
+
+  private Future<Outcome> writeInTurn(
+      Optional<CommitOffsets> offsets, Optional<CommitId> commitId) {
     if (keys.stream().noneMatch(one -> keyed.concerns(one.topic()))) {
       return writeParts(offsets, commitId);
     }

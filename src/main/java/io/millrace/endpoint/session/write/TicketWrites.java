@@ -130,7 +130,6 @@ public final class TicketWrites {
     List<PlainRecord> records = message.getRecords();
     TopicImage topic = WrittenKeys.admit(access, message.getTopic(), records);
     requireValid(session, records);
-    OldRecords.check(session, topic, records);
     session.routing.onPlainWrite(topic, records);
     long producerId = access.producers(topic).verify(message.getProducer());
     PlainBatch batch = toBatch(loop, topic, message.getPartition(), records);
@@ -151,6 +150,9 @@ public final class TicketWrites {
             reply -> {
               release.run();
               BatchResult result = reply.results().get(0);
+              if (result.error() == ErrorCode.NONE) {
+                OldRecords.check(session, topic, records);
+              }
               // A node that knows the split may accept the same batch, so this refusal is not
               // final.
               boolean isBehind = result.error() == ErrorCode.STALE_PARTITION_COUNT && !hasMovedKeys;
@@ -169,7 +171,6 @@ public final class TicketWrites {
     message.getBatches().forEach(batch -> records.addAll(batch.getRecords()));
     TopicImage topic = WrittenKeys.admit(access, message.getTopic(), records);
     requireValid(session, records);
-    OldRecords.check(session, topic, records);
     session.routing.onPlainWrite(topic, records);
     ProducerTokens tokens = access.producers(topic);
     long deadlineNanos = loop.requestDeadline();
@@ -185,6 +186,11 @@ public final class TicketWrites {
             found -> append(loop, toBatches(loop, topic, message, tokens), deadlineNanos)),
         results -> {
           session.routing.onPredicting(topic, access);
+          for (int at = 0; at < results.size(); at++) {
+            if (results.get(at).error() == ErrorCode.NONE) {
+              OldRecords.check(session, topic, message.getBatches().get(at).getRecords());
+            }
+          }
           return toReply(topic, message, results);
         },
         release);
