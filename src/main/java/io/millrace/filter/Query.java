@@ -194,6 +194,11 @@ public final class Query {
     return new Query(allowed, asked, chosen, shown, view, tellsErasures, true);
   }
 
+  /** Whether the reader or its ticket selects parts of values. */
+  public boolean selects() {
+    return select != null;
+  }
+
   public boolean isEverything() {
     return equals(EVERYTHING);
   }

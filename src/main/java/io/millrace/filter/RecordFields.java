@@ -241,6 +241,8 @@ public final class RecordFields {
     List<RecordHeader> shown = new ArrayList<>(headers);
     // The value no longer has that schema.
     shown.removeIf(one -> one.key().equals(SchemaPrefix.VALUE_HEADER));
+    // Readers take this one for the broker's word.
+    shown.removeIf(one -> one.key().equals(ContentDecoder.ERROR_HEADER));
     if (selected == null && !error.isEmpty()) {
       shown.add(
           new RecordHeader(ContentDecoder.ERROR_HEADER, StandardCharsets.UTF_8.encode(error)));

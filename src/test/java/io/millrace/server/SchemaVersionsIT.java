@@ -220,6 +220,26 @@ final class SchemaVersionsIT {
     assertThat(get(ticket("select", "owner"), path)).contains("{'owner':8}").doesNotContain("rror");
   }
 
+  @Test
+  void shouldNotTakeAStoredHeaderForASchemaError() throws Exception {
+    // given: a record of a selection, as a forwarder of headers would write it
+    broker.post("/v1/topics/forwarded", "{\"settings\":{\"key.index.enable\":\"true\"}}");
+    JsonArray headers = JsonArray.of(JsonObject.of("name", "__schema_error", "value", "stored"));
+    broker.post(
+        "/v1/topics/forwarded/records",
+        JsonObject.of("key", "k", "value", "{}", "headers", headers).encode());
+
+    // then
+    for (String route : List.of("/records?", "?from=earliest&", "?from=table&")) {
+      for (String filter : List.of("", "&where=key%3D%27k%27", "&select=item")) {
+        String path = "forwarded" + route + "decode=schema" + filter;
+        String read = get(broker.authorization(), path);
+        assertThat(read).as(path).contains("'value':'{}'").doesNotContain("schemaError");
+        assertThat(read.contains("stored")).as(path).isEqualTo(!filter.contains("select"));
+      }
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"decode=schema", "schemaVersion=1"})
   void shouldNotTellAReaderOfSelectedFieldsWhyAValueIsUndecodable(String form) throws Exception {

@@ -324,7 +324,12 @@ final class RecordReads {
     private Buffer json(ByteBuf json, ReadResult result, ByteBuffer batches, long from, long end) {
       ContentDecoder decoder =
           query.decodesSchemas()
-              ? sessions.schemas().view(access).of(query.topic().name()).as(query.schemaVersion())
+              ? sessions
+                  .schemas()
+                  .view(access)
+                  .of(query.topic().name())
+                  .as(query.schemaVersion())
+                  .ofSelection(query.filter().selects())
               : null;
       try (JsonRecords records =
           new JsonRecords(batches, from, end, sessions.decompressionBudgetBytes(), decoder)) {

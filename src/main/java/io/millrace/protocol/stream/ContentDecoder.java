@@ -63,6 +63,30 @@ public interface ContentDecoder {
             isKey ? decode(true, content, headers) : decodeAs(version, WHOLE, content, headers);
   }
 
+  /** Whether the records are the result of a selection, which alone sets {@link #ERROR_HEADER}. */
+  default boolean readsSelection() {
+    return false;
+  }
+
+  /** The same decoder with {@link #readsSelection}; call it after {@link #as}. */
+  default ContentDecoder ofSelection(boolean isSelection) {
+    ContentDecoder decoder = this;
+    return !isSelection
+        ? decoder
+        : new ContentDecoder() {
+          @Override
+          public Optional<Decoded> decode(
+              boolean isKey, ByteBuffer content, Iterable<RecordHeader> headers) {
+            return decoder.decode(isKey, content, headers);
+          }
+
+          @Override
+          public boolean readsSelection() {
+            return true;
+          }
+        };
+  }
+
   /**
    * Whether a client asks for schemas with a parameter of a request, {@code decode} or {@code
    * encode}.

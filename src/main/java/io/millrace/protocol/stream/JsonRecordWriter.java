@@ -76,7 +76,7 @@ public final class JsonRecordWriter {
             : decoder.decode(isKey, content, record.headers()).orElse(null);
     if (decoded == null) {
       writeBytes(name, content, target);
-      if (decoder != null && !isKey) {
+      if (decoder != null && decoder.readsSelection() && !isKey && content != null) {
         writeErrorOfSelection(record, target);
       }
       return;

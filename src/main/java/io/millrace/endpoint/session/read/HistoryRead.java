@@ -72,6 +72,7 @@ public final class HistoryRead {
   private Map<PartitionId, Long> firstOffsets = Map.of();
 
   private long sizeBytes;
+  private boolean isSelection;
 
   /**
    * The page that a client asks for.
@@ -157,17 +158,14 @@ public final class HistoryRead {
    * @param ofKey see {@link Query#withStoredKeys}; the client's ticket is added here
    */
   public Future<Page> read(Query ofKey) {
-    MatchSearch search =
-        new MatchSearch(
-            loop,
-            access,
-            options
-                .times()
-                .narrow(ofKey)
-                .within(access.identity().scopeFor(topic.name().value()))
-                .readingAs(schemaVersion),
-            options.isolation(),
-            deadlineNanos);
+    Query query =
+        options
+            .times()
+            .narrow(ofKey)
+            .within(access.identity().scopeFor(topic.name().value()))
+            .readingAs(schemaVersion);
+    isSelection = query.selects();
+    MatchSearch search = new MatchSearch(loop, access, query, options.isolation(), deadlineNanos);
     return search
         .ends(topic)
         .compose(
@@ -387,6 +385,6 @@ public final class HistoryRead {
    * @param decodes whether keys and values are shown by their schemas
    */
   public Future<List<Buffer>> toJson(Page found, boolean decodes) {
-    return PageJson.of(loop, access, topic, found.records(), decodes, schemaVersion);
+    return PageJson.of(loop, access, topic, found.records(), decodes, schemaVersion, isSelection);
   }
 }

@@ -22,6 +22,12 @@ final class JsonDelivery {
 
   private JsonDelivery() {}
 
+  /** Whether a stream gets selected parts of its values. */
+  static boolean selects(RecordStream stream) {
+    StreamFilter filter = stream.filter();
+    return filter != null && filter.query().selects();
+  }
+
   /** Delivers the records of a slice, which stays the caller's. */
   static void deliver(RecordStream stream, StreamCursor cursor, RecordSlice slice)
       throws IOException {
@@ -38,7 +44,8 @@ final class JsonDelivery {
                 ? null
                 : schemas
                     .of(cursor.topic)
-                    .as(stream.session().streams().schemaVersion(stream.id())))) {
+                    .as(stream.session().streams().schemaVersion(stream.id()))
+                    .ofSelection(selects(stream)))) {
       int bodyMaxBytes = stream.bodyMaxBytes(stream.session().recordsMaxBytes(), true);
       while (stream.mayRead() && records.hasMore()) {
         deliverOne(stream, cursor, records, bodyMaxBytes, slice.sizeBytes());

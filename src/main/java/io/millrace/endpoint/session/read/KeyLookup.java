@@ -232,7 +232,13 @@ public final class KeyLookup {
         () -> {
           access.requireStill(READ, TOPIC, topic.name().value());
           ContentDecoder decoder =
-              decodes ? loop.schemas().view(access).of(topic.name()).as(schemaVersion) : null;
+              decodes
+                  ? loop.schemas()
+                      .view(access)
+                      .of(topic.name())
+                      .as(schemaVersion)
+                      .ofSelection(query.selects())
+                  : null;
           return json(found, decoder);
         });
   }

@@ -32,12 +32,19 @@ final class PageJson {
       TopicImage topic,
       List<Finding.Match> records,
       boolean decodes,
-      int schemaVersion) {
+      int schemaVersion,
+      boolean isSelection) {
     return UnparsedSchemaException.onceParsed(
         () -> {
           access.requireStill(Operation.READ, ResourceType.TOPIC, topic.name().value());
           ContentDecoder decoder =
-              decodes ? loop.schemas().view(access).of(topic.name()).as(schemaVersion) : null;
+              decodes
+                  ? loop.schemas()
+                      .view(access)
+                      .of(topic.name())
+                      .as(schemaVersion)
+                      .ofSelection(isSelection)
+                  : null;
           List<Buffer> all = new ArrayList<>();
           long jsonBytes = 0;
           for (Finding.Match match : records) {

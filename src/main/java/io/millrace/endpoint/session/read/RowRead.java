@@ -194,7 +194,7 @@ public final class RowRead {
    * @param decodes whether keys and values are shown by their schemas
    */
   public Future<List<Buffer>> toJson(Page found, boolean decodes) {
-    return PageJson.of(loop, access, topic, found.rows(), decodes, schemaVersion);
+    return PageJson.of(loop, access, topic, found.rows(), decodes, schemaVersion, query.selects());
   }
 
   private boolean isFull() {

@@ -40,7 +40,12 @@ final class SharedRecords implements AutoCloseable {
   private final Map<Form, TailBatch> encoded = new HashMap<>(2);
   private RecordSchemas.@Nullable View schemas;
 
-  private record Form(WireFormat format, boolean isDecoded, int schemaVersion, int bodyMaxBytes) {}
+  private record Form(
+      WireFormat format,
+      boolean isDecoded,
+      boolean isSelection,
+      int schemaVersion,
+      int bodyMaxBytes) {}
 
   /**
    * @param slice stays the caller's
@@ -71,14 +76,16 @@ final class SharedRecords implements AutoCloseable {
         own == null
             ? ContentDecoder.AS_WRITTEN
             : stream.session().streams().schemaVersion(stream.id());
-    Form form = new Form(format, own != null, version, bodyMaxBytes);
+    boolean isSelection = JsonDelivery.selects(stream);
+    Form form = new Form(format, own != null, isSelection, version, bodyMaxBytes);
     TailBatch batch = encoded.get(form);
     if (batch == null && encoded.size() == MAX_FORMS) {
       return false;
     }
     try {
       if (batch == null) {
-        ContentDecoder decoder = own == null ? null : schemas().of(cursor.topic).as(version);
+        ContentDecoder decoder =
+            own == null ? null : schemas().of(cursor.topic).as(version).ofSelection(isSelection);
         batch =
             TailBatch.encode(
                 loop, format, bodyMaxBytes, decoder, cursor, fromOffset, slice, leaderEpoch);
