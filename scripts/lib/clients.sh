@@ -82,7 +82,8 @@ check_load() {
   "$nodes_home/scripts/millrace" verify check "$NODES_DIR/$topic.jsonl" --output json "${replicas[@]}" \
     >"$report" 2>"$NODES_DIR/$topic.check.log" || code=$?
   if [[ $code -ne 0 ]]; then
-    jq -r '"NOT CLEAN: " + (.violations | keys | join(", "))' "$report" 2>/dev/null || tail -n 1 "$NODES_DIR/$topic.check.log"
+    # The report is empty if the checker could not read a log.
+    echo "NOT CLEAN: $(jq -r '.violations | keys | join(", ")' "$report" 2>/dev/null | grep . || tail -n 1 "$NODES_DIR/$topic.check.log")"
     return 1
   fi
 }
