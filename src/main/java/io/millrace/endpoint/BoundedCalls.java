@@ -1,5 +1,6 @@
 package io.millrace.endpoint;
 
+import io.millrace.model.Permits;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -22,17 +23,15 @@ public final class BoundedCalls<T, R> {
   public static final int TOPIC_CHANGES = 8;
 
   private final List<T> items;
-  private final int mostUnderWay;
+  private final Permits permits;
   private final Function<T, Future<R>> call;
   private final List<R> results;
   private final Promise<List<R>> allDone = Promise.promise();
-  private int next;
-  private int underWay;
-  private boolean starting;
+  private int succeeded;
 
   private BoundedCalls(List<T> items, int mostUnderWay, Function<T, Future<R>> call) {
     this.items = items;
-    this.mostUnderWay = mostUnderWay;
+    this.permits = new Permits(mostUnderWay);
     this.call = call;
     this.results = new ArrayList<>(Collections.nCopies(items.size(), null));
   }
@@ -46,24 +45,22 @@ public final class BoundedCalls<T, R> {
   public static <T, R> Future<List<R>> forEach(
       List<T> items, int mostUnderWay, Function<T, Future<R>> call) {
     BoundedCalls<T, R> calls = new BoundedCalls<>(items, mostUnderWay, call);
-    calls.startMore();
+    calls.queue(0);
     return calls.allDone.future();
   }
 
-  private void startMore() {
-    // A call that completes at once returns here from within the loop below.
-    if (starting) {
-      return;
-    }
-    starting = true;
-    while (underWay < mostUnderWay && next < items.size() && !allDone.future().isComplete()) {
-      int index = next++;
-      underWay++;
-      started(items.get(index)).onComplete(result -> ended(index, result));
-    }
-    starting = false;
-    if (underWay == 0 && next == items.size()) {
-      allDone.tryComplete(results);
+  /** Only the next item waits, however long the list is. */
+  private void queue(int index) {
+    if (index < items.size()) {
+      permits.acquire(
+          () -> {
+            if (!allDone.future().isComplete()) {
+              started(items.get(index)).onComplete(result -> ended(index, result));
+              queue(index + 1);
+            }
+          });
+    } else if (items.isEmpty()) {
+      allDone.complete(results);
     }
   }
 
@@ -76,12 +73,14 @@ public final class BoundedCalls<T, R> {
   }
 
   private void ended(int index, AsyncResult<R> result) {
-    underWay--;
-    if (result.succeeded()) {
-      results.set(index, result.result());
-    } else {
+    if (result.failed()) {
       allDone.tryFail(result.cause());
+      return;
     }
-    startMore();
+    results.set(index, result.result());
+    if (++succeeded == items.size()) {
+      allDone.complete(results);
+    }
+    permits.release();
   }
 }

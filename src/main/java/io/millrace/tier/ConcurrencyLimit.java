@@ -1,5 +1,6 @@
 package io.millrace.tier;
 
+import io.millrace.model.Permits;
 import io.millrace.log.LogTask;
 import io.millrace.log.Workers;
 import java.io.IOException;
@@ -15,43 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConcurrencyLimit implements Workers {
   private final Workers pool;
-  private final Slots slots;
+  private final Permits slots;
   private final Executor handBack;
-  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-  private int granted;
-  private boolean isStarting;
-
-  /** The limit itself, for all shards. Thread-safe. */
-  static final class Slots {
-    private final ArrayDeque<ConcurrencyLimit> queue = new ArrayDeque<>();
-    private int free;
-
-    Slots(int count) {
-      this.free = count;
-    }
-
-    private synchronized boolean takeOrQueue(ConcurrencyLimit shard) {
-      if (free == 0) {
-        queue.add(shard);
-        return false;
-      }
-      free--;
-      return true;
-    }
-
-    /** Returns the shard that has the slot now; null if none was waiting. */
-    private synchronized @Nullable ConcurrencyLimit release() {
-      if (queue.isEmpty()) {
-        free++;
-      }
-      return queue.poll();
-    }
-  }
 
   /**
+   * @param slots the limit itself, for all shards
    * @param handBack runs a task on the shard's thread; called on any thread
    */
-  ConcurrencyLimit(Workers pool, Slots slots, Executor handBack) {
+  ConcurrencyLimit(Workers pool, Permits slots, Executor handBack) {
     this.pool = pool;
     this.slots = slots;
     this.handBack = handBack;
@@ -64,35 +36,15 @@ public final class ConcurrencyLimit implements Workers {
 
   /** Begins some work now or when a slot is free; it must call {@link #end} once. */
   public void take(Runnable work) {
-    waiting.add(work);
-    if (slots.takeOrQueue(this)) {
-      onGranted();
+    if (slots.tryAcquire()) {
+      work.run();
+    } else {
+      slots.acquire(() -> handBack.execute(work));
     }
   }
 
   public void end() {
-    ConcurrencyLimit next = slots.release();
-    if (next == this) {
-      onGranted();
-    } else if (next != null) {
-      next.handBack.execute(next::onGranted);
-    }
-  }
-
-  private void onGranted() {
-    granted++;
-    if (isStarting) {
-      return;
-    }
-    isStarting = true;
-    try {
-      while (granted > 0) {
-        granted--;
-        waiting.remove().run();
-      }
-    } finally {
-      isStarting = false;
-    }
+    slots.release();
   }
 
   /** Runs one task in a slot of its own. */

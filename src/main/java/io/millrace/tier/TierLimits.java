@@ -1,5 +1,6 @@
 package io.millrace.tier;
 
+import io.millrace.model.Permits;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -12,8 +13,8 @@ public final class TierLimits {
   private static final int MAX_COPIES = 2;
 
   final BlockCache cache;
-  final ConcurrencyLimit.Slots rounds = new ConcurrencyLimit.Slots(ShardTier.MAX_ROUNDS);
-  final ConcurrencyLimit.Slots copies = new ConcurrencyLimit.Slots(MAX_COPIES);
+  final Permits rounds = new Permits(ShardTier.MAX_ROUNDS);
+  final Permits copies = new Permits(MAX_COPIES);
 
   /** The number of unfinished downloads for readers. */
   final AtomicInteger downloads = new AtomicInteger();

@@ -1,5 +1,6 @@
 package io.millrace.tier;
 
+import io.millrace.model.Permits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.Workers;
@@ -12,7 +13,7 @@ final class ConcurrencyLimitTest {
   @Test
   void shouldShareTheSlotsAmongShardsInOrderAndOnTheirOwnThreads() {
     // given
-    ConcurrencyLimit.Slots slots = new ConcurrencyLimit.Slots(2);
+    Permits slots = new Permits(2);
     ArrayDeque<Runnable> secondThread = new ArrayDeque<>();
     Workers pool = TestTiers.workers(Runnable::run);
     ConcurrencyLimit first = new ConcurrencyLimit(pool, slots, Runnable::run);

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.access;
 
+import io.millrace.model.Permits;
 import io.millrace.access.login.Authenticator;
 import io.millrace.access.login.CertificatePrincipals;
 import io.millrace.access.login.FailureDelays;
@@ -79,7 +80,7 @@ public final class ClientLogins {
   private final AccessJournal journal;
   private final WorkerExecutor workers;
   private final FailureDelays delays = new FailureDelays();
-  private final Map<String, Checks> checksByAddress = new HashMap<>();
+  private final Permits.PerKey<String> checksByAddress = new Permits.PerKey<>(CHECKS_PER_ADDRESS);
 
   /**
    * @param users the newest image
@@ -352,49 +353,16 @@ public final class ClientLogins {
 
   private Future<LoginReply> onWorker(String address, Callable<LoginReply> check) {
     Promise<LoginReply> done = ((ContextInternal) vertx.getOrCreateContext()).promise();
-    Checks checks;
-    synchronized (checksByAddress) {
-      checks = checksByAddress.computeIfAbsent(address, first -> new Checks());
-      checks.waiting.add(
-          () ->
-              workers
-                  .executeBlocking(check, false)
-                  .onComplete(
-                      result -> {
-                        onChecked(address, checks);
-                        done.handle(result);
-                      }));
-    }
-    startNext(checks);
+    Runnable start =
+        () ->
+            workers
+                .executeBlocking(check, false)
+                .onComplete(
+                    result -> {
+                      checksByAddress.release(address);
+                      done.handle(result);
+                    });
+    checksByAddress.acquire(address, Integer.MAX_VALUE, start);
     return done.future();
-  }
-
-  private void onChecked(String address, Checks checks) {
-    synchronized (checksByAddress) {
-      checks.running--;
-      if (checks.running == 0 && checks.waiting.isEmpty()) {
-        checksByAddress.remove(address);
-      }
-    }
-    startNext(checks);
-  }
-
-  private void startNext(Checks checks) {
-    Runnable next;
-    synchronized (checksByAddress) {
-      next = checks.running < CHECKS_PER_ADDRESS ? checks.waiting.poll() : null;
-      if (next != null) {
-        checks.running++;
-      }
-    }
-    if (next != null) {
-      next.run();
-    }
-  }
-
-  /** The checks of passwords from one address. */
-  private static final class Checks {
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-    private int running;
   }
 }

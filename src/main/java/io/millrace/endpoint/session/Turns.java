@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.model.Permits;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
@@ -8,16 +9,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A limit on the asynchronous calls that run at once. The others wait in order.
+ * {@link Permits} for asynchronous calls, which can stop counting the calls that have stalled.
  *
  * <p>Threading: one event loop.
  */
 public final class Turns {
-  private final int maxRunning;
-  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-  private final Pump pump = new Pump(this::step);
+  private final Permits permits;
   private final Executor start;
-  private int running;
   private long begun;
   private Generation young = new Generation();
   private Generation old = new Generation();
@@ -35,12 +33,12 @@ public final class Turns {
    * @param start begins a call whose turn has come
    */
   Turns(int maxRunning, Executor start) {
-    this.maxRunning = maxRunning;
+    this.permits = new Permits(maxRunning);
     this.start = start;
   }
 
   public int waiting() {
-    return waiting.size();
+    return permits.waiting();
   }
 
   /** The number of calls that have had their turn. */
@@ -65,15 +63,15 @@ public final class Turns {
 
   /** Runs a task when its turn has come, which lasts until the task completes the promise. */
   public void hold(Consumer<Promise<Void>> task) {
-    waiting.add(
+    permits.acquire(
         () -> {
+          begun++;
           Generation own = young;
           own.running++;
           Promise<Void> turn = Promise.promise();
           turn.future().onComplete(done -> release(own, Math.min(1, own.running)));
           start.execute(() -> task.accept(turn));
         });
-    pump.run();
   }
 
   /** Stops counting the calls that were already running when this was last called. */
@@ -86,15 +84,6 @@ public final class Turns {
 
   private void release(Generation generation, int calls) {
     generation.running -= calls;
-    running -= calls;
-    pump.run();
-  }
-
-  private void step() {
-    while (running < maxRunning && !waiting.isEmpty()) {
-      running++;
-      begun++;
-      waiting.remove().run();
-    }
+    permits.release(calls);
   }
 }

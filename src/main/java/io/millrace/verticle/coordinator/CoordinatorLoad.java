@@ -1,5 +1,6 @@
 package io.millrace.verticle.coordinator;
 
+import io.millrace.model.Permits;
 import io.millrace.coordinator.Coordinator;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -18,7 +19,7 @@ final class CoordinatorLoad<C extends Coordinator<R, ?>, R> {
   private final CoordinatorLog<R> log;
   private final int leaderEpoch;
   private final Supplier<C> factory;
-  private final LoadSlots slots;
+  private final Permits slots;
   private final Executor nextPass;
   private final Listener<C, R> listener;
   private C coordinator;
@@ -38,7 +39,7 @@ final class CoordinatorLoad<C extends Coordinator<R, ?>, R> {
       CoordinatorLog<R> log,
       int leaderEpoch,
       Supplier<C> factory,
-      LoadSlots slots,
+      Permits slots,
       Executor nextPass,
       Listener<C, R> listener) {
     this.log = log;

@@ -1,5 +1,6 @@
 package io.millrace.verticle.coordinator;
 
+import io.millrace.model.Permits;
 import io.millrace.bus.request.Caller;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
@@ -101,7 +102,7 @@ public final class CoordinatorRuntime<C extends Coordinator<R, T>, R, T> {
             type,
             () -> image,
             pending,
-            new LoadSlots(type.limits().loadThreads()),
+            new Permits(type.limits().loadThreads()),
             this::runLater,
             touched::add,
             time);

@@ -1,5 +1,6 @@
 package io.millrace.verticle.coordinator;
 
+import io.millrace.model.Permits;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.model.TimeSource;
 import io.millrace.model.image.ClusterImage;
@@ -19,7 +20,7 @@ record RuntimeParts<C extends Coordinator<R, T>, R, T>(
     CoordinatorType<C, R, T> type,
     Supplier<ClusterImage> image,
     PendingCoordinatorRequests<T> pending,
-    LoadSlots slots,
+    Permits slots,
     Executor nextPass,
     Consumer<CoordinatorShard<C, R, T>> touched,
     TimeSource time) {}

@@ -1,5 +1,6 @@
 package io.millrace.verticle.coordinator;
 
+import io.millrace.model.Permits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.TransactionEntry;
@@ -141,7 +142,7 @@ class TransactionLoadingTest {
             new PartsOfLog(log, random),
             0,
             TransactionLoadingTest::newCoordinator,
-            new LoadSlots(1),
+            new Permits(1),
             Runnable::run,
             new CoordinatorLoad.Listener<GroupCoordinator, GroupRecord>() {
               @Override

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.presence;
 
+import io.millrace.model.Permits;
 import io.millrace.bus.presence.NodePresence;
 import io.millrace.bus.presence.RowWrites;
 import io.millrace.endpoint.session.SessionLoop;
@@ -21,9 +22,7 @@ final class Departures {
   private final SessionLoop loop;
   private final NodePresence node;
   private final RowWrites writes;
-  private final ArrayDeque<Departure> due = new ArrayDeque<>();
-  private int running;
-  private boolean isStarting;
+  private final Permits deletions = new Permits(AT_ONCE);
 
   private record Departure(HeldRow row, boolean isSecondLook) {}
 
@@ -39,33 +38,18 @@ final class Departures {
   }
 
   private void schedule(Departure departure, long delayMs) {
-    loop.after(
-        delayMs,
-        () -> {
-          due.add(departure);
-          startMore();
-        });
+    loop.after(delayMs, () -> deletions.acquire(() -> delete(departure)));
   }
 
-  private void startMore() {
-    if (isStarting) {
-      return;
-    }
-    isStarting = true;
-    while (running < AT_ONCE && !due.isEmpty()) {
-      Departure next = due.remove();
-      running++;
-      loop.image()
-          .partition(next.row.partition)
-          .map(exists -> next.row.delete(writes))
-          .orElse(Future.succeededFuture(false))
-          .onComplete(result -> onDone(next, result));
-    }
-    isStarting = false;
+  private void delete(Departure departure) {
+    loop.image()
+        .partition(departure.row.partition)
+        .map(exists -> departure.row.delete(writes))
+        .orElse(Future.succeededFuture(false))
+        .onComplete(result -> onDone(departure, result));
   }
 
   private void onDone(Departure departure, AsyncResult<Boolean> result) {
-    running--;
     HeldRow row = departure.row;
     if (result.failed()) {
       LOG.debug(
@@ -78,6 +62,6 @@ final class Departures {
     } else {
       node.release(row.person, row.sizeBytes());
     }
-    startMore();
+    deletions.release();
   }
 }
