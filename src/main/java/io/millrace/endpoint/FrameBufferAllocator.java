@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
  * read. Buffers shrink as the request memory fills, so that the bytes of connections that have to
  * wait stay in the kernel.
  *
+ * <p>A socket is read once in each turn of its loop, which is Netty's default for an allocator that
+ * replaces the channel's own.
+ *
  * <p>Only for a channel whose decoder is the first handler of received bytes: a TLS handler passes
  * on other bytes than it received.
  *
  * <p>Threading: its channel's event loop.
  */
 final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
-  /** After so many bytes the loop turns to its other sockets, and then reads on. */
+  /** The largest buffer, after which the loop turns to its other sockets. */
   static final int TURN_BYTES = 256 * 1024;
 
   /** The buffer that a connection gets even without memory, to find a frame's length. */
@@ -56,7 +59,6 @@ final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
   private final class IntoFrame extends RecvByteBufAllocator.DelegatingHandle
       implements RecvByteBufAllocator.ExtendedHandle {
     private final RecvByteBufAllocator.ExtendedHandle adaptive;
-    private long turnBytes;
     private boolean isIntoFrame;
     private boolean isBusy;
 
@@ -78,27 +80,15 @@ final class FrameBufferAllocator extends AdaptiveRecvByteBufAllocator {
 
     @Override
     public boolean continueReading(UncheckedBooleanSupplier maybeMore) {
-      return turnBytes < TURN_BYTES && adaptive.continueReading(maybeMore);
-    }
-
-    @Override
-    public boolean continueReading() {
-      return turnBytes < TURN_BYTES && adaptive.continueReading();
+      return adaptive.continueReading(maybeMore);
     }
 
     @Override
     public void lastBytesRead(int bytes) {
-      turnBytes += bytes;
       if (bytes > 0) {
         isBusy = !isIntoFrame && bytes >= DEFAULT_MAXIMUM;
       }
       adaptive.lastBytesRead(bytes);
-    }
-
-    @Override
-    public void reset(ChannelConfig config) {
-      turnBytes = 0;
-      adaptive.reset(config);
     }
   }
 }
