@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+
 /**
  * A limit on the work that runs at once. Other work waits in order, and blocks no thread.
  *
@@ -89,8 +90,8 @@ public final class Permits {
   }
 
   /**
-   * Separate permits for each key, such as a client. A key without work takes no memory. Work starts
-   * under a lock, so it should only hand itself over to its thread.
+   * Separate permits for each key, such as a client. A key without work takes no memory. Work
+   * starts under a lock, so it should only hand itself over to its thread.
    */
   public static final class PerKey<K> {
     private final int count;

@@ -175,5 +175,9 @@ final class AuditLog implements AuditTrail, AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    long unwritten = queue.size() + lost.get();
+    if (unwritten > 0) {
+      LOG.warn("the audit log lacks its last events: events={}", unwritten);
+    }
   }
 }

@@ -13,10 +13,14 @@ import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
+import io.millrace.model.Metrics;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The default logging configuration: standard error, one line an event. It is written as code
@@ -30,6 +34,10 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSS} %-5level [%thread] %logger{0} -"
           + " %replace(%msg){'[\\x00-\\x1f]', ' '}%n%ex{short}";
+
+  private static final String APPENDER = "millrace-console";
+  private static final long QUEUE_BYTES = 1 << 20;
+  private static final long FLUSH_TIMEOUT_MS = 2_000;
 
   private static final List<String> QUIET =
       List.of(
@@ -128,6 +136,7 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
     encoder.start();
     ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
     appender.setContext(context);
+    appender.setName(APPENDER);
     appender.setTarget("System.err");
     appender.setEncoder(encoder);
     appender.addFilter(new EarlyConnections());
@@ -147,6 +156,50 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
       context.getLogger(CONNECTIONS).setLevel(Level.OFF);
       context.getLogger(STOPPED_LOOPS).setLevel(Level.OFF);
     }
+  }
+
+  /** The default appender; empty if a configuration file has taken over. */
+  private static Optional<ConsoleAppender<ILoggingEvent>> appender() {
+    return LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root
+            && root.getAppender(APPENDER) instanceof ConsoleAppender<ILoggingEvent> console
+        ? Optional.of(console)
+        : Optional.empty();
+  }
+
+  private static Optional<QueuedOutput> queue() {
+    return appender()
+        .map(ConsoleAppender::getOutputStream)
+        .filter(QueuedOutput.class::isInstance)
+        .map(QueuedOutput.class::cast);
+  }
+
+  /** Makes the lines of this process wait in a queue. A command writes its own in order instead. */
+  static void useQueue() {
+    org.slf4j.Logger log = LoggerFactory.getLogger(ConsoleLogging.class);
+    QueuedOutput queue =
+        new QueuedOutput(
+            new PrintStream(ConsoleTarget.SystemErr.getStream()),
+            QUEUE_BYTES,
+            lines -> log.warn("standard error was not read; lines are missing: dropped={}", lines));
+    appender()
+        .ifPresent(
+            console -> {
+              queue.start();
+              console.setOutputStream(queue);
+            });
+  }
+
+  static void measure(Metrics metrics) {
+    Metrics.Counter dropped =
+        metrics.counter(
+            "millrace.logging.lines.dropped",
+            "Log lines that were dropped since their reader stalled.");
+    queue().ifPresent(queue -> queue.countIn(dropped));
+  }
+
+  /** Waits for the queued lines, but only briefly if nobody reads them. */
+  static void flush() {
+    queue().ifPresent(queue -> queue.awaitWritten(FLUSH_TIMEOUT_MS));
   }
 
   /** Standard output, for the audit log; the node's own log goes to standard error. */

@@ -20,7 +20,11 @@ final class FatalErrors {
   static void unhandled(String where, Throwable failure) {
     LOG.error("{}: not handled", where, failure);
     if (failure instanceof VirtualMachineError || failure instanceof LinkageError) {
-      Runtime.getRuntime().halt(EXIT_SOFTWARE);
+      try {
+        ConsoleLogging.flush();
+      } finally {
+        Runtime.getRuntime().halt(EXIT_SOFTWARE);
+      }
     }
   }
 

@@ -271,7 +271,13 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     Preloading.begin(configuration.settings());
     Server server =
         new Server(configuration.settings(), configuration.origins(), configuration.users());
-    server.startParts();
+    ConsoleLogging.useQueue();
+    Runtime.getRuntime().addShutdownHook(new Thread(ConsoleLogging::flush, "flush-log"));
+    try {
+      server.startParts();
+    } finally {
+      ConsoleLogging.flush();
+    }
     Runtime.getRuntime().addShutdownHook(new Thread(server::onSignal, "stop"));
     return server;
   }
@@ -345,6 +351,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     }
     loops.vertx().runOnContext(now -> clients.ofContext().abandoned().abort());
     endpoints.measure();
+    ConsoleLogging.measure(loops.metrics());
     memory.measure(loops.metrics());
     new ListenerProblems(metadataLog.self())
         .problems(image())
@@ -554,6 +561,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
       boolean clean = sequence.stop();
       LOG.info("stopped{}", clean ? "" : ", not cleanly");
       logLevels.follow(Map.of());
+      ConsoleLogging.flush();
       exitCode.complete(clean ? code : 1);
     }
   }

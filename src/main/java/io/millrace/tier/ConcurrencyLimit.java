@@ -1,10 +1,9 @@
 package io.millrace.tier;
 
-import io.millrace.model.Permits;
 import io.millrace.log.LogTask;
 import io.millrace.log.Workers;
+import io.millrace.model.Permits;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.millrace.tier;
 
-import io.millrace.model.Permits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.Workers;
+import io.millrace.model.Permits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.millrace.endpoint.access;
 
-import io.millrace.model.Permits;
 import io.millrace.access.login.Authenticator;
 import io.millrace.access.login.CertificatePrincipals;
 import io.millrace.access.login.FailureDelays;
@@ -12,6 +11,7 @@ import io.millrace.access.login.TokenIssuers;
 import io.millrace.access.login.TokenNames;
 import io.millrace.access.login.TokenValidator;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Permits;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessImage;
@@ -31,8 +31,6 @@ import io.vertx.core.WorkerExecutor;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.ext.web.RoutingContext;
 import java.net.InetAddress;
-import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;

@@ -1,13 +1,8 @@
 package io.millrace.endpoint.http;
 
-import io.millrace.model.Permits;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Permits;
 import io.millrace.model.StreamException;
-import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Queue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The searches for records that run on this node: two at a time for each client, while some more

@@ -3,7 +3,6 @@ package io.millrace.endpoint.session;
 import io.millrace.model.Permits;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,6 +1,5 @@
 package io.millrace.verticle.coordinator;
 
-import io.millrace.model.Permits;
 import io.millrace.bus.request.Caller;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
@@ -8,6 +7,7 @@ import io.millrace.coordinator.Coordinator;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Permits;
 import io.millrace.model.TimeSource;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;

@@ -1,7 +1,7 @@
 package io.millrace.verticle.coordinator;
 
-import io.millrace.model.Permits;
 import io.millrace.coordinator.Coordinator;
+import io.millrace.model.Permits;
 import io.millrace.model.TimeSource;
 import io.millrace.model.image.ClusterImage;
 import java.util.concurrent.Executor;

@@ -1,6 +1,5 @@
 package io.millrace.verticle.coordinator;
 
-import io.millrace.model.Permits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.TransactionEntry;
@@ -13,6 +12,7 @@ import io.millrace.model.AppendCondition;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.NodeId;
+import io.millrace.model.Permits;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;

@@ -1,12 +1,11 @@
 package io.millrace.endpoint.session.presence;
 
-import io.millrace.model.Permits;
 import io.millrace.bus.presence.NodePresence;
 import io.millrace.bus.presence.RowWrites;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.model.Permits;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
-import java.util.ArrayDeque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
