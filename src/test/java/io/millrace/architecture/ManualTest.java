@@ -145,6 +145,25 @@ class ManualTest {
   }
 
   @Test
+  void shouldAddNoPrefixToTheMetricsThatHaveNone() throws IOException {
+    // given
+    Pattern meter = Pattern.compile("\\.(?:counter|gauges?|timer)\\(\\s*\"(?!millrace)([a-z.]+)\"");
+    List<String> wrong = new ArrayList<>();
+    for (Path source : SourceFile.below(CLONE.resolve("src/main/java"))) {
+      meter
+          .matcher(Files.readString(source))
+          .results()
+          .forEach(found -> wrong.add("millrace_" + found.group(1).replace('.', '_')));
+    }
+
+    // when // then
+    assertThat(wrong).contains("millrace_audit_events_lost");
+    for (Path page : pages(CLONE)) {
+      assertThat(wrong).as(page.toString()).noneMatch(Files.readString(page)::contains);
+    }
+  }
+
+  @Test
   void shouldNameTheVersionOfTheBuildEverywhere() throws IOException {
     // given
     String version =
