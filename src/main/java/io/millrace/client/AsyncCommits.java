@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: the polling thread; commits complete on the loop.
  */
 final class AsyncCommits {
-  private static final Logger LOG = LoggerFactory.getLogger(BlockingConsumer.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LoggerNames.BLOCKING_CONSUMER);
 
   private CompletableFuture<?> allAnswered = CompletableFuture.completedFuture(true);
   private @Nullable Started last;

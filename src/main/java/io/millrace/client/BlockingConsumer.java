@@ -61,7 +61,8 @@ public final class BlockingConsumer implements AutoCloseable {
     this.queue =
         new PollQueue<>(
             ConsumerRecord::sizeBytes, consumer.settings().get(ConsumerSettings.MAX_POLL_BYTES));
-    this.buffer = new PollBuffer(queue, progress, consumer);
+    this.buffer =
+        new PollBuffer(queue, progress, consumer.settings(), consumer.loop(), consumer.stream());
     consumer.callbacks().moveToLoop();
     consumer.run(() -> consumer.stream().delivery().handlers().buffer(this::onGap));
     consumer.exceptionHandler(queue::fail);

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,29 @@ final class Callbacks {
     } finally {
       context.endDispatch(before);
     }
+  }
+
+  /** The future of a call; it fails if the call throws. */
+  static <T> Future<T> outcome(Callable<Future<T>> call) {
+    try {
+      return call.call();
+    } catch (Throwable e) {
+      return Future.failedFuture(e);
+    }
+  }
+
+  /**
+   * The application's future, whose listeners run on the handlers' context whichever completes it.
+   */
+  static <T> Future<T> continuing(Executor context, Future<T> work) {
+    if (work.isComplete()) {
+      return work.succeeded()
+          ? Future.succeededFuture(work.result())
+          : Future.failedFuture(work.cause());
+    }
+    Promise<T> done = Promise.promise();
+    work.onComplete(outcome -> context.execute(() -> done.handle(outcome)));
+    return done.future();
   }
 
   /** Runs a task on the loop's thread, which other verticles and requests may share. */

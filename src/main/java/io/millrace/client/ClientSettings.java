@@ -146,19 +146,6 @@ public final class ClientSettings {
     return values.given().getOrDefault(SASL_PASSWORD.name(), "");
   }
 
-  /** The {@code client.id}, or else the kind of client that has such settings, with its group. */
-  static String nameOf(SettingValues values) {
-    if (!values.get(CLIENT_ID).isEmpty()) {
-      return values.get(CLIENT_ID);
-    } else if (values.settings().contains(QueueWorkerSettings.MAX_LOCKED_RECORDS)) {
-      return "worker-" + values.get(QueueWorkerSettings.GROUP_ID);
-    } else if (values.settings().contains(ConsumerSettings.GROUP_ID)) {
-      String group = values.get(ConsumerSettings.GROUP_ID);
-      return group.isEmpty() ? "consumer" : "consumer-" + group;
-    }
-    return values.settings().contains(ProducerSettings.ACKS) ? "producer" : "admin";
-  }
-
   /** These settings and the ones of one kind of client. */
   static List<Setting<?>> and(List<Setting<?>> more) {
     List<Setting<?>> joined = new ArrayList<>(ALL);

@@ -1,7 +1,10 @@
 package io.millrace.client;
 
 import io.millrace.model.TopicPartition;
+import io.vertx.core.Completable;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -11,8 +14,19 @@ import java.util.Set;
  * <p>Threading: the loop, unless a method says otherwise.
  */
 interface Committer {
-  /** Begins to commit for a runner, and to tell it the outcomes. */
-  void attach(GroupRunner runner);
+  /**
+   * Begins to commit.
+   *
+   * @param intervalMs the time between commits, if they are periodic
+   * @param onCommit takes the outcome of each commit
+   * @param onRoom called when {@link #hasRoom} may have become true
+   * @param onFatal takes an error after which nothing can be committed
+   */
+  void attach(
+      int intervalMs,
+      Completable<Map<TopicPartition, CommittedOffset>> onCommit,
+      Runnable onRoom,
+      Handler<Throwable> onFatal);
 
   /** A partition begins an assignment, and has had no turn in it. */
   default void onAssigned(TopicPartition name, WorkerPartition partition) {}

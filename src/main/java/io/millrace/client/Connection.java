@@ -177,7 +177,7 @@ final class Connection {
   }
 
   Hello hello() {
-    String clientId = ClientSettings.nameOf(settings);
+    String clientId = ClientNames.of(settings);
     List<String> features = new ArrayList<>(List.of(Features.HEARTBEAT, Features.EMPTY_RECORDS));
     if (settings.get(ClientSettings.ISOLATION_LEVEL) == IsolationLevel.READ_UNCOMMITTED) {
       features.add(Features.UNCOMMITTED);

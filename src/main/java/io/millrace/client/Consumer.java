@@ -51,6 +51,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   private final EventLoop loop;
   private final ConsumerDelivery delivery;
   private final ConsumerStream stream;
+  private final ConsumerShutdown shutdown;
   private final KeyRequests keys;
   private final SettingValues settings;
   private final RandomGenerator random;
@@ -88,6 +89,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     this.random = random;
     this.stream = new ConsumerStream(settings, loop, openers.get(), random);
     this.delivery = stream.delivery();
+    this.shutdown = new ConsumerShutdown(settings, loop, stream);
     this.keys = new KeyRequests(settings, loop, stream.connection());
     this.target = delivery.plain();
     run(stream.connection()::start);
@@ -224,7 +226,8 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
             stream,
             random,
             callbacks().executor(loop),
-            options.handling(
+            GroupHandling.of(
+                options,
                 handler,
                 maxRecords,
                 settings.get(ConsumerSettings.MAX_POLL_BYTES),
@@ -264,7 +267,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     delivery.plain().onPipe();
     Pipe<ConsumerRecord> pipe = ReadStream.super.pipe();
     waitThroughRestarts();
-    return new ConsumerPipe(this, pipe);
+    return new ConsumerPipe(loop, stream, pipe);
   }
 
   /**
@@ -439,7 +442,9 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     if (closed().isComplete()) {
       return Future.succeededFuture();
     }
-    target.close(isByOwner).onComplete(done -> closed.tryComplete());
+    Future<Void> ended =
+        target instanceof GroupRunner runner ? runner.close(isByOwner) : shutdown.close(isByOwner);
+    ended.onComplete(done -> closed.tryComplete());
     return callbacks().forCaller(closed());
   }
 

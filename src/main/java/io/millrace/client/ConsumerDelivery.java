@@ -3,6 +3,7 @@ package io.millrace.client;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
+import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.record.BatchFault;
 import io.vertx.core.Handler;
@@ -30,7 +31,8 @@ final class ConsumerDelivery {
   private final EventLoop loop;
   private final ConsumerHandlers handlers;
   private final CreditWindow credit;
-  private final ConsumerStream stream;
+  private final StreamState state;
+  private final Handler<StreamException> onUnreadable;
   private final PrefetchQueue queue;
   private final SchemaGate schemas;
   private final SplitAncestry ancestry = new SplitAncestry();
@@ -40,21 +42,29 @@ final class ConsumerDelivery {
   private final HandlerTarget plain;
   private RecordTarget target;
   private long sliceStartNanos;
-  private long spentNanos; // In handlers, since the loop last had a turn.
+  private long spentNanos; // In handlers, since the loop last did I/O.
   private boolean prefetches = true;
   private boolean isStopped;
   private long demand = Long.MAX_VALUE;
   private boolean delivering;
-  private boolean turnScheduled;
+  private boolean isSliceScheduled;
 
-  ConsumerDelivery(SettingValues settings, EventLoop loop, ConsumerStream stream) {
+  /**
+   * @param onUnreadable called when this client cannot read the first chunk, which it must drop
+   */
+  ConsumerDelivery(
+      SettingValues settings,
+      EventLoop loop,
+      StreamState state,
+      Handler<StreamException> onUnreadable) {
     this.loop = loop;
     this.schemas = new SchemaGate(loop);
-    this.stream = stream;
+    this.state = state;
+    this.onUnreadable = onUnreadable;
     this.handlers =
         new ConsumerHandlers(
             loop,
-            stream.connection().metrics(),
+            state.connection().metrics(),
             writes,
             new Interception(settings, settings.get(ConsumerSettings.GROUP_ID)));
     this.credit =
@@ -62,7 +72,7 @@ final class ConsumerDelivery {
             settings.get(ConsumerSettings.FETCH_MAX_RECORDS),
             settings.get(ConsumerSettings.FETCH_MAX_BYTES));
     this.queue = new PrefetchQueue(credit, delivered);
-    this.plain = new HandlerTarget(settings, loop, stream, this);
+    this.plain = new HandlerTarget(settings, loop, this);
     this.target = plain;
   }
 
@@ -183,7 +193,17 @@ final class ConsumerDelivery {
       spentNanos = loop.nanoTime() - sliceStartNanos;
       delivering = false;
     }
-    stream.topUp();
+    topUp();
+  }
+
+  /** Grants the broker more credit, if that is worth a message. */
+  void topUp() {
+    if (state.phase() == StreamState.Phase.OPEN) {
+      CreditWindow.Grant grant = moreCredit();
+      if (!grant.isNone()) {
+        state.connection().send(new Credit(state.streamId(), grant.records(), grant.bytes()));
+      }
+    }
   }
 
   private void deliver() {
@@ -192,7 +212,7 @@ final class ConsumerDelivery {
         event = queue.peek()) {
       if (!(event instanceof RecordChunk chunk)) {
         queue.remove();
-        tell(event);
+        dispatch(event);
       } else if (!deliver(chunk)) {
         return;
       }
@@ -207,18 +227,18 @@ final class ConsumerDelivery {
     if (demand <= 0 || isStopped || plain.isRunning()) {
       return false;
     } else if (loop.nanoTime() - sliceStartNanos >= EventLoop.SLICE_NANOS) {
-      scheduleTurn();
+      scheduleNextSlice();
       return false;
     }
     return true;
   }
 
-  private void scheduleTurn() {
-    if (!turnScheduled) {
-      turnScheduled = true;
+  private void scheduleNextSlice() {
+    if (!isSliceScheduled) {
+      isSliceScheduled = true;
       loop.executeAfterIo(
           () -> {
-            turnScheduled = false;
+            isSliceScheduled = false;
             spentNanos = 0;
             proceed();
           });
@@ -234,7 +254,7 @@ final class ConsumerDelivery {
         target.offer(chunk);
       }
     } catch (StreamException e) {
-      stream.onUnreadable(e);
+      onUnreadable.handle(e);
     }
     // If the handler sought elsewhere, another chunk may be at the head already.
     return queue.peek() != chunk;
@@ -293,7 +313,7 @@ final class ConsumerDelivery {
       long from = reached == null ? chunk.firstOffset() : reached.nextOffset();
       long to = cursor.skipBatch();
       delivered.set(chunk, to);
-      tell(new ConsumerGap(chunk.topic(), chunk.partition(), from, to, "damaged"));
+      dispatch(new ConsumerGap(chunk.topic(), chunk.partition(), from, to, "damaged"));
     }
     return false;
   }
@@ -310,7 +330,7 @@ final class ConsumerDelivery {
     credit.onDelivered(chunk.sizeBytes());
   }
 
-  private void tell(ConsumerEvent event) {
+  private void dispatch(ConsumerEvent event) {
     if (event instanceof ConsumerGap gap) {
       delivered.skip(gap);
     }
@@ -351,7 +371,7 @@ final class ConsumerDelivery {
     plain.recall();
     queue.drop(partitions);
     if (queue.peek() != null) {
-      scheduleTurn();
+      scheduleNextSlice();
     }
   }
 

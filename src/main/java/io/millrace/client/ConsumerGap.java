@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 public record ConsumerGap(String topic, int partition, long fromOffset, long toOffset, String cause)
     implements ConsumerEvent {
-  private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LoggerNames.CONSUMER);
 
   TopicPartition topicPartition() {
     return TopicPartition.of(topic, partition);

@@ -16,15 +16,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any.
  */
 final class ConsumerPipe implements Pipe<ConsumerRecord> {
-  private final Consumer consumer;
+  private final EventLoop loop;
+  private final ConsumerStream stream;
   private final Pipe<ConsumerRecord> pipe;
   private final PipeWrites writes;
   private boolean isRewinding; // The loop's.
 
-  ConsumerPipe(Consumer consumer, Pipe<ConsumerRecord> pipe) {
-    this.consumer = consumer;
+  ConsumerPipe(EventLoop loop, ConsumerStream stream, Pipe<ConsumerRecord> pipe) {
+    this.loop = loop;
+    this.stream = stream;
     this.pipe = pipe;
-    this.writes = consumer.stream().delivery().writes();
+    this.writes = stream.delivery().writes();
   }
 
   @Override
@@ -47,7 +49,7 @@ final class ConsumerPipe implements Pipe<ConsumerRecord> {
 
   @Override
   public Future<Void> to(WriteStream<ConsumerRecord> target) {
-    return consumer.callbacks().forCaller(pipe.to(new Watched(Objects.requireNonNull(target))));
+    return loop.callbacks().forCaller(pipe.to(new Watched(Objects.requireNonNull(target))));
   }
 
   @Override
@@ -59,7 +61,7 @@ final class ConsumerPipe implements Pipe<ConsumerRecord> {
     if (isRewinding) {
       return;
     }
-    ConsumerDelivery delivery = consumer.stream().delivery();
+    ConsumerDelivery delivery = stream.delivery();
     Map<TopicPartition, Long> offsets =
         delivery.delivered().asProcessed(delivery.target()).offsets();
     if (offsets.keySet().stream().anyMatch(writes::hasFailed)) {
@@ -69,8 +71,7 @@ final class ConsumerPipe implements Pipe<ConsumerRecord> {
         offsets.forEach((name, at) -> writes.fail(name.topic().value(), name.partition(), at));
       }
       // After a seek that fails, the partitions are assigned again at their committed offsets.
-      consumer.stream()
-          .seek(StartPosition.offsets(offsets), (done, failure) -> isRewinding = false);
+      stream.seek(StartPosition.offsets(offsets), (done, failure) -> isRewinding = false);
     }
   }
 
@@ -95,8 +96,8 @@ final class ConsumerPipe implements Pipe<ConsumerRecord> {
       return written.andThen(
           done -> {
             writes.end(write, done.succeeded());
-            if (done.failed() && consumer.isInGroup()) {
-              consumer.run(ConsumerPipe.this::rewind);
+            if (done.failed() && stream.group() != null) {
+              stream.delivery().submit(ConsumerPipe.this::rewind);
             }
           });
     }
@@ -104,7 +105,7 @@ final class ConsumerPipe implements Pipe<ConsumerRecord> {
     @Override
     public Future<Void> end() {
       // Vert.x may have closed the target along with the consumer.
-      return consumer.loop().isOwnerClosing() ? Future.succeededFuture() : target.end();
+      return loop.isOwnerClosing() ? Future.succeededFuture() : target.end();
     }
 
     @Override

@@ -4,9 +4,11 @@ import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Sought;
 import io.vertx.core.Completable;
+import io.vertx.core.Handler;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -26,8 +28,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the loop.
  */
 final class ConsumerSeeks {
-  private final Connection connection;
-  private final ConsumerStream stream;
+  private final boolean isMember;
+  private final StreamState state;
+  private final ConsumerDelivery delivery;
+  private final ConsumerPositions received;
+  private final Handler<Position> onMoved;
+  private final Runnable reopen;
   private final int requestTimeoutMs;
   private final ArrayDeque<Seek> waiting = new ArrayDeque<>();
   private @Nullable Seek current;
@@ -48,10 +54,24 @@ final class ConsumerSeeks {
     }
   }
 
-  ConsumerSeeks(Connection connection, ConsumerStream stream, int requestTimeoutMs) {
-    this.connection = connection;
-    this.stream = stream;
-    this.requestTimeoutMs = requestTimeoutMs;
+  /**
+   * @param onMoved takes the new position of each partition that a seek has moved
+   * @param reopen replaces the stream after a failed seek, since its records were dropped
+   */
+  ConsumerSeeks(
+      SettingValues settings,
+      StreamState state,
+      ConsumerDelivery delivery,
+      ConsumerPositions received,
+      Handler<Position> onMoved,
+      Runnable reopen) {
+    this.isMember = !settings.get(ConsumerSettings.GROUP_ID).isEmpty();
+    this.state = state;
+    this.delivery = delivery;
+    this.received = received;
+    this.onMoved = onMoved;
+    this.reopen = reopen;
+    this.requestTimeoutMs = settings.get(ClientSettings.REQUEST_TIMEOUT_MS);
   }
 
   void add(StartPosition target, Completable<Void> done) {
@@ -61,35 +81,36 @@ final class ConsumerSeeks {
 
   /** Asks for the next seek, if none is under way and the stream is open. */
   void next() {
-    Seek next = current == null && stream.isOpen() ? waiting.poll() : null;
+    Seek next = current == null && state.isOpen() ? waiting.poll() : null;
     if (next != null) {
       current = next;
-      stream.delivery().onSeek(this::moves);
+      delivery.onSeek(this::moves);
       Set<TopicPartition> followers = followers(next);
       StartPosition target = rewindFollowers(next.target, followers);
-      int ofStream = stream.streamId();
-      connection.request(
-          id -> StartFields.of(target).seek(id, ofStream),
-          requestTimeoutMs,
-          Reply.of(
-              Sought.class,
-              sought -> onSought(next, followers, sought),
-              failure -> onFailure(next, failure)));
+      int ofStream = state.streamId();
+      state
+          .connection()
+          .request(
+              id -> StartFields.of(target).seek(id, ofStream),
+              requestTimeoutMs,
+              Reply.of(
+                  Sought.class,
+                  sought -> onSought(next, followers, sought),
+                  failure -> onFailure(next, failure)));
     }
   }
 
   private boolean follows(Seek seek, TopicPartition child) {
     return seek.target instanceof StartPosition.Offsets given
         && !seek.moves(child)
-        && (stream.group() == null || stream.receiver().positions().place(child) != null)
-        && stream
-            .delivery()
+        && (!isMember || received.place(child) != null)
+        && delivery
             .ancestry()
             .waits(child, each -> given.offsets().getOrDefault(each, SplitAncestry.NO_RECORD));
   }
 
   private Set<TopicPartition> followers(Seek seek) {
-    return stream.delivery().ancestry().children().stream()
+    return delivery.ancestry().children().stream()
         .filter(child -> follows(seek, child))
         .collect(Collectors.toSet());
   }
@@ -100,9 +121,9 @@ final class ConsumerSeeks {
       return target;
     }
     Map<TopicPartition, Long> offsets = new HashMap<>(given.offsets());
-    ConsumerPositions delivered = stream.delivery().delivered();
+    ConsumerPositions delivered = delivery.delivered();
     for (TopicPartition child : followers) {
-      delivered.rewind(child, stream.delivery().target().dropWaiting(child));
+      delivered.rewind(child, delivery.target().dropWaiting(child));
       ConsumerPositions.Place place = delivered.place(child);
       // A child without a position was created during this subscription.
       offsets.put(child, place == null ? 0 : place.nextOffset());
@@ -121,18 +142,13 @@ final class ConsumerSeeks {
       for (Position position : sought.getPositions()) {
         TopicPartition partition = TopicPartition.of(position.getTopic(), position.getPartition());
         if (followers.contains(partition)) {
-          stream.receiver().positions().set(position);
+          received.set(position);
         } else if (seek.moves(partition)) {
-          stream.receiver().begin(position);
-          stream.delivery().target().onSought(partition);
-          GroupMembership group = stream.group();
-          if (group != null) {
-            group.commits().onSought(partition);
-          }
+          onMoved.handle(position);
         }
       }
       seek.done.succeed();
-      stream.topUp();
+      delivery.topUp();
       next();
     }
   }
@@ -144,7 +160,7 @@ final class ConsumerSeeks {
         waiting.addFirst(seek);
       } else {
         seek.done.fail(failure);
-        stream.reopen();
+        reopen.run();
       }
     }
   }

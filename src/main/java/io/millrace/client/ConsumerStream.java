@@ -2,11 +2,12 @@ package io.millrace.client;
 
 import io.millrace.client.ConsumerSettings.OffsetReset;
 import io.millrace.client.PendingRequests.Reply;
+import io.millrace.client.StreamState.Phase;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.Features;
-import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.ListOffsets;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The subscription of a consumer across connections: opens a stream, and on the next connection
  * another one that continues where the first one ended, so that its owner sees one sequence without
  * loss or repeat. Seeks, received records and the membership in a group are in classes of their
- * own; here is the state of the stream, on which they all depend.
+ * own; they read its {@link StreamState}, and do not know this class.
  *
  * <p>Threading: the loop.
  */
@@ -36,15 +37,9 @@ final class ConsumerStream implements Connection.Listener {
   private static final int NEW_TOPIC_RETRIES = 3;
   private static final int LEAVE_TIMEOUT_MS = 2_000;
 
-  private enum Phase {
-    /** No stream; if there is a subscription, one is opened as soon as it can be. */
-    NONE,
-    OPENING,
-    OPEN
-  }
-
   private final EventLoop loop;
   private final Connection connection;
+  private final StreamState state;
   private final int schemaVersion;
   private final ConsumerDelivery delivery;
   private final JitteredBackoff backoff;
@@ -53,18 +48,15 @@ final class ConsumerStream implements Connection.Listener {
   private final @Nullable GroupMembership group; // Null without a group.id.
   private final ConsumerSeeks seeks;
   private final StreamReceiver receiver;
-  private final PausedPartitions pauses = new PausedPartitions(this);
+  private final PausedPartitions pauses;
   private final HandlerWatch watch;
   private final LagProbe lag;
 
-  private Phase phase = Phase.NONE;
-  private int streamId;
   private int failures;
   private boolean isClosed;
   private String clusterId = "";
   private final ConsumerPositions startPositions = new ConsumerPositions();
   private boolean established; // The received positions are known.
-  private @Nullable Subscription wanted;
   private @Nullable MemberHandover handover;
   private @Nullable Completable<Void> opening;
 
@@ -75,19 +67,27 @@ final class ConsumerStream implements Connection.Listener {
     this.schemaVersion = settings.get(ConsumerSettings.FILTER_SCHEMA_VERSION);
     this.backoff = JitteredBackoff.ofRetries(settings, random);
     this.connection = new Connection(settings, loop, opener, random, this);
-    this.delivery = new ConsumerDelivery(settings, loop, this);
-    this.watch = new HandlerWatch(settings, loop, this);
-    this.lag = new LagProbe(loop, this);
+    this.state = new StreamState(connection);
+    this.delivery = new ConsumerDelivery(settings, loop, state, this::onUnreadable);
+    this.lag = new LagProbe(loop, state, delivery);
     this.reconnectTimeout =
         new ReconnectTimeout(
-            loop, settings.get(ConsumerSettings.RECONNECT_TIMEOUT_MS), connection, this::giveUp);
+            loop,
+            settings.get(ConsumerSettings.RECONNECT_TIMEOUT_MS),
+            connection,
+            this::failSubscription);
+    ConsumerPositions received = new ConsumerPositions();
+    this.pauses = new PausedPartitions(state, received);
     this.seeks =
-        new ConsumerSeeks(connection, this, settings.get(ClientSettings.REQUEST_TIMEOUT_MS));
-    this.receiver = new StreamReceiver(settings, connection, delivery, seeks);
+        new ConsumerSeeks(settings, state, delivery, received, this::onSought, this::reopen);
+    this.receiver = new StreamReceiver(settings, connection, delivery, seeks, received);
     this.group =
         settings.get(ConsumerSettings.GROUP_ID).isEmpty()
             ? null
-            : new GroupMembership(settings, loop, random, this);
+            : new GroupMembership(settings, loop, random, state, delivery, receiver, pauses);
+    this.watch =
+        new HandlerWatch(
+            settings, loop, state, delivery, group, this::subscribe, this::unsubscribe);
   }
 
   Connection connection() {
@@ -119,16 +119,16 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   /** True while there is a subscription, with or without a connection. */
-  boolean isWanted() {
-    return wanted != null;
+  boolean hasSubscription() {
+    return state.hasSubscription();
   }
 
   int streamId() {
-    return streamId;
+    return state.streamId();
   }
 
   boolean isOpen() {
-    return phase == Phase.OPEN && connection.isReady();
+    return state.isOpen();
   }
 
   boolean isEstablished() {
@@ -159,10 +159,11 @@ final class ConsumerStream implements Connection.Listener {
       return;
     }
     unsubscribe();
-    wanted = subscription.from(start);
+    Subscription started = subscription.from(start);
+    state.beginSubscription(started);
     opening = whenOpen;
-    watch.begin(wanted);
-    delivery.begin(wanted);
+    watch.begin(started);
+    delivery.begin(started);
     if (group != null) {
       group.begin();
     }
@@ -187,41 +188,39 @@ final class ConsumerStream implements Connection.Listener {
       group.leave();
       group.end();
     }
-    if (phase != Phase.NONE) {
-      connection.send(new Unsubscribe(streamId));
+    if (state.phase() != Phase.NONE) {
+      connection.send(new Unsubscribe(state.streamId()));
     }
-    phase = Phase.NONE;
-    wanted = null;
+    state.endSubscription();
     established = false;
     receiver.rewind();
     receiver.positions().clear();
     delivery.queue().dropEnd();
-    Completable<Void> whoWaits = opening;
+    Completable<Void> pendingOpen = opening;
     opening = null;
     seeks.fail(cause);
-    if (whoWaits != null) {
-      whoWaits.fail(cause);
+    if (pendingOpen != null) {
+      pendingOpen.fail(cause);
     }
   }
 
   private void open() {
-    Subscription subscription = wanted;
+    Subscription subscription = state.subscription();
     Welcome broker = connection.channel().welcome();
     if (subscription == null || broker == null || !connection.isReady()) {
       return;
     }
     if (subscription.isFiltered() && !broker.getFeatures().contains(Features.FILTERS)) {
-      giveUp(ClientExceptions.unsupported("filters and tables"));
+      failSubscription(ClientExceptions.unsupported("filters and tables"));
       return;
     }
     boolean hasVersion = schemaVersion > 0 && subscription.isFiltered();
     if (hasVersion && !broker.getFeatures().contains(Features.SCHEMA_VERSIONS)) {
-      giveUp(ClientExceptions.unsupported("filters by a schema version"));
+      failSubscription(ClientExceptions.unsupported("filters by a schema version"));
       return;
     }
     receiver.onNewStream();
-    phase = Phase.OPENING;
-    streamId++;
+    state.toOpening();
     StartPosition start = subscription.start();
     StartFields fields = StartFields.of(start == null ? StartPosition.latest() : start);
     if (established && group == null) {
@@ -229,12 +228,12 @@ final class ConsumerStream implements Connection.Listener {
     }
     delivery.credit().onNewStream();
     CreditWindow.Grant credit = handover == null ? delivery.moreCredit() : CreditWindow.Grant.NONE;
-    Subscribe message = fields.subscribe(streamId, subscription, settings, broker, credit);
+    Subscribe message = fields.subscribe(state.streamId(), subscription, settings, broker, credit);
     if (group != null) {
       message = group.join(message, broker);
     }
     if (hasVersion) {
-      connection.send(new UseSchemaVersion(streamId, null, schemaVersion));
+      connection.send(new UseSchemaVersion(state.streamId(), null, schemaVersion));
     }
     connection.send(
         subscription.isFiltered() ? StartFields.filtered(message, subscription) : message);
@@ -244,13 +243,13 @@ final class ConsumerStream implements Connection.Listener {
    * Opens another stream, which begins after what was delivered. A member gets its partitions
    * again.
    */
-  void reopen() {
-    if (phase == Phase.OPEN) {
+  private void reopen() {
+    if (state.phase() == Phase.OPEN) {
       receiver.rewind();
       if (group != null) {
         group.leave();
       }
-      connection.send(new Unsubscribe(streamId));
+      connection.send(new Unsubscribe(state.streamId()));
       open();
       if (group != null) {
         group.onStreamLost();
@@ -258,22 +257,22 @@ final class ConsumerStream implements Connection.Listener {
     }
   }
 
-  /** Grants the broker more credit, if that is worth a message. */
-  void topUp() {
-    if (phase == Phase.OPEN) {
-      CreditWindow.Grant grant = delivery.moreCredit();
-      if (!grant.isNone()) {
-        connection.send(new Credit(streamId, grant.records(), grant.bytes()));
-      }
-    }
-  }
-
   /** Moves the position; completes when what is delivered next is from there. */
   void seek(StartPosition target, Completable<Void> done) {
-    if (wanted == null) {
+    if (!state.hasSubscription()) {
       done.fail(new StreamException(ErrorCode.INVALID_REQUEST, "nothing is subscribed to seek in"));
     } else {
       seeks.add(target, done);
+    }
+  }
+
+  /** Moves a partition to the position that the broker has answered to a seek. */
+  private void onSought(Position position) {
+    TopicPartition partition = TopicPartition.of(position.getTopic(), position.getPartition());
+    receiver.begin(position);
+    delivery.target().onSought(partition);
+    if (group != null) {
+      group.commits().onSought(partition);
     }
   }
 
@@ -296,8 +295,8 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   private void onStreamGone() {
-    phase = Phase.NONE;
-    if (wanted != null) {
+    state.toNone();
+    if (state.hasSubscription()) {
       reconnectTimeout.begin();
     }
     receiver.onLost();
@@ -322,7 +321,7 @@ final class ConsumerStream implements Connection.Listener {
   public boolean canMoveNow() {
     return !isClosed
         && !delivery.isStopped()
-        && (wanted == null || (isOpen() && (group == null || group.isSettled())));
+        && (!state.hasSubscription() || (isOpen() && (group == null || group.isSettled())));
   }
 
   @Override
@@ -336,11 +335,11 @@ final class ConsumerStream implements Connection.Listener {
   @Override
   public void onMoved() {
     onStreamGone();
-    if (group == null || wanted == null) {
+    if (group == null || !state.hasSubscription()) {
       return;
     }
     GroupMembership member = group;
-    MemberHandover begun = new MemberHandover(loop, this, member.epoch());
+    MemberHandover begun = new MemberHandover(loop, state, receiver.positions(), member.epoch());
     handover = begun;
     begun
         .outcome()
@@ -371,21 +370,22 @@ final class ConsumerStream implements Connection.Listener {
 
   @Override
   public void onLockedOut(StreamException refusal) {
-    if (wanted != null) {
-      giveUp(refusal);
+    if (state.hasSubscription()) {
+      failSubscription(refusal);
     }
   }
 
   @Override
   public void onMessage(SpecificRecord message) {
-    if (wanted == null || ReplyMessages.streamIdOf(message) != streamId) {
+    Subscription subscription = state.subscription();
+    if (subscription == null || ReplyMessages.streamIdOf(message) != state.streamId()) {
       return;
     }
     if (handover != null) {
       handover.onMessage(message);
       return;
     }
-    if (wanted.isTable() && resetTableIfStale(message)) {
+    if (subscription.isTable() && resetTableIfStale(message)) {
       return;
     }
     if (message instanceof Subscribed subscribed) {
@@ -423,8 +423,8 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   private void resetTable(String topic, String cause) {
-    connection.send(new Unsubscribe(streamId));
-    phase = Phase.NONE;
+    connection.send(new Unsubscribe(state.streamId()));
+    state.toNone();
     established = false;
     delivery.delivered().clear();
     receiver.rewind();
@@ -432,7 +432,7 @@ final class ConsumerStream implements Connection.Listener {
       open();
       delivery.handlers().resetTable();
     } else {
-      giveUp(
+      failSubscription(
           new StreamException(
               ErrorCode.OFFSET_OUT_OF_RANGE,
               "the table of '%s' may have missed deletions (%s): forget its rows and subscribe again, or set a TableListener"
@@ -441,7 +441,7 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   private void onSubscribed(Subscribed subscribed) {
-    phase = Phase.OPEN;
+    state.toOpen();
     failures = 0;
     subscribed.getPositions().forEach(each -> receiver.onSubscribed(each, established));
     receiver.positions().offsets().keySet().forEach(pauses::onBegun);
@@ -449,12 +449,12 @@ final class ConsumerStream implements Connection.Listener {
       startPositions.setAll(receiver.positions());
     }
     established = true;
-    Completable<Void> whoWaits = opening;
+    Completable<Void> pendingOpen = opening;
     opening = null;
-    if (whoWaits != null) {
-      whoWaits.succeed();
+    if (pendingOpen != null) {
+      pendingOpen.succeed();
     }
-    topUp();
+    delivery.topUp();
     seeks.next();
   }
 
@@ -462,24 +462,24 @@ final class ConsumerStream implements Connection.Listener {
     if (PausedPartitions.isRefusal(failure)) {
       return;
     }
-    if (phase != Phase.OPENING) {
+    if (state.phase() != Phase.OPENING) {
       delivery.onFailure(failure);
     } else if (failure.retriable()
         // A topic that was just created may take a moment to be known to every node.
         && (failure.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
             || failures < NEW_TOPIC_RETRIES)) {
-      phase = Phase.NONE;
+      state.toNone();
       failures++;
-      int failed = streamId;
+      int failed = state.streamId();
       loop.schedule(
           backoff.delayMs(failures),
           () -> {
-            if (phase == Phase.NONE && streamId == failed) {
+            if (state.phase() == Phase.NONE && state.streamId() == failed) {
               open();
             }
           });
     } else {
-      giveUp(failure);
+      failSubscription(failure);
     }
   }
 
@@ -487,22 +487,22 @@ final class ConsumerStream implements Connection.Listener {
    * Ends the subscription and drops its chunks, so that no position passes records that only this
    * client cannot read.
    */
-  void onUnreadable(StreamException failure) {
+  private void onUnreadable(StreamException failure) {
     receiver.rewind();
-    if (wanted == null) {
+    if (!state.hasSubscription()) {
       delivery.onFailure(failure); // The end is already queued.
       return;
     }
     if (group != null) {
       group.leave();
     }
-    if (phase != Phase.NONE) {
-      connection.send(new Unsubscribe(streamId));
+    if (state.phase() != Phase.NONE) {
+      connection.send(new Unsubscribe(state.streamId()));
     }
-    giveUp(failure);
+    failSubscription(failure);
   }
 
-  private void giveUp(StreamException failure) {
+  private void failSubscription(StreamException failure) {
     if (opening != null) {
       leave(failure);
     } else {
@@ -514,8 +514,7 @@ final class ConsumerStream implements Connection.Listener {
   private void end(String reason) {
     cancelHandover();
     reconnectTimeout.end();
-    phase = Phase.NONE;
-    wanted = null;
+    state.endSubscription();
     if (group != null) {
       group.onStreamLost();
       group.end();

@@ -2,7 +2,7 @@ package io.millrace.client;
 
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,38 +20,44 @@ record GroupHandling(
     ProcessOptions.@Nullable SkipPolicy skipPolicy,
     java.util.function.Consumer<ConsumerGap> gapListener,
     java.util.function.Consumer<ConsumerRecord> rewindListener) {
-  /** The handling of code that is finished when it returns. */
-  static GroupHandling blocking(
-      GroupWorker.BatchHandler handler,
-      int concurrency,
+  /** The handling of code that is finished when its future completes. */
+  static GroupHandling of(
+      ProcessOptions options,
+      Function<List<ConsumerRecord>, ? extends Future<?>> handler,
       int maxRecords,
       int maxBytes,
-      GroupWorker.@Nullable SkipPolicy policy,
-      java.util.function.Consumer<ConsumerGap> gapListener) {
+      ConsumerHandlers handlers,
+      EventLoop loop) {
+    Executor context = loop.callbacks().executor(loop);
+    ProcessOptions.SkipPolicy policy = options.skipPolicy();
     return new GroupHandling(
         records ->
-            outcome(
-                () -> {
-                  handler.handle(records);
-                  return Future.succeededFuture();
-                }),
-        concurrency,
+            Callbacks.continuing(
+                context, handlers.interception().process(records, handler, records)),
+        options.concurrency(),
         maxRecords,
         maxBytes,
         policy == null
             ? null
+            // A record is not at fault if Vert.x closes the clients that its handler uses.
             : (record, failure, attempts) ->
-                outcome(() -> Future.succeededFuture(policy.shouldSkip(record, failure, attempts))),
-        gapListener,
-        record -> {});
+                loop.isOwnerClosing()
+                    ? Future.succeededFuture(false)
+                    : Callbacks.continuing(
+                        context, ask(handlers, policy, record, failure, attempts)),
+        handlers::handleGap,
+        handlers::handleRewind);
   }
 
-  /** The future of a call; it fails if the call throws. */
-  static <T> Future<T> outcome(Callable<Future<T>> call) {
-    try {
-      return call.call();
-    } catch (Throwable e) {
-      return Future.failedFuture(e);
-    }
+  private static Future<Boolean> ask(
+      ConsumerHandlers handlers,
+      ProcessOptions.SkipPolicy policy,
+      ConsumerRecord record,
+      Throwable failure,
+      int attempts) {
+    VertxTracing tracing = handlers.interception().tracing();
+    return tracing == null
+        ? policy.shouldSkip(record, failure, attempts)
+        : tracing.askPolicy(record, () -> policy.shouldSkip(record, failure, attempts));
   }
 }

@@ -31,37 +31,49 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupMembership {
   /**
-   * How many signs of life are sent in each {@code max.poll.interval.ms}, after which the broker
+   * How many heartbeats are sent in each {@code max.poll.interval.ms}, after which the broker
    * removes a silent member.
    */
-  private static final int SIGNS_PER_INTERVAL = 3;
+  private static final int HEARTBEATS_PER_INTERVAL = 3;
 
-  private static final RebalanceListener NOBODY = new RebalanceListener() {};
+  private static final RebalanceListener NO_LISTENER = new RebalanceListener() {};
 
   private final SettingValues settings;
   private final EventLoop loop;
   private final RandomGenerator random;
-  private final ConsumerStream stream;
+  private final StreamState state;
+  private final ConsumerDelivery delivery;
+  private final StreamReceiver receiver;
+  private final PausedPartitions pauses;
   private final OffsetCommitter offsets;
   private final WaitingCommits commits;
   private final Set<TopicPartition> assigned = new LinkedHashSet<>();
   private final Set<TopicPartition> revoking = new HashSet<>();
 
   private final MemberStart start = new MemberStart();
-  private RebalanceListener listener = NOBODY;
+  private RebalanceListener listener = NO_LISTENER;
   private String memberId = "";
   private int memberEpoch;
-  private int life; // Callbacks of an earlier life are ignored.
-  private EventLoop.Timer signs = () -> {};
+  private int incarnation; // Callbacks of an earlier incarnation are ignored.
+  private EventLoop.Timer heartbeats = () -> {};
 
   GroupMembership(
-      SettingValues settings, EventLoop loop, RandomGenerator random, ConsumerStream stream) {
+      SettingValues settings,
+      EventLoop loop,
+      RandomGenerator random,
+      StreamState state,
+      ConsumerDelivery delivery,
+      StreamReceiver receiver,
+      PausedPartitions pauses) {
     this.settings = settings;
     this.loop = loop;
     this.random = random;
-    this.stream = stream;
-    this.offsets = new OffsetCommitter(settings, loop, stream, assigned);
-    this.commits = new WaitingCommits(settings, loop, stream, offsets, assigned);
+    this.state = state;
+    this.delivery = delivery;
+    this.receiver = receiver;
+    this.pauses = pauses;
+    this.offsets = new OffsetCommitter(settings, loop, state, delivery, assigned);
+    this.commits = new WaitingCommits(settings, loop, state, delivery, offsets, assigned);
   }
 
   WaitingCommits commits() {
@@ -72,28 +84,28 @@ final class GroupMembership {
     return offsets;
   }
 
-  void listener(@Nullable RebalanceListener told) {
-    listener = told == null ? NOBODY : told;
+  void listener(@Nullable RebalanceListener next) {
+    listener = next == null ? NO_LISTENER : next;
   }
 
   private RecordTarget target() {
-    return stream.delivery().target();
+    return delivery.target();
   }
 
   /** Begins a new membership. */
   void begin() {
-    life++;
+    incarnation++;
     memberId = Long.toHexString(random.nextLong()) + Long.toHexString(random.nextLong());
     memberEpoch = 0;
     start.clear();
     offsets.begin();
-    int intervalMs = settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS) / SIGNS_PER_INTERVAL;
-    signs = loop.repeat(Math.max(1, intervalMs), this::showLife);
+    int intervalMs = settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS) / HEARTBEATS_PER_INTERVAL;
+    heartbeats = loop.repeat(Math.max(1, intervalMs), this::sendHeartbeat);
   }
 
-  private void showLife() {
-    if (target().isAlive() && stream.isOpen()) {
-      stream.connection().send(new Credit(stream.streamId(), 0L, 0L));
+  private void sendHeartbeat() {
+    if (target().isAlive() && state.isOpen()) {
+      state.connection().send(new Credit(state.streamId(), 0L, 0L));
     }
   }
 
@@ -127,10 +139,10 @@ final class GroupMembership {
 
   /** Handles assignments and revocations; ignores other messages. */
   void onMessage(SpecificRecord message) {
-    if (message instanceof Assigned told) {
-      onAssigned(told);
-    } else if (message instanceof Revoked told) {
-      onRevoked(told);
+    if (message instanceof Assigned assignment) {
+      onAssigned(assignment);
+    } else if (message instanceof Revoked revocation) {
+      onRevoked(revocation);
     }
   }
 
@@ -142,7 +154,7 @@ final class GroupMembership {
             each -> revoking.contains(TopicPartition.of(each.getTopic(), each.getPartition())))) {
       // The broker has taken a late release for the answer to the present revocation. Finishing
       // that one would drop the new assignment.
-      stream.connection().reset("a partition was assigned again before its release");
+      state.connection().reset("a partition was assigned again before its release");
       return;
     }
     Map<TopicPartition, Long> positions = new LinkedHashMap<>();
@@ -151,9 +163,9 @@ final class GroupMembership {
       assigned.add(partition);
       positions.put(partition, position.getNextOffset());
       start.onAssigned(partition, position);
-      stream.receiver().begin(position);
+      receiver.begin(position);
       commits.onAssigned(position);
-      stream.pauses().onBegun(partition);
+      pauses.onBegun(partition);
     }
     if (!positions.isEmpty()) {
       target().onAssigned(positions.keySet());
@@ -167,19 +179,19 @@ final class GroupMembership {
         new LinkedHashSet<>(AdminGroupRequests.partitions(message.getPartitions()));
     gone.retainAll(assigned);
     start.onRevoked(gone);
-    stream.receiver().drop(gone);
-    stream.topUp();
+    receiver.drop(gone);
+    delivery.topUp();
     if (message.getLost()) {
       lose(gone);
       return;
     }
     revoking.addAll(gone);
-    int mine = life;
-    target().whenIdle(gone, () -> tellRevoked(gone, mine));
+    int ofIncarnation = incarnation;
+    target().whenIdle(gone, () -> notifyRevoked(gone, ofIncarnation));
   }
 
-  private void tellRevoked(Set<TopicPartition> gone, int mine) {
-    if (mine != life) {
+  private void notifyRevoked(Set<TopicPartition> gone, int ofIncarnation) {
+    if (ofIncarnation != incarnation) {
       return;
     }
     settled(gone)
@@ -187,7 +199,7 @@ final class GroupMembership {
             done ->
                 loop.execute(
                     () -> {
-                      if (mine == life) {
+                      if (ofIncarnation == incarnation) {
                         release(gone);
                       }
                     }));
@@ -207,15 +219,15 @@ final class GroupMembership {
   }
 
   private void release(Set<TopicPartition> gone) {
-    int mine = life;
+    int ofIncarnation = incarnation;
     offsets
         .commitChanges(gone)
         .onComplete(
             done -> {
-              if (mine == life && stream.isOpen()) {
-                stream
+              if (ofIncarnation == incarnation && state.isOpen()) {
+                state
                     .connection()
-                    .send(new Released(stream.streamId(), AdminGroupRequests.named(gone)));
+                    .send(new Released(state.streamId(), AdminGroupRequests.named(gone)));
                 drop(gone);
               }
             });
@@ -227,7 +239,7 @@ final class GroupMembership {
    */
   private void lose(Set<TopicPartition> gone) {
     commits.onLost();
-    life++;
+    incarnation++;
     drop(gone);
     if (!gone.isEmpty()) {
       loop.runReporting(() -> listener.onLost(Set.copyOf(gone)));
@@ -239,14 +251,14 @@ final class GroupMembership {
     revoking.removeAll(gone);
     offsets.drop(gone);
     target().drop(gone);
-    stream.delivery().delivered().removeAll(gone);
+    delivery.delivered().removeAll(gone);
   }
 
   /** The connection, or the stream, is lost, and with it all assigned partitions. */
   void onStreamLost() {
     noteReached();
     Set<TopicPartition> gone = new LinkedHashSet<>(assigned);
-    stream.receiver().drop(gone);
+    receiver.drop(gone);
     lose(gone);
   }
 
@@ -257,7 +269,7 @@ final class GroupMembership {
 
   /** True if the member has joined, and no partition is being revoked. */
   boolean isSettled() {
-    return memberEpoch > 0 && stream.receiver().positions().offsets().keySet().equals(assigned);
+    return memberEpoch > 0 && receiver.positions().offsets().keySet().equals(assigned);
   }
 
   int epoch() {
@@ -300,10 +312,10 @@ final class GroupMembership {
 
   /** Ends the membership without telling the listener. */
   void end() {
-    life++;
+    incarnation++;
     drop(new LinkedHashSet<>(assigned));
     offsets.end();
-    signs.cancel();
+    heartbeats.cancel();
     commits.end();
   }
 }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: the loop; only the turns run on the executor.
  */
 final class GroupRunner implements RecordTarget {
-  private static final Logger LOG = LoggerFactory.getLogger(GroupWorker.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LoggerNames.GROUP_WORKER);
   private static final int TICK_MS = 100;
   private static final int COMMIT_INTERVAL_MS = 1_000;
 
@@ -112,7 +112,7 @@ final class GroupRunner implements RecordTarget {
   void attach() {
     delivery.target(this);
     delivery.handlers().divert(this::onEvent);
-    committer.attach(this);
+    committer.attach(commitIntervalMs(), this::onCommit, this::scheduleAll, this::fail);
     tick = loop.repeat(TICK_MS, this::onTick);
     Set<TopicPartition> assigned = delivery.delivered().offsets().keySet();
     if (!assigned.isEmpty()) {
@@ -167,7 +167,7 @@ final class GroupRunner implements RecordTarget {
   }
 
   /** Begins the turns that can begin. Any thread. */
-  void scheduleAll() {
+  private void scheduleAll() {
     loop.execute(() -> List.copyOf(partitions.values()).forEach(this::schedule));
   }
 
@@ -175,8 +175,12 @@ final class GroupRunner implements RecordTarget {
     return !isStopping && !isPaused && holds.get() == 0 && committer.hasRoom();
   }
 
-  @Override
-  public Future<Void> close(boolean isByOwner) {
+  /**
+   * Waits for running calls, commits them, and closes the stream. Any thread.
+   *
+   * @param isByOwner true if the consumer's verticle or Vert.x instance is closing
+   */
+  Future<Void> close(boolean isByOwner) {
     int patienceMs =
         isByOwner ? ClientOwner.GRACE_MS : settings.get(ConsumerSettings.MAX_POLL_INTERVAL_MS);
     stop();
@@ -203,7 +207,7 @@ final class GroupRunner implements RecordTarget {
     return ended.future();
   }
 
-  int commitIntervalMs() {
+  private int commitIntervalMs() {
     return settings.given().containsKey(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS.name())
         ? settings.get(ConsumerSettings.AUTO_COMMIT_INTERVAL_MS)
         : COMMIT_INTERVAL_MS;
@@ -322,7 +326,7 @@ final class GroupRunner implements RecordTarget {
         threads.execute(() -> run(partition, turn)); // The thread may be a verticle's.
         return;
       }
-      call = GroupHandling.outcome(turn.backlog::callNext);
+      call = Callbacks.outcome(turn.backlog::callNext);
       if (!call.isComplete()) {
         call.onComplete(
             done -> {
@@ -472,13 +476,14 @@ final class GroupRunner implements RecordTarget {
                 && awaitsPartitions
                 && partitions.values().stream().anyMatch(WorkerPartition::isAhead));
     if (isCommitted
-        || !stream.isWanted()
+        || !stream.hasSubscription()
         || msSince(busyNanos) >= settings.get(ClientSettings.REQUEST_TIMEOUT_MS)) {
       end(isCommitted);
     }
   }
 
-  void onCommit(Map<TopicPartition, CommittedOffset> committed, @Nullable Throwable failure) {
+  private void onCommit(
+      Map<TopicPartition, CommittedOffset> committed, @Nullable Throwable failure) {
     if (failure == null) {
       committed.forEach((name, offset) -> partition(name).onCommitted(offset.offset()));
       loop.execute(this::settle);
@@ -512,7 +517,7 @@ final class GroupRunner implements RecordTarget {
     lastFailure = null;
   }
 
-  void fail(Throwable cause) {
+  private void fail(Throwable cause) {
     if (!isStopping) {
       LOG.error("A worker ends: {}", ClientExceptions.reason(cause));
       fatal = cause;

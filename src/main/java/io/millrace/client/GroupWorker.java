@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
@@ -107,6 +108,33 @@ public final class GroupWorker implements AutoCloseable {
       throw ClientSettings.contradiction("a worker needs group.id, the name of its group");
     }
     return new Builder(values, subscription);
+  }
+
+  /** The handling of code that is finished when it returns. */
+  static GroupHandling handling(
+      BatchHandler handler,
+      int concurrency,
+      int maxRecords,
+      int maxBytes,
+      @Nullable SkipPolicy policy,
+      java.util.function.Consumer<ConsumerGap> gapListener) {
+    return new GroupHandling(
+        records ->
+            Callbacks.outcome(
+                () -> {
+                  handler.handle(records);
+                  return Future.succeededFuture();
+                }),
+        concurrency,
+        maxRecords,
+        maxBytes,
+        policy == null
+            ? null
+            : (record, failure, attempts) ->
+                Callbacks.outcome(
+                    () -> Future.succeededFuture(policy.shouldSkip(record, failure, attempts))),
+        gapListener,
+        record -> {});
   }
 
   /** The live figures of this worker. Its lag is measured from the first call on. */
@@ -224,7 +252,7 @@ public final class GroupWorker implements AutoCloseable {
               ? handler
               : records -> around.onHandle(records, () -> handler.handle(records));
       GroupHandling handling =
-          GroupHandling.blocking(
+          handling(
               call,
               concurrency,
               maxRecords,

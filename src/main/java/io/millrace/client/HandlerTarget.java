@@ -2,8 +2,6 @@ package io.millrace.client;
 
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -22,20 +20,17 @@ final class HandlerTarget implements RecordTarget {
 
   private final SettingValues settings;
   private final EventLoop loop;
-  private final ConsumerStream stream;
+  private final boolean isMember;
   private final ConsumerDelivery delivery;
   private final ConsumerHandlers handlers;
   private final PipeWrites writes;
-  private final Promise<Void> closed = Promise.promise();
   private volatile @Nullable HandlerRun run;
   private volatile boolean isPiped;
-  private boolean isClosing;
 
-  HandlerTarget(
-      SettingValues settings, EventLoop loop, ConsumerStream stream, ConsumerDelivery delivery) {
+  HandlerTarget(SettingValues settings, EventLoop loop, ConsumerDelivery delivery) {
     this.settings = settings;
     this.loop = loop;
-    this.stream = stream;
+    this.isMember = !settings.get(ConsumerSettings.GROUP_ID).isEmpty();
     this.delivery = delivery;
     this.handlers = delivery.handlers();
     this.writes = delivery.writes();
@@ -125,9 +120,14 @@ final class HandlerTarget implements RecordTarget {
     isPiped = true;
   }
 
+  /** Whether the application has asked for a pipe. Any thread. */
+  boolean isPiped() {
+    return isPiped;
+  }
+
   /** The application has set a handler. Any thread. */
   void onHandler() {
-    if (isPiped && stream.group() == null) {
+    if (isPiped && !isMember) {
       delivery.submit(writes::forgetAll); // The application reads on, past any failed write.
     }
   }
@@ -170,7 +170,8 @@ final class HandlerTarget implements RecordTarget {
     whenIdle(revoked, patienceMs, task);
   }
 
-  private void whenIdle(Set<TopicPartition> partitions, long timeoutMs, Runnable task) {
+  /** Runs the task when no call or write of these partitions is under way, or after the timeout. */
+  void whenIdle(Set<TopicPartition> partitions, long timeoutMs, Runnable task) {
     if (timeoutMs > 0
         && partitions.stream()
             .anyMatch(each -> offsetInHandler(each) != Long.MAX_VALUE || writes.isWriting(each))) {
@@ -196,51 +197,5 @@ final class HandlerTarget implements RecordTarget {
   @Override
   public void pause(boolean isOn) {
     delivery.submit(isOn ? delivery::pause : delivery::resume);
-  }
-
-  @Override
-  public Future<Void> close(boolean isByOwner) {
-    int patienceMs =
-        isByOwner
-            ? ClientOwner.GRACE_MS
-            : settings.get(
-                isPiped
-                    ? ClientSettings.REQUEST_TIMEOUT_MS
-                    : ConsumerSettings.MAX_POLL_INTERVAL_MS);
-    boolean followsContexts = loop.callbacks().followsContexts();
-    delivery.submit(
-        () -> {
-          stream.watch().close();
-          if (isByOwner && !followsContexts && !isPiped && !isClosing) {
-            // Such an application expects a last commit only from its own close.
-            stream.connection().close();
-          }
-          if (stream.group() == null && !followsContexts) {
-            leave(); // No commit depends on the writes of its pipe.
-          } else {
-            delivery.stop();
-            whenIdle(
-                delivery.delivered().offsets().keySet(),
-                patienceMs,
-                () -> stream.afterMove(this::leave));
-          }
-        });
-    return closed.future();
-  }
-
-  private void leave() {
-    if (!isClosing) {
-      isClosing = true;
-      GroupMembership group = stream.group();
-      Future<Void> committed = group == null ? Future.succeededFuture() : group.leave();
-      committed.onComplete(ended -> stream.leaveAndClose(this::onClosed));
-    }
-  }
-
-  private void onClosed() {
-    if (isPiped && loop.callbacks().followsContexts()) {
-      handlers.tellEnd();
-    }
-    closed.tryComplete();
   }
 }

@@ -93,16 +93,16 @@ final class Interception {
    * Begins the sends of a transform's results when they are made, in the trace of the calling
    * handler.
    */
-  Future<PendingResults.Output> sendLater(Future<List<ProducerRecord>> made) {
+  Future<TransformOutput> sendLater(Future<List<ProducerRecord>> made) {
     VertxTracing tracing = tracing();
     return Objects.requireNonNull(made, NO_FUTURE)
         .compose(
             records -> {
               Objects.requireNonNull(records, "the handler's result is null, expected a list");
-              Promise<PendingResults.Output> begun = Promise.promise();
+              Promise<TransformOutput> begun = Promise.promise();
               Function<List<ProducerRecord>, Future<List<RecordMetadata>>> keep =
                   sent -> {
-                    var output = new PendingResults.Output(List.copyOf(sent), Promise.promise());
+                    var output = new TransformOutput(List.copyOf(sent), Promise.promise());
                     begun.complete(output);
                     return output.written().future();
                   };

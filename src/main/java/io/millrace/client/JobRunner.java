@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: the loop; only the handler runs on the executor.
  */
 final class JobRunner implements WorkerStream.Taker {
-  private static final Logger LOG = LoggerFactory.getLogger(JobWorker.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LoggerNames.JOB_WORKER);
 
   private final EventLoop loop;
   private final WorkerStream stream;
@@ -63,7 +63,7 @@ final class JobRunner implements WorkerStream.Taker {
         random,
         threads,
         job ->
-            GroupHandling.outcome(
+            Callbacks.outcome(
                 () -> {
                   handler.handle(job);
                   return Future.succeededFuture();

@@ -20,12 +20,14 @@ final class LagProbe {
   private static final int TIMEOUT_MS = 10_000;
 
   private final EventLoop loop;
-  private final ConsumerStream stream;
+  private final StreamState state;
+  private final ConsumerDelivery delivery;
   private boolean mayStart = true; // Guarded by this.
 
-  LagProbe(EventLoop loop, ConsumerStream stream) {
+  LagProbe(EventLoop loop, StreamState state, ConsumerDelivery delivery) {
     this.loop = loop;
-    this.stream = stream;
+    this.state = state;
+    this.delivery = delivery;
   }
 
   synchronized ClientMetrics metrics() {
@@ -33,7 +35,7 @@ final class LagProbe {
       mayStart = false;
       loop.execute(this::ask);
     }
-    return stream.connection().metrics();
+    return state.connection().metrics();
   }
 
   /** The consumer closes, and its loop may take no more tasks. */
@@ -42,13 +44,12 @@ final class LagProbe {
   }
 
   private void ask() {
-    if (!stream.isOpen()) {
+    if (!state.isOpen()) {
       publish(ClientMetrics.UNKNOWN);
       return;
     }
-    List<StreamPartition> named =
-        AdminGroupRequests.named(stream.delivery().delivered().offsets().keySet());
-    stream
+    List<StreamPartition> named = AdminGroupRequests.named(delivery.delivered().offsets().keySet());
+    state
         .connection()
         .request(
             id -> new ListOffsets(id, named, Admin.LATEST),
@@ -62,9 +63,9 @@ final class LagProbe {
   private long lag(Map<TopicPartition, OffsetAnswer> ends) {
     long lag = 0;
     for (Map.Entry<TopicPartition, OffsetAnswer> end : ends.entrySet()) {
-      ConsumerPositions.Place place = stream.delivery().delivered().place(end.getKey());
+      ConsumerPositions.Place place = delivery.delivered().place(end.getKey());
       if (place != null) {
-        long position = stream.delivery().target().finishedOffset(end.getKey(), place).offset();
+        long position = delivery.target().finishedOffset(end.getKey(), place).offset();
         if (position < 0 || end.getValue().error() != ErrorCode.NONE) {
           return ClientMetrics.UNKNOWN;
         }
@@ -75,8 +76,8 @@ final class LagProbe {
   }
 
   private void publish(long lag) {
-    stream.connection().metrics().lag = lag;
-    if (!stream.connection().channel().isClosed()) {
+    state.connection().metrics().lag = lag;
+    if (!state.connection().channel().isClosed()) {
       loop.schedule(INTERVAL_MS, this::ask);
     }
   }

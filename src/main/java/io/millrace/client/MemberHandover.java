@@ -27,17 +27,19 @@ import org.apache.avro.specific.SpecificRecord;
 final class MemberHandover {
   private static final int TIMEOUT_MS = 5_000;
 
-  private final ConsumerStream stream;
+  private final StreamState state;
+  private final ConsumerPositions received;
   private final int memberEpoch;
   private final Promise<Boolean> outcome = Promise.promise();
   private final List<SpecificRecord> held = new ArrayList<>();
   private final EventLoop.Timer limit;
   private boolean isSeeking;
 
-  MemberHandover(EventLoop loop, ConsumerStream stream, int memberEpoch) {
-    this.stream = stream;
+  MemberHandover(EventLoop loop, StreamState state, ConsumerPositions received, int memberEpoch) {
+    this.state = state;
+    this.received = received;
     this.memberEpoch = memberEpoch;
-    this.limit = loop.schedule(TIMEOUT_MS, this::giveUp);
+    this.limit = loop.schedule(TIMEOUT_MS, this::abort);
   }
 
   /** Completes with false if the partitions are lost as with a connection, as in a rebalance. */
@@ -53,7 +55,7 @@ final class MemberHandover {
   void onMessage(SpecificRecord message) {
     if (message instanceof Subscribed) {
       held.add(message);
-      if (stream.receiver().positions().offsets().isEmpty()) {
+      if (received.offsets().isEmpty()) {
         end(true);
       }
     } else if (message instanceof PartitionAncestors) {
@@ -72,34 +74,32 @@ final class MemberHandover {
   }
 
   private boolean isUnchanged(Assigned assigned) {
-    ConsumerPositions reached = stream.receiver().positions();
     Set<TopicPartition> partitions =
         assigned.getPositions().stream()
             .map(each -> TopicPartition.of(each.getTopic(), each.getPartition()))
             .collect(Collectors.toSet());
     return assigned.getMemberEpoch() == memberEpoch
-        && partitions.equals(reached.offsets().keySet())
-        && assigned.getPositions().stream().noneMatch(reached::isOfAnotherTopic);
+        && partitions.equals(received.offsets().keySet())
+        && assigned.getPositions().stream().noneMatch(received::isOfAnotherTopic);
   }
 
   private void seek() {
     isSeeking = true;
-    StartFields target =
-        StartFields.of(StartPosition.offsets(stream.receiver().positions().offsets()));
-    stream
+    StartFields target = StartFields.of(StartPosition.offsets(received.offsets()));
+    state
         .connection()
         .request(
-            id -> target.seek(id, stream.streamId()),
+            id -> target.seek(id, state.streamId()),
             TIMEOUT_MS,
-            Reply.of(Sought.class, sought -> end(true), failure -> giveUp()));
+            Reply.of(Sought.class, sought -> end(true), failure -> abort()));
   }
 
-  private void giveUp() {
+  private void abort() {
     if (!isSeeking) {
       end(false);
     } else if (!outcome().isComplete()) {
       cancel(false);
-      stream.connection().reset("the member could not continue on the node that it has moved to");
+      state.connection().reset("the member could not continue on the node that it has moved to");
     }
   }
 

@@ -10,6 +10,7 @@ import io.millrace.protocol.stream.message.CommitPosition;
 import io.millrace.protocol.stream.message.Committed;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +34,8 @@ import org.slf4j.LoggerFactory;
 final class OffsetCommitter implements Committer {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetCommitter.class);
 
-  private final ConsumerStream stream;
+  private final StreamState state;
+  private final ConsumerDelivery delivery;
   private final EventLoop loop;
   private final int requestTimeoutMs;
   private final Set<TopicPartition> assigned;
@@ -57,8 +59,13 @@ final class OffsetCommitter implements Committer {
    * @param assigned a live view of the member's partitions
    */
   OffsetCommitter(
-      SettingValues settings, EventLoop loop, ConsumerStream stream, Set<TopicPartition> assigned) {
-    this.stream = stream;
+      SettingValues settings,
+      EventLoop loop,
+      StreamState state,
+      ConsumerDelivery delivery,
+      Set<TopicPartition> assigned) {
+    this.state = state;
+    this.delivery = delivery;
     this.loop = loop;
     this.assigned = assigned;
     this.isAutomatic = settings.get(ConsumerSettings.ENABLE_AUTO_COMMIT);
@@ -74,10 +81,14 @@ final class OffsetCommitter implements Committer {
   }
 
   @Override
-  public void attach(GroupRunner runner) {
-    intervalMs = runner.commitIntervalMs();
-    listener = runner::onCommit;
-    if (stream.isWanted()) {
+  public void attach(
+      int intervalMs,
+      Completable<Map<TopicPartition, CommittedOffset>> onCommit,
+      Runnable onRoom,
+      Handler<Throwable> onFatal) {
+    this.intervalMs = intervalMs;
+    listener = onCommit;
+    if (state.hasSubscription()) {
       begin();
     }
   }
@@ -148,7 +159,7 @@ final class OffsetCommitter implements Committer {
    * the next time.
    */
   Future<Void> commitChanges(Set<TopicPartition> of) {
-    if (!isAutomatic || !stream.isOpen()) {
+    if (!isAutomatic || !state.isOpen()) {
       return Future.succeededFuture();
     }
     Map<TopicPartition, CommittedOffset> changes = automatic(of);
@@ -157,7 +168,7 @@ final class OffsetCommitter implements Committer {
       return Future.succeededFuture();
     }
     // A child that is committed alone would not be repeated after its ancestors' older records.
-    automatic(stream.delivery().ancestry().ancestorsOf(changes.keySet())).entrySet().stream()
+    automatic(delivery.ancestry().ancestorsOf(changes.keySet())).entrySet().stream()
         .filter(each -> !isSent(each, Future::succeeded))
         .forEach(each -> changes.put(each.getKey(), each.getValue()));
     Future<Map<TopicPartition, CommittedOffset>> outcome = commit(changes);
@@ -182,14 +193,14 @@ final class OffsetCommitter implements Committer {
 
   /** The positions that may be committed. */
   Map<TopicPartition, CommittedOffset> positions(Set<TopicPartition> of) {
-    return positions(of, stream.delivery().target());
+    return positions(of, delivery.target());
   }
 
   /** The same by an earlier state of the target's progress. */
   Map<TopicPartition, CommittedOffset> positions(Set<TopicPartition> of, FinishedOffsets progress) {
     Map<TopicPartition, CommittedOffset> positions = new LinkedHashMap<>();
     for (TopicPartition partition : of) {
-      ConsumerPositions.Place place = stream.delivery().delivered().place(partition);
+      ConsumerPositions.Place place = delivery.delivered().place(partition);
       if (place != null) {
         CommittedOffset finished = progress.finishedOffset(partition, place);
         if (finished.offset() >= 0) {
@@ -203,7 +214,7 @@ final class OffsetCommitter implements Committer {
   /** Commits these positions, after all commits that were requested before. */
   Future<Map<TopicPartition, CommittedOffset>> commit(
       Map<TopicPartition, CommittedOffset> positions) {
-    if (!stream.isOpen()) {
+    if (!state.isOpen()) {
       return Future.failedFuture(
           new StreamException(
               ErrorCode.CONNECTION_LOST,
@@ -215,9 +226,9 @@ final class OffsetCommitter implements Committer {
     }
     List<CommitPosition> offsets = new ArrayList<>();
     positions.forEach((partition, position) -> offsets.add(position.in(partition)));
-    int ofStream = stream.streamId();
+    int ofStream = state.streamId();
     Promise<Committed> done = Promise.promise();
-    stream
+    state
         .connection()
         .request(
             id -> new Commit(id, ofStream, offsets),

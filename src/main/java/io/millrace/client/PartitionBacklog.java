@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * and {@link #unfinishedOffset} on any.
  */
 final class PartitionBacklog {
-  private static final Logger LOG = LoggerFactory.getLogger(GroupWorker.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LoggerNames.GROUP_WORKER);
 
   /** Uncommitted batches beyond this number are handled again after a lost connection. */
   private static final int MAX_CHECKSUMS = 10_000;
@@ -48,7 +48,7 @@ final class PartitionBacklog {
    * @param handled the position up to which an earlier assignment has handled the partition
    * @param checksums those of the uncommitted batches of all assignments, by their end offsets;
    *     safe from any thread
-   * @param results null unless the handler returns a {@link PendingResults.Output}
+   * @param results null unless the handler returns a {@link TransformOutput}
    */
   PartitionBacklog(
       GroupHandling handling,
@@ -161,7 +161,7 @@ final class PartitionBacklog {
     // There is no output if an interceptor has left the handler out.
     return work.compose(
         made ->
-            made instanceof PendingResults.Output output
+            made instanceof TransformOutput output
                 ? kept.add(records.get(0), output, after(records))
                     .onFailure(refusal -> tellRewound(records.get(0)))
                 : Future.succeededFuture());
@@ -206,7 +206,7 @@ final class PartitionBacklog {
       failures = 0;
       return Future.succeededFuture(false);
     }
-    return GroupHandling.outcome(
+    return Callbacks.outcome(
             () -> policy.shouldSkip(first, RecordOrigin.forSkipPolicy(failure, first), failures))
         .map(
             skips -> {

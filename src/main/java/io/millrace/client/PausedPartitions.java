@@ -17,7 +17,8 @@ import java.util.Set;
  * <p>Threading: the loop.
  */
 final class PausedPartitions {
-  private final ConsumerStream stream;
+  private final StreamState state;
+  private final ConsumerPositions received;
 
   /**
    * Those whose last message was a pause. It may have arrived only after the partition was lost and
@@ -27,44 +28,45 @@ final class PausedPartitions {
 
   private Set<TopicPartition> paused = Set.of();
 
-  PausedPartitions(ConsumerStream stream) {
-    this.stream = stream;
+  PausedPartitions(StreamState state, ConsumerPositions received) {
+    this.state = state;
+    this.received = received;
   }
 
   /** Pauses exactly these. Records that are under way still arrive. */
   void set(Set<TopicPartition> next) {
     Set<TopicPartition> before = paused;
     paused = Set.copyOf(next);
-    before.stream().filter(each -> !next.contains(each)).forEach(this::tell);
-    next.stream().filter(each -> !before.contains(each)).forEach(this::tell);
+    before.stream().filter(each -> !next.contains(each)).forEach(this::send);
+    next.stream().filter(each -> !before.contains(each)).forEach(this::send);
   }
 
   /** The stream begins to read a partition. */
   void onBegun(TopicPartition partition) {
     if (paused.contains(partition) || unresumed.contains(partition)) {
-      tell(partition);
+      send(partition);
     }
   }
 
   /** Each has its own message, since the broker refuses all of it for one that was just revoked. */
-  private void tell(TopicPartition partition) {
-    if (stream.isOpen() && stream.receiver().positions().place(partition) != null) {
+  private void send(TopicPartition partition) {
+    if (state.isOpen() && received.place(partition) != null) {
       if (paused.contains(partition)) {
         unresumed.add(partition);
       } else {
         unresumed.remove(partition);
       }
       List<StreamPartition> named = AdminGroupRequests.named(List.of(partition));
-      stream
+      state
           .connection()
           .send(
               paused.contains(partition)
-                  ? new Pause(stream.streamId(), named)
-                  : new Resume(stream.streamId(), named));
+                  ? new Pause(state.streamId(), named)
+                  : new Resume(state.streamId(), named));
     }
   }
 
-  /** True for that refusal, which is harmless and has no request id to tell it by. */
+  /** True for that refusal, which is harmless and has no request id to send it by. */
   static boolean isRefusal(StreamException failure) {
     return failure.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
         && ClientExceptions.reason(failure).contains("does not read partition");

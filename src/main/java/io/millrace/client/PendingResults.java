@@ -4,7 +4,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,17 +35,6 @@ final class PendingResults {
   private long sizeBytes;
 
   /**
-   * The records that one handler call has made.
-   *
-   * @param written fails if they are refused or dropped
-   */
-  record Output(List<ProducerRecord> records, Promise<List<RecordMetadata>> written) {
-    static Output none() {
-      return new Output(List.of(), Promise.promise());
-    }
-  }
-
-  /**
    * One move of a partition's position.
    *
    * @param input null for a skipped record, and for offsets without records
@@ -56,7 +44,7 @@ final class PendingResults {
       Assignment owner,
       CommittedOffset position,
       @Nullable ConsumerRecord input,
-      Output output,
+      TransformOutput output,
       long sizeBytes,
       boolean isRetry) {}
 
@@ -179,7 +167,7 @@ final class PendingResults {
      * @return complete at once, unless this record's output was refused before: then it is the
      *     outcome of its transaction, on the handler's context
      */
-    Future<Void> add(ConsumerRecord input, Output output, CommittedOffset position) {
+    Future<Void> add(ConsumerRecord input, TransformOutput output, CommittedOffset position) {
       long bytes =
           input.sizeBytes() + PreparedTransaction.sizeBoundBytes(Transaction.of(output.records()));
       for (ProducerRecord record : output.records()) {
@@ -191,7 +179,7 @@ final class PendingResults {
         abandon(List.of(step));
       } else if (step.isRetry()) {
         // A lost partition is not the record's fault, so the skip policy must not hear of it.
-        return ProcessOptions.continuing(handlers, output.written().future())
+        return Callbacks.continuing(handlers, output.written().future())
             .transform(
                 done ->
                     done.succeeded() || isDropped
@@ -204,7 +192,7 @@ final class PendingResults {
     /** Moves the position without an output. */
     void moveTo(CommittedOffset position) {
       if (position.offset() >= 0 && position.offset() != lastOffset) {
-        offer(new Step(this, position, null, Output.none(), ENTRY_BYTES, false));
+        offer(new Step(this, position, null, TransformOutput.none(), ENTRY_BYTES, false));
       }
     }
 

@@ -2,7 +2,7 @@ package io.millrace.client;
 
 import io.millrace.client.CreditWindow.Grant;
 import io.millrace.model.TopicPartition;
-import io.vertx.core.Future;
+import io.millrace.model.config.SettingValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +20,8 @@ final class PollBuffer implements RecordTarget {
   private static final int MIN_RECORDS = 4_096;
 
   private final PollQueue<ConsumerRecord> queue;
-  private final Consumer consumer;
+  private final EventLoop loop;
+  private final PausedPartitions pauses;
   private final PolledProgress progress;
   private final ConsumerDelivery delivery;
   private final long twoPolls;
@@ -30,14 +31,20 @@ final class PollBuffer implements RecordTarget {
   private boolean isSignalDue;
   private volatile HeldPartitions holds = HeldPartitions.NONE;
 
-  PollBuffer(PollQueue<ConsumerRecord> queue, PolledProgress progress, Consumer consumer) {
+  PollBuffer(
+      PollQueue<ConsumerRecord> queue,
+      PolledProgress progress,
+      SettingValues settings,
+      EventLoop loop,
+      ConsumerStream stream) {
     this.progress = progress;
-    this.delivery = consumer.stream().delivery();
+    this.delivery = stream.delivery();
     this.queue = queue;
-    this.consumer = consumer;
-    this.twoPolls = 2L * consumer.settings().get(ConsumerSettings.MAX_POLL_RECORDS);
+    this.loop = loop;
+    this.pauses = stream.pauses();
+    this.twoPolls = 2L * settings.get(ConsumerSettings.MAX_POLL_RECORDS);
     this.maxRecords = Math.max(twoPolls, MIN_RECORDS);
-    this.maxBytes = consumer.settings().get(ConsumerSettings.FETCH_MAX_BYTES);
+    this.maxBytes = settings.get(ConsumerSettings.FETCH_MAX_BYTES);
   }
 
   private boolean hasRoom() {
@@ -65,13 +72,11 @@ final class PollBuffer implements RecordTarget {
       queue.signal();
     } else if (!isSignalDue) {
       isSignalDue = true;
-      consumer
-          .loop()
-          .execute(
-              () -> {
-                isSignalDue = false;
-                queue.signal();
-              });
+      loop.execute(
+          () -> {
+            isSignalDue = false;
+            queue.signal();
+          });
     }
   }
 
@@ -112,15 +117,10 @@ final class PollBuffer implements RecordTarget {
     delivery.plain().pause(isOn);
   }
 
-  @Override
-  public Future<Void> close(boolean isByOwner) {
-    return delivery.plain().close(isByOwner);
-  }
-
   /** Pauses exactly these partitions. Any thread. */
   void setPaused(Set<TopicPartition> paused) {
     holdDecoded(paused);
-    consumer.run(this::holdPrefetched);
+    delivery.submit(this::holdPrefetched);
   }
 
   private synchronized void holdDecoded(Set<TopicPartition> paused) {
@@ -130,7 +130,7 @@ final class PollBuffer implements RecordTarget {
   }
 
   private void holdPrefetched() {
-    delivery.queue().pause(holds, consumer.stream().pauses()::set);
+    delivery.queue().pause(holds, pauses::set);
     delivery.proceed();
   }
 
@@ -139,7 +139,7 @@ final class PollBuffer implements RecordTarget {
     queue.drop(each -> partitions.test(TopicPartition.of(each.topic(), each.partition())));
     if (!holds.paused().isEmpty()) {
       holdDecoded(holds.paused()); // No child waits for the dropped records.
-      consumer.loop().execute(this::holdPrefetched);
+      loop.execute(this::holdPrefetched);
     }
     refill();
   }
@@ -164,13 +164,11 @@ final class PollBuffer implements RecordTarget {
   /** Has the loop decode and fetch more, after its present task. Any thread. */
   private void refill() {
     if (isRefillAsked.compareAndSet(false, true)) {
-      consumer
-          .loop()
-          .execute(
-              () -> {
-                isRefillAsked.set(false);
-                delivery.proceed();
-              });
+      loop.execute(
+          () -> {
+            isRefillAsked.set(false);
+            delivery.proceed();
+          });
     }
   }
 }

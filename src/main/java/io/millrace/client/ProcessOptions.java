@@ -1,10 +1,6 @@
 package io.millrace.client;
 
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,54 +42,11 @@ public final class ProcessOptions {
     return this;
   }
 
-  /** The calls of a handler with these options. */
-  GroupHandling handling(
-      Function<List<ConsumerRecord>, ? extends Future<?>> handler,
-      int maxRecords,
-      int maxBytes,
-      ConsumerHandlers handlers,
-      EventLoop loop) {
-    Executor context = loop.callbacks().executor(loop);
-    SkipPolicy policy = skipPolicy;
-    return new GroupHandling(
-        records -> continuing(context, handlers.interception().process(records, handler, records)),
-        concurrency,
-        maxRecords,
-        maxBytes,
-        policy == null
-            ? null
-            // A record is not at fault if Vert.x closes the clients that its handler uses.
-            : (record, failure, attempts) ->
-                loop.isOwnerClosing()
-                    ? Future.succeededFuture(false)
-                    : continuing(context, ask(handlers, policy, record, failure, attempts)),
-        handlers::handleGap,
-        handlers::handleRewind);
+  int concurrency() {
+    return concurrency;
   }
 
-  private static Future<Boolean> ask(
-      ConsumerHandlers handlers,
-      SkipPolicy policy,
-      ConsumerRecord record,
-      Throwable failure,
-      int attempts) {
-    VertxTracing tracing = handlers.interception().tracing();
-    return tracing == null
-        ? policy.shouldSkip(record, failure, attempts)
-        : tracing.askPolicy(record, () -> policy.shouldSkip(record, failure, attempts));
-  }
-
-  /**
-   * The application's future, whose listeners run on the handlers' context whichever completes it.
-   */
-  static <T> Future<T> continuing(Executor context, Future<T> work) {
-    if (work.isComplete()) {
-      return work.succeeded()
-          ? Future.succeededFuture(work.result())
-          : Future.failedFuture(work.cause());
-    }
-    Promise<T> done = Promise.promise();
-    work.onComplete(outcome -> context.execute(() -> done.handle(outcome)));
-    return done.future();
+  @Nullable SkipPolicy skipPolicy() {
+    return skipPolicy;
   }
 }

@@ -145,7 +145,7 @@ final class ProduceBatch {
         (target, indexes) -> {
           long sizeBytes =
               OVERHEAD_BYTES
-                  + indexes.stream().map(records::get).mapToLong(ProducerTopics::sizeBound).sum();
+                  + indexes.stream().map(records::get).mapToLong(ProduceBatch::sizeBound).sum();
           ProduceBatch piece =
               new ProduceBatch(
                   topic,
@@ -335,5 +335,11 @@ final class ProduceBatch {
     if (whenDone != null) {
       whenDone.run();
     }
+  }
+
+  /** The most bytes that a record takes in a batch. */
+  static long sizeBound(ProducerRecord record) {
+    return RecordBatchBuilder.recordSizeUpperBoundBytes(
+        record.key(), record.value(), record.headers());
   }
 }

@@ -89,7 +89,16 @@ public final class Producer {
     this.memory =
         new BufferMemory(settings.get(ProducerSettings.BUFFER_MEMORY), limits.arrayBytes());
     JitteredBackoff retryBackoff = JitteredBackoff.ofRetries(settings, random);
-    this.sender = new RecordSender(settings, loop, opener, random, retryBackoff, this);
+    this.sender =
+        new RecordSender(
+            settings,
+            loop,
+            opener,
+            random,
+            retryBackoff,
+            this::onConnected,
+            this::onLeaderHint,
+            this::refreshTopic);
     this.flushes =
         new PendingFlushes(
             () -> sender.senders().stream().flatMap(each -> each.batches().stream()).toList());
@@ -550,11 +559,12 @@ public final class Producer {
    * MillraceClient}, and otherwise closes the producer.
    */
   public WriteStream<ProducerRecord> stream() {
-    return new ProducerStream(this);
+    return new ProducerStream(
+        loop, memory, this::send, () -> loop.callbacks().followsContexts() ? flush() : close());
   }
 
   /** There is a new connection; brokers may have changed while there was none. */
-  void onConnected() {
+  private void onConnected() {
     topics.refreshAll();
     transactions.proceed();
   }
@@ -564,12 +574,11 @@ public final class Producer {
     flushes.onTopicsChanged();
   }
 
-  void onLeader(LeaderHint hint) {
+  private void onLeaderHint(LeaderHint hint) {
     topics.onLeader(hint);
   }
 
-  /** The metadata of the topic may be out of date. */
-  void onTopicInDoubt(String topic) {
+  private void refreshTopic(String topic) {
     topics.refresh(topic);
   }
 }

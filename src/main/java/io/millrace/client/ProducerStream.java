@@ -4,6 +4,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.WriteStream;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: as the producer's.
  */
 final class ProducerStream implements WriteStream<ProducerRecord> {
-  private final Producer producer;
+  private final EventLoop loop;
+  private final BufferMemory memory;
+  private final Function<ProducerRecord, Future<RecordMetadata>> send;
+  private final Supplier<Future<Void>> finish;
   private final Callbacks callbacks;
   private final Runnable listener = this::onRelease;
   private @Nullable Runnable drain; // Guarded by this.
@@ -24,10 +29,20 @@ final class ProducerStream implements WriteStream<ProducerRecord> {
   private volatile long maxBytes;
   private volatile @Nullable Handler<Throwable> onFailure;
 
-  ProducerStream(Producer producer) {
-    this.producer = producer;
-    this.maxBytes = producer.memory().totalBytes() / 2;
-    this.callbacks = producer.loop().callbacks();
+  /**
+   * @param finish flushes or closes the producer when the stream ends
+   */
+  ProducerStream(
+      EventLoop loop,
+      BufferMemory memory,
+      Function<ProducerRecord, Future<RecordMetadata>> send,
+      Supplier<Future<Void>> finish) {
+    this.loop = loop;
+    this.memory = memory;
+    this.send = send;
+    this.finish = finish;
+    this.maxBytes = memory.totalBytes() / 2;
+    this.callbacks = loop.callbacks();
   }
 
   @Override
@@ -38,7 +53,7 @@ final class ProducerStream implements WriteStream<ProducerRecord> {
 
   @Override
   public Future<Void> write(ProducerRecord record) {
-    return producer.send(record).onFailure(this::failed).mapEmpty();
+    return send.apply(record).onFailure(this::failed).mapEmpty();
   }
 
   private void failed(Throwable failure) {
@@ -58,7 +73,8 @@ final class ProducerStream implements WriteStream<ProducerRecord> {
   @Override
   public Future<Void> end() {
     isEnding = true;
-    return (callbacks.followsContexts() ? producer.flush() : producer.close())
+    return finish
+        .get()
         .compose(
             done ->
                 unreported == null ? Future.succeededFuture() : Future.failedFuture(unreported));
@@ -67,13 +83,13 @@ final class ProducerStream implements WriteStream<ProducerRecord> {
   /** In bytes; a size above {@code buffer.memory} counts as {@code buffer.memory}. */
   @Override
   public WriteStream<ProducerRecord> setWriteQueueMaxSize(int maxSize) {
-    maxBytes = Math.min(maxSize, producer.memory().totalBytes());
+    maxBytes = Math.min(maxSize, memory.totalBytes());
     return this;
   }
 
   @Override
   public boolean writeQueueFull() {
-    boolean isFull = producer.memory().reservedBytes() >= maxBytes;
+    boolean isFull = memory.reservedBytes() >= maxBytes;
     if (isFull && callbacks.followsContexts()) {
       awaitRoom();
     }
@@ -90,7 +106,7 @@ final class ProducerStream implements WriteStream<ProducerRecord> {
     if (handler == null) {
       drain = null;
     } else if (caller == null) {
-      drain = () -> producer.loop().execute(() -> handler.handle(null));
+      drain = () -> loop.execute(() -> handler.handle(null));
     } else {
       drain = () -> caller.runOnContext(handler);
     }
@@ -102,17 +118,17 @@ final class ProducerStream implements WriteStream<ProducerRecord> {
   private synchronized void awaitRoom() {
     awaitsRoom = drain != null;
     if (awaitsRoom) {
-      producer.memory().addListener(listener);
+      memory.addListener(listener);
       onRelease();
     } else {
-      producer.memory().removeListener(listener);
+      memory.removeListener(listener);
     }
   }
 
   private synchronized void onRelease() {
-    if (awaitsRoom && drain != null && producer.memory().reservedBytes() <= maxBytes / 2) {
+    if (awaitsRoom && drain != null && memory.reservedBytes() <= maxBytes / 2) {
       awaitsRoom = false;
-      producer.memory().removeListener(listener);
+      memory.removeListener(listener);
       drain.run();
     }
   }

@@ -5,7 +5,6 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.LeaderHint;
-import io.millrace.record.RecordBatchBuilder;
 import io.vertx.core.Completable;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: any thread offers records; the loop does the rest.
  */
 final class ProducerTopics {
-  private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LoggerNames.PRODUCER);
 
   private final SettingValues settings;
   private final Partitioner partitioner;
@@ -86,7 +85,7 @@ final class ProducerTopics {
     if (closed) {
       throw ClientExceptions.closed("producer");
     }
-    long sizeBound = sizeBound(record);
+    long sizeBound = ProduceBatch.sizeBound(record);
     PartitionQueue.requireFits(sizeBound, limits, memory.totalBytes());
     return topic(record.topic()).append(record, sizeBound, whoWaits);
   }
@@ -97,16 +96,11 @@ final class ProducerTopics {
     return queues == null ? queuesOf(name) : queues;
   }
 
-  static long sizeBound(ProducerRecord record) {
-    return RecordBatchBuilder.recordSizeUpperBoundBytes(
-        record.key(), record.value(), record.headers());
-  }
-
   /** The most memory that a record may need. */
   long memoryFor(ProducerRecord record) {
     return Math.max(
         Math.max(limits.arrayBytes(), TopicQueues.MIN_LOCATED_BYTES),
-        sizeBound(record) + ProduceBatch.OVERHEAD_BYTES);
+        ProduceBatch.sizeBound(record) + ProduceBatch.OVERHEAD_BYTES);
   }
 
   private TopicQueues queuesOf(String topic) {

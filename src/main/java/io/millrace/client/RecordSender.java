@@ -12,6 +12,7 @@ import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,7 +43,9 @@ final class RecordSender implements Connection.Listener {
   private final LeaderRoutes routes;
   private final ProducerIds ids;
   private final SendSettings settings;
-  private final Producer producer;
+  private final Runnable onConnected;
+  private final Handler<LeaderHint> onLeaderHint;
+  private final Handler<String> refreshTopic;
   private final boolean isLingerSet;
   private final Map<String, AdaptiveLinger> lingers = new HashMap<>();
   private final ConcurrentLinkedQueue<AdaptiveLinger> unserved = new ConcurrentLinkedQueue<>();
@@ -60,16 +63,25 @@ final class RecordSender implements Connection.Listener {
   /** A queue, and the time at which its batch has waited for {@code linger.ms}. */
   private record Due(PartitionQueue queue, long nanos) {}
 
+  /**
+   * @param onConnected called for each new connection, before batches are sent on it
+   * @param onLeaderHint takes the hints that may be followed
+   * @param refreshTopic fetches the metadata of a topic again
+   */
   RecordSender(
       SettingValues settings,
       EventLoop loop,
       Wire.Opener opener,
       RandomGenerator random,
       JitteredBackoff retryBackoff,
-      Producer producer) {
+      Runnable onConnected,
+      Handler<LeaderHint> onLeaderHint,
+      Handler<String> refreshTopic) {
     this.loop = loop;
     this.settings = SendSettings.of(settings);
-    this.producer = producer;
+    this.onConnected = onConnected;
+    this.onLeaderHint = onLeaderHint;
+    this.refreshTopic = refreshTopic;
     this.isLingerSet = ProducerSettings.isLingerSet(settings);
     this.connection = new Connection(settings, loop, opener, random, this);
     this.routes = new LeaderRoutes(settings, loop, opener, random, connection, this);
@@ -286,13 +298,13 @@ final class RecordSender implements Connection.Listener {
 
   /** The metadata of the topic may be out of date, and is to be fetched again. */
   void onTopicInDoubt(String topic) {
-    producer.onTopicInDoubt(topic);
+    refreshTopic.handle(topic);
   }
 
   @Override
   public void onReady(Welcome welcome) {
     routes.retainCluster(welcome.getClusterId());
-    producer.onConnected();
+    onConnected.run();
     pumpAll();
   }
 
@@ -305,7 +317,7 @@ final class RecordSender implements Connection.Listener {
     if (message instanceof LeaderHint hint
         && settings.acks() != Acks.NONE
         && settings.retries() > 0) {
-      producer.onLeader(hint);
+      onLeaderHint.handle(hint);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.millrace.client;
 
 import io.millrace.model.TopicPartition;
-import io.vertx.core.Future;
 import java.util.Set;
 
 /**
@@ -69,11 +68,4 @@ interface RecordTarget extends FinishedOffsets {
   default Runnable hold() {
     return () -> {};
   }
-
-  /**
-   * Waits for running work, commits it, and closes the stream. Any thread.
-   *
-   * @param isByOwner true if the consumer's verticle or Vert.x instance is closing
-   */
-  Future<Void> close(boolean isByOwner);
 }

@@ -8,7 +8,9 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Completable;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +22,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The transactions of {@link Consumer#transform}. One is under way at a time, and the next takes
@@ -62,7 +63,10 @@ final class ResultCommitter implements Committer {
   private final JitteredBackoff backoff;
   private final PendingResults results;
   private final Map<TopicPartition, Source> sources = new LinkedHashMap<>();
-  private @Nullable GroupRunner runner; // Null before the start, and after the end.
+  private Completable<Map<TopicPartition, CommittedOffset>> onCommit = (offsets, failure) -> {};
+  private Runnable onRoom = () -> {};
+  private Handler<Throwable> onFatal = failure -> {};
+  private boolean isAttached; // False before the start, and after the end.
   private String memberInDoubt = "";
   private boolean isBusy; // With a transaction, or the backoff after it.
   private int failures;
@@ -99,8 +103,15 @@ final class ResultCommitter implements Committer {
   }
 
   @Override
-  public void attach(GroupRunner told) {
-    runner = told;
+  public void attach(
+      int intervalMs,
+      Completable<Map<TopicPartition, CommittedOffset>> onCommit,
+      Runnable onRoom,
+      Handler<Throwable> onFatal) {
+    this.onCommit = onCommit;
+    this.onRoom = onRoom;
+    this.onFatal = onFatal;
+    isAttached = true;
     group.offsets().stopAutomaticCommits();
   }
 
@@ -125,7 +136,7 @@ final class ResultCommitter implements Committer {
 
   @Override
   public void proceed(Set<TopicPartition> urgent) {
-    if (isBusy || runner == null || !stream.isOpen()) {
+    if (isBusy || !isAttached || !stream.isOpen()) {
       return;
     }
     GroupPositions member = group.positions();
@@ -177,8 +188,7 @@ final class ResultCommitter implements Committer {
 
   private void onOutcome(
       GroupPositions positions, List<Step> steps, AsyncResult<List<RecordMetadata>> outcome) {
-    GroupRunner told = runner;
-    if (told == null) {
+    if (!isAttached) {
       return;
     }
     StreamException failure = outcome.failed() ? ClientExceptions.of(outcome.cause()) : null;
@@ -195,12 +205,12 @@ final class ResultCommitter implements Committer {
       results.onCommitted(steps, outcome.result());
     } else if (FATAL.contains(failure.code())) {
       end();
-      told.fail(failure);
+      onFatal.handle(failure);
     } else if (!isInDoubt) {
       onAborted(steps, failure);
     }
-    told.onCommit(positions.offsets(), failure);
-    told.scheduleAll();
+    onCommit.complete(positions.offsets(), failure);
+    onRoom.run();
     proceed(Set.of());
   }
 
@@ -237,7 +247,7 @@ final class ResultCommitter implements Committer {
   }
 
   private void end() {
-    runner = null;
+    isAttached = false;
     drop(Set.copyOf(sources.keySet()));
   }
 

@@ -5,7 +5,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.lang.ref.WeakReference;
 import java.util.Iterator;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,10 +59,8 @@ final class SchemaGate {
   }
 
   /** Runs an action once the schemas of these jobs and of all earlier ones are fetched. */
-  void pass(List<QueueRecord> jobs, Runnable action) {
-    Iterable<ConsumerRecord> records = () -> jobs.stream().map(QueueRecord::record).iterator();
-    BooleanSupplier isWanted = () -> jobs.stream().anyMatch(job -> job.lock().isWaiting());
-    ofJobs = ofJobs.transform(earlier -> fetch(records, isWanted));
+  void pass(Iterable<ConsumerRecord> jobs, BooleanSupplier isWanted, Runnable action) {
+    ofJobs = ofJobs.transform(earlier -> fetch(jobs, isWanted));
     ofJobs.onComplete(done -> action.run());
   }
 

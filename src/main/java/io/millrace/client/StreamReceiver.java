@@ -28,7 +28,7 @@ final class StreamReceiver {
   private final ConsumerDelivery delivery;
   private final ConsumerSeeks seeks;
   private final ChunkJoiner joiner;
-  private final ConsumerPositions positions = new ConsumerPositions();
+  private final ConsumerPositions positions;
   private final boolean isMember;
   private long undecodableOfStream;
   private final AtomicLong undecodable = new AtomicLong();
@@ -37,10 +37,12 @@ final class StreamReceiver {
       SettingValues settings,
       Connection connection,
       ConsumerDelivery delivery,
-      ConsumerSeeks seeks) {
+      ConsumerSeeks seeks,
+      ConsumerPositions positions) {
     this.connection = connection;
     this.delivery = delivery;
     this.seeks = seeks;
+    this.positions = positions;
     this.isMember = !settings.get(ConsumerSettings.GROUP_ID).isEmpty();
     this.joiner =
         new ChunkJoiner(

@@ -104,7 +104,7 @@ final class VertxTracing {
     Span span = begin("millrace_skip_if", tags(record), fieldsOf(record));
     Callable<Future<Boolean>> checked =
         () -> Objects.requireNonNull(policy.call(), "skipIf has returned null, expected a future");
-    return Callbacks.within(span.context(), () -> GroupHandling.outcome(checked))
+    return Callbacks.within(span.context(), () -> Callbacks.outcome(checked))
         .onComplete(done -> end(span, done.cause()));
   }
 

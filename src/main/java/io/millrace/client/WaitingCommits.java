@@ -36,12 +36,13 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: the loop.
  */
 final class WaitingCommits {
-  private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LoggerNames.CONSUMER);
   private static final int RETRY_MS = 100;
 
   private final SettingValues settings;
   private final EventLoop loop;
-  private final ConsumerStream stream;
+  private final StreamState state;
+  private final ConsumerDelivery delivery;
   private final OffsetCommitter committer;
   private final Set<TopicPartition> assigned;
   private final List<Entry> entries = new ArrayList<>();
@@ -86,12 +87,14 @@ final class WaitingCommits {
   WaitingCommits(
       SettingValues settings,
       EventLoop loop,
-      ConsumerStream stream,
+      StreamState state,
+      ConsumerDelivery delivery,
       OffsetCommitter committer,
       Set<TopicPartition> assigned) {
     this.settings = settings;
     this.loop = loop;
-    this.stream = stream;
+    this.state = state;
+    this.delivery = delivery;
     this.committer = committer;
     this.assigned = assigned;
   }
@@ -139,7 +142,7 @@ final class WaitingCommits {
     disconnectedNanos = loop.nanoTime();
     ownerships.forEach(
         (partition, ownership) -> {
-          ConsumerPositions.Place place = stream.delivery().delivered().place(partition);
+          ConsumerPositions.Place place = delivery.delivered().place(partition);
           if (place != null) {
             ownership.leaderEpochAtLoss = place.leaderEpoch();
           }
@@ -154,7 +157,7 @@ final class WaitingCommits {
    */
   Future<Map<TopicPartition, CommittedOffset>> commit(
       Map<TopicPartition, CommittedOffset> offsets, int ofGeneration, boolean isExplicit) {
-    if (!stream.isWanted()) {
+    if (!state.hasSubscription()) {
       return committer.commit(offsets); // It fails, and says why.
     } else if (offsets.isEmpty()) {
       return Future.succeededFuture(Map.of());
@@ -172,12 +175,12 @@ final class WaitingCommits {
 
   /** Sends the commits that can be sent now. */
   void proceed() {
-    if (!stream.isOpen()) {
+    if (!state.isOpen()) {
       disconnectedNanos = loop.nanoTime();
     }
     // A member that gets no partition back is not told so.
     boolean isReady =
-        stream.isOpen()
+        state.isOpen()
             && (!awaitsPartitions
                 || hasPassed(disconnectedNanos, ClientSettings.REQUEST_TIMEOUT_MS));
     List<Entry> waiting = List.copyOf(entries);
@@ -195,7 +198,7 @@ final class WaitingCommits {
       } else if (isReady) {
         send(entry);
       } else {
-        retryOrFail(entry, stream.connection().channel().lastFailure(), true);
+        retryOrFail(entry, state.connection().channel().lastFailure(), true);
       }
     }
   }

@@ -385,7 +385,8 @@ final class WorkerStream implements Connection.Listener {
       }
       locks.addAll(records);
       schemas.pass(
-          records,
+          () -> records.stream().map(QueueRecord::record).iterator(),
+          () -> records.stream().anyMatch(job -> job.lock().isWaiting()),
           () -> {
             if (isWanted()) {
               told.onRecords(records);

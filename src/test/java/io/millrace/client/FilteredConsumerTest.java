@@ -163,7 +163,9 @@ class FilteredConsumerTest {
     // given
     Consumer consumer = consumer("group.id", "delays", "auto.commit.interval.ms", "1000");
     PolledProgress polled = new PolledProgress();
-    consumer.deliverTo(new PollBuffer(new PollQueue<>(), polled, consumer));
+    consumer.deliverTo(
+        new PollBuffer(
+            new PollQueue<>(), polled, consumer.settings(), consumer.loop(), consumer.stream()));
     done(consumer.subscribe(LATE));
     tell(new Assigned(streamId(), "m", 1, List.of(at(10))));
     polled.begin(Map.of(TopicPartition.of(TOPIC, 0), 10L));

@@ -98,7 +98,7 @@ class GroupRunnerTest {
             stream,
             random,
             turns::add,
-            GroupHandling.blocking(
+            GroupWorker.handling(
                 handler, 1, maxRecords, 4, policy, gap -> handled.add(gap.cause())),
             stream.group().offsets());
     runner.start(Subscription.topics("t"));
