@@ -25,7 +25,9 @@ public final class StateNearBudget implements ProblemSource {
 
   @Override
   public List<Problem> problems(ClusterImage image) {
-    if (!memory.isNearLimit() || memory.ownLimitBytes() > memory.limitBytes()) {
+    // The cluster's limit follows this node's a heartbeat later.
+    long slackBytes = memory.ownLimitBytes() < memory.ceilingBytes() ? memory.limitBytes() / 20 : 0;
+    if (!memory.isNearLimit() || memory.ownLimitBytes() - slackBytes > memory.limitBytes()) {
       return List.of();
     }
     List<Evidence> evidence = new ArrayList<>();
@@ -41,7 +43,9 @@ public final class StateNearBudget implements ProblemSource {
             Problem.Kind.STATE_NEAR_BUDGET,
             List.of("node " + self.get()),
             Problem.SINCE_SEEN,
-            "The cluster's state takes %s of the %s that state.memory.bytes of node %s allows."
+            (memory.ownLimitBytes() < memory.ceilingBytes()
+                    ? "The cluster's state takes %s of the %s that the other budgets of node %s leave."
+                    : "The cluster's state takes %s of the %s that state.memory.bytes of node %s allows.")
                 .formatted(bytes(memory.usedBytes()), bytes(memory.limitBytes()), self.get()),
             "Topics, groups, offsets, transactional ids and schemas stay in memory, and must fit on"
                 + " the smallest node. At the limit, new ones are refused with POLICY_VIOLATION.",

@@ -8,6 +8,7 @@ import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.memory.MemoryPlan;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -58,11 +59,7 @@ public final class ConnectionLimits {
    * @param replicas returns the number of this node's replicas, whose logs need files
    */
   public ConnectionLimits(Supplier<SettingValues> settings, OpenFiles files, IntSupplier replicas) {
-    this(
-        settings,
-        files,
-        replicas,
-        new SocketMemory(settings.get(), Runtime.getRuntime().maxMemory(), () -> 0));
+    this(settings, files, replicas, new SocketMemory(MemoryPlan.ofProcess(settings.get())));
   }
 
   /**

@@ -5,8 +5,9 @@ import io.millrace.bus.MemoryBudget;
 import io.millrace.model.Metrics;
 import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.memory.Budget;
+import io.millrace.model.memory.MemoryPlan;
 import io.netty.util.internal.PlatformDependent;
 
 /**
@@ -20,14 +21,21 @@ import io.netty.util.internal.PlatformDependent;
  */
 public record ConnectionMemory(
     MemoryBudget incoming, OutgoingMemory outgoing, Admission disconnected, Admission spilled) {
-  private static final long MIN_BYTES = 32L << 20;
 
-  /** The budgets from the settings; each defaults to a quarter of direct memory. */
+  /** The budgets of endpoints that run without a node. */
   public static ConnectionMemory of(SettingValues settings) {
+    return of(settings, MemoryPlan.ofProcess(settings, PlatformDependent.maxDirectMemory()));
+  }
+
+  public static ConnectionMemory of(SettingValues settings, MemoryPlan plan) {
+    MemoryBudget incoming = new MemoryBudget(plan.ceilingBytes(Budget.REQUESTS));
+    OutgoingMemory outgoing = new OutgoingMemory(plan.ceilingBytes(Budget.RESPONSES));
+    plan.register(Budget.REQUESTS, incoming::usedBytes);
+    plan.register(Budget.RESPONSES, outgoing::waitingBytes);
     return new ConnectionMemory(
-        new MemoryBudget(bytes(settings, ServerSettings.REQUEST_MEMORY_BYTES)),
-        new OutgoingMemory(bytes(settings, ServerSettings.RESPONSE_MEMORY_BYTES)),
-        new Admission(Integer.MAX_VALUE, bytes(settings, ServerSettings.REQUEST_MEMORY_BYTES) / 2),
+        incoming,
+        outgoing,
+        new Admission(Integer.MAX_VALUE, incoming.limitBytes() / 2),
         new Admission(Integer.MAX_VALUE, settings.get(ServerSettings.REQUEST_SPILL_BYTES)));
   }
 
@@ -46,10 +54,5 @@ public record ConnectionMemory(
         "response.memory.used.bytes",
         "Memory of responses that wait to be sent to clients.",
         outgoing::waitingBytes);
-  }
-
-  private static long bytes(SettingValues settings, Setting<Long> setting) {
-    long given = settings.get(setting);
-    return given > 0 ? given : Math.max(PlatformDependent.maxDirectMemory() / 4, MIN_BYTES);
   }
 }

@@ -3,10 +3,9 @@ package io.millrace.endpoint;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
-import io.millrace.model.config.ListenerSettings;
-import io.millrace.model.config.SettingValues;
+import io.millrace.model.memory.Budget;
+import io.millrace.model.memory.MemoryPlan;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 
 /**
  * The node's budget of heap for connections, their tickets, subscriptions, filters and cursors
@@ -22,9 +21,6 @@ public final class SocketMemory {
 
   /** The time after which a client that was refused over HTTP should come back. */
   public static final int RETRY_SECONDS = 5;
-
-  /** The heap of an idle node of a cluster. */
-  private static final long IDLE_BYTES = 32L << 20;
 
   /** The things that a full node refuses, each from a percentage of the budget. */
   public enum Use {
@@ -52,9 +48,7 @@ public final class SocketMemory {
     }
   }
 
-  private final long givenBytes;
-  private final long heapBytes;
-  private final LongSupplier otherBytes;
+  private final MemoryPlan plan;
   private final AtomicLong usedBytes = new AtomicLong();
 
   /**
@@ -63,23 +57,13 @@ public final class SocketMemory {
    */
   private volatile long admittedBytes;
 
-  /**
-   * @param otherBytes returns the heap that state and tables use now
-   */
-  public SocketMemory(SettingValues settings, long heapBytes, LongSupplier otherBytes) {
-    this.givenBytes = settings.get(ListenerSettings.SOCKET_MEMORY_BYTES);
-    this.heapBytes = heapBytes;
-    this.otherBytes = otherBytes;
+  public SocketMemory(MemoryPlan plan) {
+    this.plan = plan;
+    plan.register(Budget.SOCKETS, usedBytes::get);
   }
 
-  /**
-   * By default, what others leave of two thirds of the heap. That is the serial collector's room
-   * for lasting objects.
-   */
   public long limitBytes() {
-    return givenBytes > 0
-        ? givenBytes
-        : Math.max(heapBytes / 8, heapBytes / 3 * 2 - IDLE_BYTES - otherBytes.getAsLong());
+    return plan.limitBytes(Budget.SOCKETS);
   }
 
   public long usedBytes() {

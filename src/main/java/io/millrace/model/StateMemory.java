@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,13 +26,15 @@ public final class StateMemory {
   private static final Logger LOG = LoggerFactory.getLogger(StateMemory.class);
   private static final int STRING_BYTES = 48;
   private static final int LATIN_1 = 0xFF;
+  private static final long UNLIMITED_BYTES = Long.MAX_VALUE;
 
-  private final long ownLimitBytes;
+  private final long ceilingBytes;
+  private final LongSupplier ownLimitBytes;
   private final Map<Kind, AtomicLong> bytesByKind = new EnumMap<>(Kind.class);
   private final AtomicInteger loading = new AtomicInteger();
   private final AtomicLong grownWhileLoadingBytes = new AtomicLong();
   private volatile long otherBytes;
-  private volatile long limitBytes;
+  private volatile long smallestLimitBytes = Long.MAX_VALUE;
   private volatile boolean hasWarned;
 
   /** A kind of state. */
@@ -60,12 +63,18 @@ public final class StateMemory {
   /** The reason why state may not grow. */
   public record Refusal(ErrorCode error, String reason) {}
 
-  /**
-   * @param limitBytes {@code state.memory.bytes}; 0 for half of the heap
-   */
+  /** A budget of a fixed size, apart from any node's plan; 0 for no limit. */
   public StateMemory(long limitBytes) {
-    this.ownLimitBytes = limitBytes > 0 ? limitBytes : Runtime.getRuntime().maxMemory() / 2;
-    this.limitBytes = ownLimitBytes;
+    this(limitBytes > 0 ? limitBytes : UNLIMITED_BYTES, () -> UNLIMITED_BYTES);
+  }
+
+  /**
+   * @param ceilingBytes {@code state.memory.bytes}
+   * @param roomBytes returns what the node's other budgets leave for state
+   */
+  public StateMemory(long ceilingBytes, LongSupplier roomBytes) {
+    this.ceilingBytes = ceilingBytes;
+    this.ownLimitBytes = () -> Math.min(ceilingBytes, roomBytes.getAsLong());
     for (Kind kind : Kind.values()) {
       bytesByKind.put(kind, new AtomicLong());
     }
@@ -84,7 +93,7 @@ public final class StateMemory {
   /** Why something new, such as a topic or a group, may not be added; null if it may. */
   public @Nullable Refusal refuseNew(Kind kind, long sizeBytes) {
     long usedBytes = usedBytes();
-    if (sizeBytes > 0 && usedBytes + sizeBytes > limitBytes) {
+    if (sizeBytes > 0 && usedBytes + sizeBytes > limitBytes()) {
       return full(kind, sizeBytes);
     }
     if (hasWarned && !isNearLimit()) {
@@ -99,6 +108,7 @@ public final class StateMemory {
    * less than a tenth is never refused, even on a node that was started far above its limit.
    */
   public @Nullable Refusal refuseGrowth(Kind kind, long sizeBytes) {
+    long limitBytes = limitBytes();
     long tenthBytes = limitBytes / 10;
     if (sizeBytes <= 0 || bytes(kind) + sizeBytes <= tenthBytes) {
       return null;
@@ -111,6 +121,7 @@ public final class StateMemory {
    * budget.
    */
   public boolean isFull(Kind kind, long ownLimitBytesOfKind) {
+    long limitBytes = limitBytes();
     return bytes(kind) >= ownLimitBytesOfKind
         || (bytes(kind) > limitBytes / 10 && usedBytes() >= limitBytes);
   }
@@ -120,12 +131,13 @@ public final class StateMemory {
    * a tenth of it.
    */
   public boolean hasRoom(Kind kind, long sizeBytes) {
+    long limitBytes = limitBytes();
     return bytes(kind) + sizeBytes <= limitBytes / 10 || usedBytes() + sizeBytes <= limitBytes;
   }
 
   /** Whether this is so little that each coordinator may have it for open transactions. */
   public boolean isSlight(long sizeBytes) {
-    return sizeBytes <= limitBytes / 1_000;
+    return sizeBytes <= limitBytes() / 1_000;
   }
 
   /** The total is not known while coordinators load, so theirs grows by a hundredth at most. */
@@ -134,7 +146,7 @@ public final class StateMemory {
     if (sizeBytes <= 0
         || !isCoordinated
         || loading.get() == 0
-        || grownWhileLoadingBytes.addAndGet(sizeBytes) <= limitBytes / 100) {
+        || grownWhileLoadingBytes.addAndGet(sizeBytes) <= limitBytes() / 100) {
       return null;
     }
     return new Refusal(
@@ -142,12 +154,17 @@ public final class StateMemory {
   }
 
   private Refusal full(Kind kind, long sizeBytes) {
+    long limitBytes = limitBytes();
     String reason =
         String.format(
             "no memory for %s more bytes of %s: the cluster's state takes %s bytes, and"
-                + " state.memory.bytes of its smallest node is %s; delete topics, groups or schemas"
+                + " state.memory.bytes of its smallest node%s is %s; delete topics, groups or schemas"
                 + " that are not needed, or raise the heap, of which it is half by default",
-            sizeBytes, kind, usedBytes(), limitBytes);
+            sizeBytes,
+            kind,
+            usedBytes(),
+            limitBytes < ceilingBytes ? ", less what its other budgets take," : "",
+            limitBytes);
     if (!hasWarned) {
       hasWarned = true;
       // Most answers of Kafka's coordinators have no room for a reason.
@@ -211,8 +228,7 @@ public final class StateMemory {
    */
   public void setCluster(long coordinatedByOthersBytes, long smallestLimitBytes) {
     otherBytes = coordinatedByOthersBytes;
-    limitBytes =
-        smallestLimitBytes > 0 ? Math.min(ownLimitBytes, smallestLimitBytes) : ownLimitBytes;
+    this.smallestLimitBytes = smallestLimitBytes > 0 ? smallestLimitBytes : Long.MAX_VALUE;
   }
 
   /** The size of a kind on this node. */
@@ -244,18 +260,24 @@ public final class StateMemory {
         + otherBytes;
   }
 
-  /** The limit of this node. */
+  /** The limit of this node if its other budgets are empty. */
+  public long ceilingBytes() {
+    return ceilingBytes;
+  }
+
+  /** The present limit of this node. */
   public long ownLimitBytes() {
-    return ownLimitBytes;
+    return ownLimitBytes.getAsLong();
   }
 
   /** The limit of the cluster. */
   public long limitBytes() {
-    return limitBytes;
+    return Math.min(ownLimitBytes(), smallestLimitBytes);
   }
 
   /** Whether less than a fifth of the budget is left. */
   public boolean isNearLimit() {
+    long limitBytes = limitBytes();
     return usedBytes() > limitBytes - limitBytes / 5;
   }
 

@@ -2,26 +2,26 @@ package io.millrace.partition;
 
 import io.millrace.model.Metrics;
 import io.millrace.model.config.LogSettings;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.memory.Budget;
+import io.millrace.model.memory.MemoryPlan;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The memory for the message ids of all partitions that this node leads. New ids are refused at the
- * limit. A new leader may load stored ids up to twice the limit, since it must know them all.
+ * limit. A new leader may load stored ids up to twice the ceiling, since it must know them all.
  *
  * <p>Threading: thread-safe.
  */
 public final class MessageIdMemory {
-  private static final int SHARE_OF_HEAP = 8;
 
-  private final long limitBytes;
+  private final MemoryPlan plan;
   private final long decompressionBytes;
   private final AtomicLong usedBytes = new AtomicLong();
 
-  public MessageIdMemory(SettingValues broker) {
-    long given = broker.get(ServerSettings.MESSAGE_ID_MEMORY_BYTES);
-    this.limitBytes = given > 0 ? given : Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP;
+  public MessageIdMemory(SettingValues broker, MemoryPlan plan) {
+    this.plan = plan;
+    plan.register(Budget.MESSAGE_IDS, usedBytes::get);
     this.decompressionBytes = broker.get(LogSettings.DECOMPRESSION_MAX_BYTES);
   }
 
@@ -36,8 +36,13 @@ public final class MessageIdMemory {
         this::limitBytes);
   }
 
-  public long limitBytes() {
-    return limitBytes;
+  private long limitBytes() {
+    return plan.limitBytes(Budget.MESSAGE_IDS);
+  }
+
+  /** The limit if the node's other budgets are empty. */
+  public long ceilingBytes() {
+    return plan.ceilingBytes(Budget.MESSAGE_IDS);
   }
 
   public long usedBytes() {
@@ -54,10 +59,10 @@ public final class MessageIdMemory {
   }
 
   boolean isFull() {
-    return usedBytes() >= limitBytes;
+    return usedBytes() >= limitBytes();
   }
 
   boolean hasRoomToLoad() {
-    return usedBytes() / 2 < limitBytes;
+    return usedBytes() / 2 < ceilingBytes();
   }
 }

@@ -1,6 +1,8 @@
 package io.millrace.schema;
 
+import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SchemaSettings;
+import io.millrace.model.memory.MemoryPlan;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SchemaReference;
 import io.millrace.model.schema.SubjectName;
@@ -37,14 +39,11 @@ public final class SchemaParser {
 
   /** A parser with the default memory. */
   public SchemaParser() {
-    this(0);
+    this(MemoryPlan.ofProcess(BrokerSettings.of(Map.of())));
   }
 
-  /**
-   * @param memoryBytes {@code schema.memory.bytes}; 0 for a quarter of the heap
-   */
-  public SchemaParser(long memoryBytes) {
-    memory = new SchemaMemory(memoryBytes > 0 ? memoryBytes : Runtime.getRuntime().maxMemory() / 4);
+  public SchemaParser(MemoryPlan plan) {
+    memory = new SchemaMemory(plan);
   }
 
   /** A conversion of a value to or from JSON, which can be repeated with a higher limit. */

@@ -64,7 +64,7 @@ final class BackupStep implements StartStep {
                     settings,
                     clients.get(),
                     store.store().uploads(),
-                    memory.ownLimitBytes(),
+                    memory.ceilingBytes(),
                     BackupStep::startThread,
                     TimeSource.SYSTEM));
   }

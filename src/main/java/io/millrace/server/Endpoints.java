@@ -53,10 +53,8 @@ import io.millrace.group.codec.KafkaGroupRecords;
 import io.millrace.link.MirrorTopics;
 import io.millrace.model.Lease;
 import io.millrace.model.OpenFiles;
-import io.millrace.model.StateMemory;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.KafkaListener;
-import io.millrace.model.config.SchemaSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.ShareSettings;
@@ -124,7 +122,6 @@ final class Endpoints {
   Endpoints(
       SettingValues settings,
       NodeState state,
-      StateMemory stateMemory,
       VertxStep loops,
       MetadataLogStep identity,
       MetadataStep metadata,
@@ -150,24 +147,21 @@ final class Endpoints {
     this.sourceAcls = sourceAcls;
     this.restores = restores;
     this.ownListeners = ownListeners;
-    this.tableMemory = new TableMemory(settings);
+    this.tableMemory = new TableMemory(settings, loops.memory());
     this.connections =
         new ConnectionLimits(
             NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker,
             OpenFiles.ofProcess(),
             new ReplicaCount(identity::self, metadata.latest()::get),
-            new SocketMemory(
-                settings,
-                Runtime.getRuntime().maxMemory(),
-                () -> stateMemory.usedBytes() + tableMemory.usedBytes()));
-    this.memory = ConnectionMemory.of(settings);
+            new SocketMemory(loops.memory()));
+    this.memory = ConnectionMemory.of(settings, loops.memory());
 
     this.presence = new NodePresence(settings, UUID.randomUUID().toString());
-    this.producers = new NodeProducers(settings);
+    this.producers = new NodeProducers(settings, loops.memory());
     this.fetchSessions = new FetchSessionSlots(settings);
     this.shareSessions =
         new NodeShareSessions(settings.get(ShareSettings.GROUP_SHARE_MAX_SHARE_SESSIONS));
-    this.schemaParser = new SchemaParser(settings.get(SchemaSettings.SCHEMA_MEMORY_BYTES));
+    this.schemaParser = new SchemaParser(loops.memory());
     this.recordSchemas =
         new RecordSchemas(
             schemas,

@@ -51,6 +51,7 @@ final class GatewayStep implements StartStep {
     }
     GatewayEnvironment environment =
         new GatewayEnvironment(
+            loops.memory(),
             identity.self(),
             shards.bus(),
             limits,

@@ -48,11 +48,11 @@ import io.millrace.model.StateMemory;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.LoggerSettings;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
+import io.millrace.model.memory.MemoryPlan;
 import io.millrace.partition.MessageIdMemory;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.schema.LatestSchemas;
@@ -67,6 +67,7 @@ import io.millrace.verticle.shard.BatchCheck;
 import io.millrace.verticle.shard.NodeLoad;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ShareEnvironment;
+import io.netty.util.internal.PlatformDependent;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.file.Path;
@@ -131,11 +132,12 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private Server(SettingValues settings, Map<String, String> origins, ListedUsers users) {
     this.origins = origins;
     this.settings = settings;
-    this.memory = new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES));
+    MemoryPlan plan = MemoryPlan.ofProcess(settings, PlatformDependent.maxDirectMemory());
+    this.memory = plan.newStateMemory();
     BusLimits limits = BusLimits.of(settings);
     this.data = new DataDirectoryStep(settings);
     this.journal = new JournalStep(settings, data);
-    this.loops = new VertxStep(settings, data);
+    this.loops = new VertxStep(settings, plan, data);
     JoinStep joining = new JoinStep(settings, origins, data, loops, limits, this::image);
     this.metadataLog = new MetadataLogStep(settings, data, loops, joining, limits, this::image);
     this.store = new StoreStep(settings, loops, this::image);
@@ -173,7 +175,6 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         new Endpoints(
             settings,
             state,
-            memory,
             loops,
             metadataLog,
             metadata,
@@ -353,6 +354,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     endpoints.measure();
     ConsoleLogging.measure(loops.metrics());
     memory.measure(loops.metrics());
+    loops.memory().measure(loops.metrics());
     new ListenerProblems(metadataLog.self())
         .problems(image())
         .forEach(problem -> LOG.warn("{} {}", problem.text(), problem.todo()));
@@ -499,7 +501,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     MessageIdMemory ids = shards.messageIds();
     UncheckedIds unchecked = access.logins().journal().refusals().uncheckedIds();
     sources.add(
-        new MessageIdProblems(metadataLog.self(), unchecked, ids::usedBytes, ids.limitBytes()));
+        new MessageIdProblems(metadataLog.self(), unchecked, ids::usedBytes, ids.ceilingBytes()));
     sources.add(links.problems());
     sources.add(new DownloadNotes(metadataLog.self(), stores::downloads));
     sources.add(

@@ -185,7 +185,7 @@ final class ShardsStep implements StartStep {
         new DirectoryLogs(
             data.partitions(),
             identity.self(),
-            LogLimits.of(settings),
+            LogLimits.of(settings, loops.memory()),
             TimeSource.SYSTEM,
             openings::counted);
     logs = inDirectory;
@@ -196,10 +196,11 @@ final class ShardsStep implements StartStep {
     TopicMeters meters = new TopicMeters(loops.metrics());
     topicMeters = meters;
     NodeCompaction compaction =
-        new NodeCompaction(settings, loops.metrics(), new SecureRandom()::nextLong);
+        new NodeCompaction(settings, loops.memory(), loops.metrics(), new SecureRandom()::nextLong);
     keyIndexes =
         new NodeKeyIndexes(
             settings,
+            loops.memory(),
             shares.memory(),
             data.directory().openKeyIndexes(),
             loops.metrics(),
@@ -208,7 +209,7 @@ final class ShardsStep implements StartStep {
     tierStatus = new TierStatus(loops.metrics());
     TierEnvironment tiers = new TierEnvironment(settings, openTier(), tierCommits);
     ReplicationEnvironment parts = replication.get();
-    NodeLimits limits = new NodeLimits(settings, shards(), TimeSource.SYSTEM);
+    NodeLimits limits = new NodeLimits(settings, loops.memory(), shards(), TimeSource.SYSTEM);
     scrubCycle = limits.scrubCycle();
     messageIds = limits.messageIds();
     messageIds.register(loops.metrics());

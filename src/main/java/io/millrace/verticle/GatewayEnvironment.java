@@ -7,6 +7,7 @@ import io.millrace.bus.TypedBus;
 import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.memory.MemoryPlan;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
  * @param onImage receives that image and every newer one
  */
 public record GatewayEnvironment(
+    MemoryPlan memory,
     NodeId self,
     TypedBus bus,
     BusLimits limits,

@@ -5,6 +5,7 @@ import io.millrace.bus.Relay;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.request.Addresses;
+import io.millrace.model.memory.Budget;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.ArrayList;
@@ -21,9 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeGateway extends VerticleBase {
   /** The sieves of all other nodes may take a sixteenth of the heap. */
-  private static final int HEAP_PER_SIEVES = 16;
-
   private final GatewayEnvironment environment;
+
   private final int index;
   private final int count;
   private final AtomicLong sieveBytes;
@@ -49,6 +49,7 @@ public final class NodeGateway extends VerticleBase {
   public static List<NodeGateway> forLoops(GatewayEnvironment environment, int loops) {
     int count = Math.min(loops, Addresses.GATEWAY_ADDRESSES);
     AtomicLong sieveBytes = new AtomicLong();
+    environment.memory().register(Budget.SIEVES, sieveBytes::get);
     return IntStream.range(0, count)
         .mapToObj(index -> new NodeGateway(environment, index, count, sieveBytes))
         .toList();
@@ -77,7 +78,7 @@ public final class NodeGateway extends VerticleBase {
                 this::onWorker,
                 environment.time(),
                 sieveBytes,
-                Runtime.getRuntime().maxMemory() / HEAP_PER_SIEVES),
+                () -> environment.memory().limitBytes(Budget.SIEVES)),
             new Outbox(toPeers),
             environment.time());
     requests = taken;

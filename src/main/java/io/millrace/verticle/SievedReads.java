@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +63,7 @@ public final class SievedReads {
   private final Workers workers;
   private final TimeSource time;
   private final AtomicLong heapBytes;
-  private final long maxHeapBytes;
+  private final LongSupplier maxHeapBytes;
 
   /** By their ids, the least recently used first. */
   private final Map<Long, Sieve> sieves = new LinkedHashMap<>(16, 0.75f, true);
@@ -129,7 +130,7 @@ public final class SievedReads {
       Workers workers,
       TimeSource time,
       AtomicLong heapBytes,
-      long maxHeapBytes) {
+      LongSupplier maxHeapBytes) {
     this.partitions = partitions;
     this.outbox = outbox;
     this.later = later;
@@ -152,7 +153,7 @@ public final class SievedReads {
     sieve.keys.change(change.added(), change.removed(), change.withEncoded());
     sieve.version = change.version();
     sieve.usedNanos = time.monotonicNanos();
-    if (heapBytes.addAndGet(bytesOf(sieve)) <= maxHeapBytes) {
+    if (heapBytes.addAndGet(bytesOf(sieve)) <= maxHeapBytes.getAsLong()) {
       sieves.put(change.sieveId(), sieve);
     } else {
       heapBytes.addAndGet(-bytesOf(sieve));

@@ -68,6 +68,8 @@ final class PackagePlan {
               .importing("model"),
           row("model.link", "links to other clusters, and their mirrors")
               .importing("model", "model.config"),
+          row("model.memory", "the division of a node's memory into budgets")
+              .importing("model", "model.config"),
           row("model.image", "the immutable cluster image")
               .importing("model", "model.config", "model.access", "model.quota", "model.link"),
           row("access", "authorization").importing("model.*"),

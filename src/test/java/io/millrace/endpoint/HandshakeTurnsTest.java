@@ -3,6 +3,7 @@ package io.millrace.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.memory.MemoryPlan;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.ClientAuth;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class HandshakeTurnsTest {
   private final SocketMemory memory =
-      new SocketMemory(BrokerSettings.of(Map.of()), 1 << 30, () -> 0);
+      new SocketMemory(new MemoryPlan(BrokerSettings.of(Map.of()), 1 << 30, 0));
 
   @Test
   void shouldStartTheNextTaskOnlyAfterATurnOfTheLoop() {

@@ -18,6 +18,7 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.memory.MemoryPlan;
 import io.millrace.record.CompressionType;
 import io.millrace.record.MessageStamp;
 import io.millrace.record.RecordBatchBuilder;
@@ -49,8 +50,9 @@ class MessageIdsTest {
               SELF, time, () -> true, any -> OptionalLong.of(1), 100, TransactionVerifier.NOBODY),
           new PartitionLogs.OpenedLog(log, 0),
           SETTINGS);
-  private final MessageIdMemory memory =
-      new MessageIdMemory(BrokerSettings.of(Map.of("message.id.memory.bytes", "640000")));
+  private final SettingValues broker =
+      BrokerSettings.of(Map.of("message.id.memory.bytes", "640000"));
+  private final MessageIdMemory memory = new MessageIdMemory(broker, MemoryPlan.ofProcess(broker));
   private final MessageIds ids = MessageIds.open(partition, memory, time, 0x9e3779b97f4a7c15L);
   private int epoch;
   private long producer;

@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.memory.MemoryPlan;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SchemaReference;
 import io.millrace.schema.format.InvalidSchemaException;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +24,9 @@ class SchemaParserTest {
   private static final String PROTO = "syntax = \"proto3\";";
 
   private final SchemaLog log = new SchemaLog();
-  private final SchemaParser parser = new SchemaParser(8 << 20);
+  private final SchemaParser parser =
+      new SchemaParser(
+          MemoryPlan.ofProcess(BrokerSettings.of(Map.of("schema.memory.bytes", "8MiB"))));
 
   /** A file that takes about 4.5 MB while it is parsed. */
   private static SchemaContent file(String name) {

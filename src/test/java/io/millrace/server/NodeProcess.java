@@ -65,6 +65,7 @@ import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.UnservedPartitions;
+import io.millrace.model.memory.MemoryPlan;
 import io.millrace.node.ClusterStart;
 import io.millrace.node.DiskMetadataDirectory;
 import io.millrace.node.NodeFiles;
@@ -420,7 +421,14 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                 deploy(
                     new NodeGateway(
                         new GatewayEnvironment(
-                            node.id(), bus, limits, admissions, latest, image -> {}, node))))
+                            MemoryPlan.ofProcess(settings),
+                            node.id(),
+                            bus,
+                            limits,
+                            admissions,
+                            latest,
+                            image -> {},
+                            node))))
         .compose(opened -> deploy(new ReplicationVerticle(bus, node.id(), admissions.size())));
   }
 

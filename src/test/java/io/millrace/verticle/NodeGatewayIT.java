@@ -44,6 +44,7 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.memory.MemoryPlan;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.Worker;
@@ -115,6 +116,7 @@ class NodeGatewayIT {
     TestNode on = nodes.get(node);
     GatewayEnvironment environment =
         new GatewayEnvironment(
+            MemoryPlan.ofProcess(BrokerSettings.of(Map.of())),
             on.self,
             on.bus,
             BusLimits.of(BrokerSettings.of(Map.of())),

@@ -4,6 +4,9 @@ import io.millrace.log.keys.KeyDigest;
 import io.millrace.model.Metrics;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.memory.Budget;
+import io.millrace.model.memory.MemoryPlan;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
@@ -14,8 +17,6 @@ import java.util.function.LongSupplier;
  */
 public final class NodeCompaction {
   private static final double NANOS_PER_SECOND = 1e9;
-  private static final long SMALL_HEAP_BYTES = 256L << 20;
-  private static final long SMALL_HEAP_MAP_BYTES = 32L << 20;
 
   private final int threads;
   private final long mapBytes;
@@ -25,19 +26,26 @@ public final class NodeCompaction {
   private final Metrics.Counter bytes;
   private final Metrics.Counter removedRecords;
   private final Metrics.Timer runs;
-  private int running;
+  private final AtomicInteger running = new AtomicInteger();
   private boolean hasRefused;
   private int uncompactable;
   private double lastSeconds;
   private double longestSeconds;
   private double mapUtilization;
 
+  /** The compactions of logs that run without a node. */
+  public NodeCompaction(SettingValues broker, Metrics metrics, LongSupplier secrets) {
+    this(broker, MemoryPlan.ofProcess(broker), metrics, secrets);
+  }
+
   /**
    * @param secrets unpredictable numbers, which prevent clients from producing colliding keys
    */
-  public NodeCompaction(SettingValues broker, Metrics metrics, LongSupplier secrets) {
+  public NodeCompaction(
+      SettingValues broker, MemoryPlan plan, Metrics metrics, LongSupplier secrets) {
     this.threads = broker.get(LogSettings.LOG_CLEANER_THREADS);
-    this.mapBytes = mapBytes(broker, Runtime.getRuntime().maxMemory());
+    this.mapBytes = mapBytes(broker, plan);
+    plan.register(Budget.COMPACTION, () -> running.get() * mapBytes);
     this.backoffMs = broker.get(LogSettings.LOG_CLEANER_BACKOFF_MS);
     this.bytesPerSecond = broker.get(LogSettings.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND);
     this.secrets = secrets;
@@ -65,18 +73,16 @@ public final class NodeCompaction {
   }
 
   /** The memory for the keys of one compaction. */
-  static long mapBytes(SettingValues broker, long heapBytes) {
-    long given = broker.get(LogSettings.LOG_CLEANER_DEDUPE_BUFFER_SIZE);
-    long byHeap = SMALL_HEAP_MAP_BYTES + Math.max(0, heapBytes - SMALL_HEAP_BYTES) / 5;
-    return (given > 0 ? given : byHeap) / broker.get(LogSettings.LOG_CLEANER_THREADS);
+  static long mapBytes(SettingValues broker, MemoryPlan plan) {
+    return plan.ceilingBytes(Budget.COMPACTION) / broker.get(LogSettings.LOG_CLEANER_THREADS);
   }
 
   synchronized boolean tryBegin() {
-    if (running >= threads) {
+    if (running.get() >= threads) {
       hasRefused = true;
       return false;
     }
-    running++;
+    running.incrementAndGet();
     return true;
   }
 
@@ -88,7 +94,7 @@ public final class NodeCompaction {
   }
 
   synchronized void end() {
-    running--;
+    running.decrementAndGet();
   }
 
   /** Creates a map for so many keys, within the memory limit. */

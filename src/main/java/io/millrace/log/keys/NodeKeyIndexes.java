@@ -6,8 +6,9 @@ import io.millrace.model.Metrics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StateMemory;
 import io.millrace.model.config.LogSettings;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.memory.Budget;
+import io.millrace.model.memory.MemoryPlan;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.Map;
@@ -39,12 +40,12 @@ public final class NodeKeyIndexes {
    */
   public NodeKeyIndexes(
       SettingValues broker,
+      MemoryPlan plan,
       StateMemory budget,
       KeyIndexFolder folder,
       Metrics metrics,
       LongSupplier secrets) {
-    long given = broker.get(ServerSettings.KEY_INDEX_MEMORY_BYTES);
-    this.memory = new KeyMemory(budget, given > 0 ? given : Runtime.getRuntime().maxMemory() / 4);
+    this.memory = new KeyMemory(budget, plan.ceilingBytes(Budget.KEY_INDEXES));
     this.cache = new PageCache(memory);
     this.folder = folder;
     this.decompressionBytes = broker.get(LogSettings.DECOMPRESSION_MAX_BYTES);

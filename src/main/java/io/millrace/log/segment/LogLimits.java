@@ -1,8 +1,11 @@
 package io.millrace.log.segment;
 
+import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.memory.MemoryPlan;
+import java.util.Map;
 
 /**
  * The limits that apply to every log of a broker.
@@ -44,21 +47,26 @@ public record LogLimits(
       long hotBytes, long producerIdExpirationMs, int maxProducerIds, long decompressionBytes) {
     this(
         new HotMemory(hotBytes),
-        ProducerMemory.ofHeap(),
+        ProducerMemory.of(MemoryPlan.ofProcess(BrokerSettings.of(Map.of()))),
         producerIdExpirationMs,
         maxProducerIds,
         decompressionBytes,
         Integer.MAX_VALUE);
   }
 
-  /** Creates the limits from a broker's settings; call this once for all of its logs. */
+  /** Creates the limits of logs that run without a node. */
   public static LogLimits of(SettingValues broker) {
+    return of(broker, MemoryPlan.ofProcess(broker));
+  }
+
+  /** Creates the limits from a broker's settings; call this once for all of its logs. */
+  public static LogLimits of(SettingValues broker, MemoryPlan plan) {
     long hotBytes = broker.get(LogSettings.LOG_HOT_BYTES);
     int tailBytes = broker.get(LogSettings.LOG_TAIL_BYTES);
-    long producerBytes = broker.get(LogSettings.PRODUCER_IDS_MEMORY_BYTES);
+
     return new LogLimits(
         hotBytes < 0 ? HotMemory.ofMachine(tailBytes) : new HotMemory(hotBytes, tailBytes),
-        producerBytes < 0 ? ProducerMemory.ofHeap() : new ProducerMemory(producerBytes),
+        ProducerMemory.of(plan),
         broker.get(LogSettings.PRODUCER_ID_EXPIRATION_MS),
         broker.get(LogSettings.MAX_PRODUCER_IDS_PER_PARTITION),
         broker.get(LogSettings.DECOMPRESSION_MAX_BYTES),

@@ -1,7 +1,10 @@
 package io.millrace.log.segment;
 
+import io.millrace.model.memory.Budget;
+import io.millrace.model.memory.MemoryPlan;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,31 +27,41 @@ public final class ProducerMemory {
   static final int BATCH_BYTES = 48;
 
   private static final long STEP_NANOS = 10_000_000_000L;
-  private static final int SHARE_OF_HEAP = 8;
 
-  private final long maxBytes;
+  private final LongSupplier limitBytes;
   private final TreeMap<Long, Long> bytesByStep = new TreeMap<>();
-  private long bytes;
+  private volatile long bytes;
+
+  /** The use when it was last within the limit. A limit that falls below it removes no producer. */
+  private long admittedBytes;
+
   private @Nullable ProducerMemory ofTickets;
   private volatile boolean isFull;
   private volatile long firstKeptStep = Long.MIN_VALUE;
 
   public ProducerMemory(long maxBytes) {
+    this(() -> maxBytes);
     if (maxBytes < 1) {
       throw new IllegalArgumentException(
           "invalid memory limit for producers: " + maxBytes + " bytes");
     }
-    this.maxBytes = maxBytes;
   }
 
-  static ProducerMemory ofHeap() {
-    return new ProducerMemory(Math.max(1, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP));
+  private ProducerMemory(LongSupplier limitBytes) {
+    this.limitBytes = limitBytes;
+  }
+
+  static ProducerMemory of(MemoryPlan plan) {
+    ProducerMemory memory = new ProducerMemory(() -> plan.limitBytes(Budget.PRODUCERS));
+    ProducerMemory ofTickets = memory.ofTickets();
+    plan.register(Budget.PRODUCERS, () -> memory.bytes + ofTickets.bytes);
+    return memory;
   }
 
   /** The separate memory for {@link TicketProducers}, a quarter as large. */
   synchronized ProducerMemory ofTickets() {
     if (ofTickets == null) {
-      ofTickets = new ProducerMemory(Math.max(1, maxBytes / 4));
+      ofTickets = new ProducerMemory(() -> Math.max(1, limitBytes.getAsLong() / 4));
     }
     return ofTickets;
   }
@@ -60,10 +73,14 @@ public final class ProducerMemory {
   /** Adds bytes, or removes them if negative, for producers that were last active in this step. */
   synchronized void add(long step, long moreBytes) {
     bytesByStep.merge(step, moreBytes, (old, more) -> old + more == 0 ? null : old + more);
-    bytes += moreBytes;
-    isFull = bytes >= maxBytes;
+    long usedBytes = bytes + moreBytes;
+    bytes = usedBytes;
+    long maxBytes = limitBytes.getAsLong();
+    admittedBytes = usedBytes < maxBytes ? usedBytes : admittedBytes;
+    maxBytes = Math.max(maxBytes, admittedBytes + 1);
+    isFull = usedBytes >= maxBytes;
     if (isFull) {
-      forgetOldest();
+      forgetOldest(maxBytes);
     }
   }
 
@@ -71,7 +88,7 @@ public final class ProducerMemory {
    * Raises the time limit until the memory suffices, but keeps the newest step, whose producers
    * each log removes by its own choice.
    */
-  private void forgetOldest() {
+  private void forgetOldest(long maxBytes) {
     long kept = bytes;
     long first = firstKeptStep;
     for (Map.Entry<Long, Long> oldest : bytesByStep.entrySet()) {
@@ -95,7 +112,7 @@ public final class ProducerMemory {
   }
 
   /** The number of bytes in use. */
-  public synchronized long bytes() {
+  public long bytes() {
     return bytes;
   }
 }

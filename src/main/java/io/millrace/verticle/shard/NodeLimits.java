@@ -8,6 +8,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.ShareSettings;
+import io.millrace.model.memory.MemoryPlan;
 import io.millrace.partition.MessageIdMemory;
 import io.millrace.verticle.replication.FetchWindows;
 import java.util.Map;
@@ -30,9 +31,14 @@ public final class NodeLimits {
   private final Map<Tasks.Pool, AtomicInteger> waitingReads =
       Map.of(Tasks.Pool.READ, new AtomicInteger(), Tasks.Pool.DOWNLOAD, new AtomicInteger());
 
+  /** The limits of shards that run without a node. */
   public NodeLimits(SettingValues broker, int shards, TimeSource time) {
+    this(broker, MemoryPlan.ofProcess(broker), shards, time);
+  }
+
+  public NodeLimits(SettingValues broker, MemoryPlan plan, int shards, TimeSource time) {
     this.shards = shards;
-    this.messageIds = new MessageIdMemory(broker);
+    this.messageIds = new MessageIdMemory(broker, plan);
     long nowNanos = time.monotonicNanos();
     this.moveThrottle =
         new ByteRateLimit(

@@ -69,7 +69,7 @@ public final class FakeSieves implements SieveClient {
             clock.tasks::onWorker,
             clock,
             new AtomicLong(),
-            maxHeapBytes);
+            () -> maxHeapBytes);
   }
 
   private void reply(ShardReply.Sieved reply) {

@@ -33,6 +33,7 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.memory.MemoryPlan;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
@@ -188,7 +189,7 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
                 tasks,
                 new LoopScheduler(tasks, this),
                 crowd,
-                new SocketMemory(given, 1 << 30, () -> 0)),
+                new SocketMemory(new MemoryPlan(given, 1 << 30, 0))),
             new RequestMeters(Metrics.NONE, Listener.TCP),
             own -> handlers(own, producers));
     this.session = loop.open(transport, format, access(), "test");

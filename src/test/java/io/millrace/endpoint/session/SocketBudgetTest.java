@@ -11,6 +11,8 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.access.Scope;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.memory.Budget;
+import io.millrace.model.memory.MemoryPlan;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.SubscribeFiltered;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -193,8 +196,7 @@ final class SocketBudgetTest {
   void shouldKeepRoomForCommandsWhenStateGrowsOnAFullNode() {
     // given
     AtomicLong stateBytes = new AtomicLong();
-    SocketMemory memory =
-        new SocketMemory(BrokerSettings.of(Map.of()), 247L << 20, stateBytes::get);
+    SocketMemory memory = besideState(stateBytes::get);
     while (memory.hasRoomFor(SocketMemory.Use.PAGE)) {
       memory.add(10_000);
     }
@@ -236,10 +238,15 @@ final class SocketBudgetTest {
   @CsvSource({"0, 132", "100, 32", "123, 30"})
   void shouldGiveSocketsWhatStateLeavesOfTheDefaultHeap(long stateMb, long expectedMb) {
     // when
-    SocketMemory memory =
-        new SocketMemory(BrokerSettings.of(Map.of()), 247L << 20, () -> stateMb << 20);
+    SocketMemory memory = besideState(() -> stateMb << 20);
 
     // then
     assertThat(memory.limitBytes() >> 20).isEqualTo(expectedMb);
+  }
+
+  private static SocketMemory besideState(LongSupplier stateBytes) {
+    MemoryPlan plan = new MemoryPlan(BrokerSettings.of(Map.of()), 247L << 20, 0);
+    plan.register(Budget.STATE, stateBytes);
+    return new SocketMemory(plan);
   }
 }

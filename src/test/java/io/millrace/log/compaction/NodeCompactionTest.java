@@ -7,6 +7,7 @@ import io.millrace.log.NioDisk;
 import io.millrace.model.Metrics;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.memory.MemoryPlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -49,7 +50,11 @@ final class NodeCompactionTest {
   @ParameterizedTest
   @CsvSource({"128, 32", "256, 32", "1024, 185", "6144, 1209"})
   void shouldSizeTheMapByTheHeap(long heapMib, long mapMib) {
-    assertThat(NodeCompaction.mapBytes(BrokerSettings.of(Map.of()), heapMib << 20) >> 20)
+    assertThat(
+            NodeCompaction.mapBytes(
+                    BrokerSettings.of(Map.of()),
+                    new MemoryPlan(BrokerSettings.of(Map.of()), heapMib << 20, 0))
+                >> 20)
         .isEqualTo(mapMib);
   }
 
@@ -60,7 +65,8 @@ final class NodeCompactionTest {
         BrokerSettings.of(
             Map.of("log.cleaner.dedupe.buffer.size", "33554432", "log.cleaner.threads", "2"));
     // when / then
-    assertThat(NodeCompaction.mapBytes(given, 8L << 30)).isEqualTo(16 << 20);
+    assertThat(NodeCompaction.mapBytes(given, new MemoryPlan(given, 8L << 30, 0)))
+        .isEqualTo(16 << 20);
   }
 
   private Compactor shardOf(KeyedLog log) {

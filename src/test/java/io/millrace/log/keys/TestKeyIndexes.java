@@ -9,6 +9,7 @@ import io.millrace.model.StateMemory;
 import io.millrace.model.TopicId;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.memory.MemoryPlan;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,7 @@ public final class TestKeyIndexes {
 
   public static NodeKeyIndexes of(SettingValues broker, StateMemory memory, Disk disk) {
     KeyIndexFolder folder = new KeyIndexFolder(disk, DATA, name -> Optional.of(PARTITION));
-    return new NodeKeyIndexes(broker, memory, folder, Metrics.NONE, () -> 1);
+    return new NodeKeyIndexes(
+        broker, MemoryPlan.ofProcess(broker), memory, folder, Metrics.NONE, () -> 1);
   }
 }

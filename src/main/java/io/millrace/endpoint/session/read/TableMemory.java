@@ -7,9 +7,10 @@ import io.millrace.model.TopicName;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.Scope;
-import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StreamSettings;
+import io.millrace.model.memory.Budget;
+import io.millrace.model.memory.MemoryPlan;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,15 +36,20 @@ public final class TableMemory {
     }
   }
 
-  private final long limitBytes;
+  private final MemoryPlan plan;
   private final long clientLimitBytes;
   private final long connectionLimitBytes;
   private final AtomicLong usedBytes = new AtomicLong();
   private final Map<Client, Long> bytesByClient = new ConcurrentHashMap<>();
 
   public TableMemory(SettingValues settings) {
-    long given = settings.get(StreamSettings.STREAM_TABLE_MEMORY_BYTES);
-    this.limitBytes = given > 0 ? given : Runtime.getRuntime().maxMemory() / 8;
+    this(settings, MemoryPlan.ofProcess(settings));
+  }
+
+  public TableMemory(SettingValues settings, MemoryPlan plan) {
+    this.plan = plan;
+    plan.register(Budget.TABLES, usedBytes::get);
+    long limitBytes = plan.ceilingBytes(Budget.TABLES);
     long ofOne = settings.get(StreamSettings.STREAM_TABLE_CONNECTION_BYTES);
     this.connectionLimitBytes = ofOne > 0 ? ofOne : limitBytes / 8;
     long ofClient = settings.get(StreamSettings.STREAM_TABLE_CLIENT_BYTES);
@@ -68,13 +74,19 @@ public final class TableMemory {
 
     long ofClient =
         client == null ? heldBytes + sizeBytes : bytesByClient.merge(client, sizeBytes, Long::sum);
+    long limitBytes = plan.limitBytes(Budget.TABLES);
     long allowedBytes = ofClient > SMALL_CLIENT_BYTES ? limitBytes - limitBytes / 4 : limitBytes;
     if (usedBytes.addAndGet(sizeBytes) > allowedBytes) {
       release(client, sizeBytes);
-      throw full("node", allowedBytes, StreamSettings.STREAM_TABLE_MEMORY_BYTES);
+      throw full(
+          "node",
+          allowedBytes,
+          limitBytes < plan.ceilingBytes(Budget.TABLES)
+              ? "the heap"
+              : StreamSettings.STREAM_TABLE_MEMORY_BYTES.name());
     } else if (ofClient > clientLimitBytes) {
       release(client, sizeBytes);
-      throw full("client", clientLimitBytes, StreamSettings.STREAM_TABLE_CLIENT_BYTES);
+      throw full("client", clientLimitBytes, StreamSettings.STREAM_TABLE_CLIENT_BYTES.name());
     }
   }
 
@@ -83,15 +95,16 @@ public final class TableMemory {
    */
   void requireWithinConnection(long sizeBytes) {
     if (sizeBytes > connectionLimitBytes) {
-      throw full("connection", connectionLimitBytes, StreamSettings.STREAM_TABLE_CONNECTION_BYTES);
+      throw full(
+          "connection", connectionLimitBytes, StreamSettings.STREAM_TABLE_CONNECTION_BYTES.name());
     }
   }
 
-  private static StreamException full(String owner, long limitBytes, Setting<Long> setting) {
+  private static StreamException full(String owner, long limitBytes, String remedy) {
     return new StreamException(
         ErrorCode.LIMIT_EXCEEDED,
         "this %s's tables that are filtered by value need more than %s bytes for their keys; narrow the condition, test only the key, or raise %s"
-            .formatted(owner, limitBytes, setting.name()));
+            .formatted(owner, limitBytes, remedy));
   }
 
   void release(@Nullable Client client, long sizeBytes) {

@@ -7,7 +7,8 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.StreamSettings;
+import io.millrace.model.memory.Budget;
+import io.millrace.model.memory.MemoryPlan;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: thread-safe.
  */
 public final class NodeProducers {
-  private static final long MIN_DEFAULT_BYTES = 32L << 20;
 
   final MessageIdShares messageIds;
   private final long limitBytes;
@@ -56,10 +56,13 @@ public final class NodeProducers {
   }
 
   public NodeProducers(SettingValues settings) {
+    this(settings, MemoryPlan.ofProcess(settings));
+  }
+
+  public NodeProducers(SettingValues settings, MemoryPlan plan) {
     this.messageIds = new MessageIdShares(settings.get(ServerSettings.MESSAGE_ID_MAX_PER_SUBJECT));
-    int given = settings.get(StreamSettings.STREAM_BATCH_BUFFER_BYTES);
-    this.limitBytes =
-        given > 0 ? given : Math.max(MIN_DEFAULT_BYTES, Runtime.getRuntime().maxMemory() / 8);
+    this.limitBytes = plan.ceilingBytes(Budget.WRITES);
+    plan.register(Budget.WRITES, waitingBytes::get);
   }
 
   /** See {@link EndpointProducers#reserve}. */
