@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Keeps large groups of classes that all depend on each other from appearing or growing. */
@@ -47,11 +46,10 @@ class ClassCyclesTest {
         .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(MAX_CLIENT_CLASSES));
   }
 
+  /** The reading code is in several packages of the sessions, so the limit holds for them all. */
   @Test
   void shouldKeepTheUnlistedCyclesOfTheReadingCodeSmall() {
-    assertThat(
-            Stream.of("endpoint.session.read", "endpoint.session.feed")
-                .flatMap(name -> cyclesBelow(name).stream()))
+    assertThat(cyclesBelow("endpoint.session"))
         .filteredOn(cycle -> !REMAINING.contains(Map.entry(packageOf(cycle), cycle.size())))
         .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(MAX_READING_CLASSES));
   }
