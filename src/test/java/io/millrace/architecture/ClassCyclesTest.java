@@ -21,7 +21,6 @@ class ClassCyclesTest {
       List.of(
           Map.entry("bus.request", 25),
           Map.entry("endpoint.session", 20),
-          Map.entry("endpoint.session.read", 37),
           Map.entry("log.segment", 17),
           Map.entry("partition", 26),
           Map.entry("verticle.shard", 18));

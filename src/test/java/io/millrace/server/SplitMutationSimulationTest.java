@@ -33,8 +33,8 @@ class SplitMutationSimulationTest {
             new Mutant(
                 "no reader waits",
                 "endpoint/session/read/SplitOrder",
-                "cursor.awaitsAncestor = unpassed(cursor).findAny().isPresent();",
-                "cursor.awaitsAncestor = false;"),
+                "if (unpassed(cursor).findAny().isEmpty()) {",
+                "if (true) {"),
             new Mutant(
                 "no group ties a child to its parent",
                 "group/SplitAnchors",

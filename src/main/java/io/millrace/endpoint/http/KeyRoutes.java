@@ -10,11 +10,11 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.endpoint.session.SessionLoop;
-import io.millrace.endpoint.session.read.Finding;
-import io.millrace.endpoint.session.read.HistoryRead;
-import io.millrace.endpoint.session.read.KeyLookup;
-import io.millrace.endpoint.session.read.RowRead;
-import io.millrace.endpoint.session.read.TimeBounds;
+import io.millrace.endpoint.session.search.Finding;
+import io.millrace.endpoint.session.search.HistoryRead;
+import io.millrace.endpoint.session.search.KeyLookup;
+import io.millrace.endpoint.session.search.RowRead;
+import io.millrace.endpoint.session.search.TimeBounds;
 import io.millrace.endpoint.session.write.RecordEncoder;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
@@ -119,7 +119,7 @@ final class KeyRoutes implements HttpRoutes {
               memory.requireRoom();
               JsonObject rest =
                   new JsonObject().put("next", page.next()).put("more", page.hasMore());
-              return read.toJson(page, decodes).map(rows -> json("rows", rows, rest));
+              return read.toJson(page.rows(), decodes).map(rows -> json("rows", rows, rest));
             })
         .onSuccess(json -> JsonReply.send(context, 200, json))
         .onFailure(context::fail);
@@ -165,7 +165,7 @@ final class KeyRoutes implements HttpRoutes {
         .compose(
             page -> {
               memory.requireRoom();
-              return read.toJson(page, decodes).map(records -> json(page, records));
+              return read.toJson(page.records(), decodes).map(records -> json(page, records));
             })
         .onSuccess(json -> JsonReply.send(context, 200, json))
         .onFailure(context::fail);

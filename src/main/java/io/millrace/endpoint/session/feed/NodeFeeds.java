@@ -69,7 +69,7 @@ public final class NodeFeeds {
     return topics.compute(
         key,
         (same, known) -> {
-          TopicFeeds feeds = known == null ? new TopicFeeds(this, client, key, name) : known;
+          TopicFeeds feeds = known == null ? new TopicFeeds(client, key, name) : known;
           feeds.users++;
           return feeds;
         });

@@ -22,13 +22,12 @@ final class TopicFeeds {
   /** The interests and buffers that have it. {@link NodeFeeds} guards the count. */
   int users;
 
-  private final NodeFeeds node;
   private final Map<PartitionId, Feed> feeds = new HashMap<>(2);
   private long version;
   private boolean isClosed;
 
-  TopicFeeds(NodeFeeds node, FeedClient home, NodeFeeds.Key key, TopicName name) {
-    this.node = node;
+  TopicFeeds(FeedClient home, NodeFeeds.Key key, TopicName name) {
+
     this.home = home;
     this.key = key;
     this.name = name;
@@ -75,7 +74,7 @@ final class TopicFeeds {
     }
     Feed feed = new Feed(this, partition, outlet.leaderEpoch, offset);
     feeds.put(partition, feed);
-    node.countFeeds(1);
+    home.node.countFeeds(1);
     if (known != null) {
       known.close();
     }
@@ -90,7 +89,7 @@ final class TopicFeeds {
 
   void remove(Feed feed) {
     feeds.remove(feed.partition, feed);
-    node.countFeeds(-1);
+    home.node.countFeeds(-1);
   }
 
   void close() {

@@ -2,7 +2,7 @@ package io.millrace.endpoint.session.group;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.SessionLoop;
-import io.millrace.endpoint.session.read.StreamCursor;
+import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
@@ -71,9 +71,9 @@ final class GroupAssignment {
     }
     boolean freed = starting.keySet().retainAll(wanted);
     List<StreamCursor> toRevoke =
-        reading.values().stream().filter(c -> !wanted.contains(c.partition)).toList();
+        reading.values().stream().filter(c -> !wanted.contains(c.partition())).toList();
     if (!toRevoke.isEmpty()) {
-      toRevoke.forEach(cursor -> revoked.put(cursor.partition, cursor));
+      toRevoke.forEach(cursor -> revoked.put(cursor.partition(), cursor));
       reading.keySet().retainAll(wanted);
       stream.stop(toRevoke);
     }
@@ -135,13 +135,13 @@ final class GroupAssignment {
   private List<StreamCursor> stillStarting(List<StreamCursor> cursors) {
     return closed
         ? List.of()
-        : cursors.stream().filter(c -> starting.get(c.partition) == c).toList();
+        : cursors.stream().filter(c -> starting.get(c.partition()) == c).toList();
   }
 
   private void begin(List<StreamCursor> cursors, GroupStartResolver.Found found) {
     for (StreamCursor cursor : cursors) {
-      starting.remove(cursor.partition);
-      reading.put(cursor.partition, cursor);
+      starting.remove(cursor.partition());
+      reading.put(cursor.partition(), cursor);
     }
     stream.begin(cursors, found);
     reconcile();
@@ -169,9 +169,9 @@ final class GroupAssignment {
 
   /** The topic of this partition was deleted, so there is nothing to release. */
   void gone(StreamCursor cursor) {
-    reading.remove(cursor.partition);
-    revoked.remove(cursor.partition);
-    starting.remove(cursor.partition);
+    reading.remove(cursor.partition());
+    revoked.remove(cursor.partition());
+    starting.remove(cursor.partition());
   }
 
   /** Removes all partitions; returns those that the client had. */

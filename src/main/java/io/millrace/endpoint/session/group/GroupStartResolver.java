@@ -2,12 +2,12 @@ package io.millrace.endpoint.session.group;
 
 import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.cursor.StartPosition;
+import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.endpoint.session.read.RecordStream;
 import io.millrace.endpoint.session.read.StartResolver;
 import io.millrace.endpoint.session.read.StartResolver.GroupPast;
-import io.millrace.endpoint.session.read.StartResolver.StartPosition;
 import io.millrace.endpoint.session.read.StartSpec;
-import io.millrace.endpoint.session.read.StreamCursor;
 import io.millrace.endpoint.session.read.SubscribedTopics;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
@@ -150,7 +150,7 @@ final class GroupStartResolver {
     } else if (!loop.image().supports(Feature.FIRST_SUBSCRIPTIONS)) {
       return findAdded(open);
     }
-    List<PartitionId> ids = open.stream().map(cursor -> cursor.partition).toList();
+    List<PartitionId> ids = open.stream().map(cursor -> cursor.partition()).toList();
     return ask(originsOf(ids))
         .onSuccess(this::onOrigins)
         .map(
@@ -170,7 +170,7 @@ final class GroupStartResolver {
             added ->
                 open.stream()
                     .filter(cursor -> added.contains(cursor.name()))
-                    .collect(Collectors.toMap(cursor -> cursor.partition, cursor -> awaited)));
+                    .collect(Collectors.toMap(cursor -> cursor.partition(), cursor -> awaited)));
   }
 
   private Future<Found> resolve(
@@ -179,7 +179,7 @@ final class GroupStartResolver {
       Map<PartitionId, PartitionOrigin> origins) {
     Map<PartitionId, GroupPast> pasts = new HashMap<>();
     for (int i = 0; i < cursors.size(); i++) {
-      PartitionId partition = cursors.get(i).partition;
+      PartitionId partition = cursors.get(i).partition();
       pasts.put(partition, pastOf(partition, offsets.get(i), origins.get(partition)));
     }
     Set<PartitionId> committed = new HashSet<>(pasts.keySet());
@@ -244,7 +244,7 @@ final class GroupStartResolver {
             committed -> {
               Map<Long, List<StreamCursor>> bySinceMs = new HashMap<>();
               for (StreamCursor cursor : atEnd) {
-                PartitionOrigin origin = origins.get(cursor.partition);
+                PartitionOrigin origin = origins.get(cursor.partition());
                 long firstMs = origin == null ? Long.MAX_VALUE : origin.subscribedMs();
                 long sinceMs = committed.contains(cursor.name().topic()) ? 0 : firstMs;
                 if (sinceMs < subscribedMs) {

@@ -5,10 +5,10 @@ import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.endpoint.session.LoopTimers;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.cursor.StartPosition;
+import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.endpoint.session.read.RecordStream;
-import io.millrace.endpoint.session.read.StartResolver;
 import io.millrace.endpoint.session.read.StartSpec;
-import io.millrace.endpoint.session.read.StreamCursor;
 import io.millrace.endpoint.session.read.StreamMember;
 import io.millrace.endpoint.session.read.SubscribedTopics;
 import io.millrace.model.ErrorCode;
@@ -136,12 +136,12 @@ public final class GroupStream implements StreamMember {
 
   void begin(List<StreamCursor> cursors, GroupStartResolver.Found found) {
     for (StreamCursor cursor : cursors) {
-      StartResolver.StartPosition place = found.place(cursor.partition);
+      StartPosition place = found.place(cursor.partition());
       acknowledgements.begin(
-          cursor.partition,
+          cursor.partition(),
           cursor.name(),
           place.offset(),
-          found.committed().contains(cursor.partition) ? place.offset() : -1,
+          found.committed().contains(cursor.partition()) ? place.offset() : -1,
           place.leaderEpoch());
     }
     try {
@@ -192,7 +192,7 @@ public final class GroupStream implements StreamMember {
             .filter(this::cancelDeadline)
             .toList();
     Set<PartitionId> partitions =
-        released.stream().map(cursor -> cursor.partition).collect(Collectors.toSet());
+        released.stream().map(cursor -> cursor.partition()).collect(Collectors.toSet());
     Future<Void> committed = committer.commitAcknowledged(partitions::contains);
     // From here on the client's acknowledgements are not for these partitions: it may have dropped
     // their records.
@@ -219,7 +219,7 @@ public final class GroupStream implements StreamMember {
   }
 
   private void forget(StreamCursor cursor) {
-    acknowledgements.end(cursor.partition);
+    acknowledgements.end(cursor.partition());
     cancelDeadline(cursor);
   }
 
@@ -293,7 +293,8 @@ public final class GroupStream implements StreamMember {
 
   @Override
   public void onDelivered(StreamCursor cursor, long records) {
-    acknowledgements.delivered(cursor.partition, cursor.position, cursor.leaderEpoch, records);
+    acknowledgements.delivered(
+        cursor.partition(), cursor.position(), cursor.leaderEpoch(), records);
     pollTimeout.expectActivity(isActivityExpected());
   }
 
@@ -305,7 +306,7 @@ public final class GroupStream implements StreamMember {
 
   @Override
   public void onMoved(StreamCursor cursor) {
-    acknowledgements.moved(cursor.partition, cursor.position, cursor.leaderEpoch);
+    acknowledgements.moved(cursor.partition(), cursor.position(), cursor.leaderEpoch());
   }
 
   private boolean isActivityExpected() {

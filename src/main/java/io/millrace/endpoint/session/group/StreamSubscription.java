@@ -6,11 +6,12 @@ import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.endpoint.session.SessionLimits;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.cursor.StartPosition;
+import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.endpoint.session.read.RecordStream;
 import io.millrace.endpoint.session.read.SharedReads;
 import io.millrace.endpoint.session.read.StartResolver;
 import io.millrace.endpoint.session.read.StartSpec;
-import io.millrace.endpoint.session.read.StreamCursor;
 import io.millrace.endpoint.session.read.StreamCursors;
 import io.millrace.endpoint.session.read.StreamOptions;
 import io.millrace.endpoint.session.read.SubscribedTopics;
@@ -84,7 +85,8 @@ public final class StreamSubscription implements OpenStream {
     int id = message.getStreamId();
     this.cursors = new StreamCursors(id, topics, limits.maxPartitions());
     this.stream =
-        new RecordStream(session, reads, id, StreamOptions.of(message, selfGranting), cursors);
+        new RecordStream(
+            session, reads, id, StreamOptions.of(message, selfGranting), cursors, access);
     Query query = topics.withinTicket(asked == null ? Query.EVERYTHING : asked);
     boolean isTable = message.getStart().equals(StartSpec.TABLE);
     boolean hasVersion = schemaVersion != ContentDecoder.AS_WRITTEN;
@@ -98,8 +100,7 @@ public final class StreamSubscription implements OpenStream {
           Query resolved = query.readingAs(schemaVersion);
           if (isTable || !resolved.isEverything()) {
             Object source = sourceOf(message, session.isolation());
-            resolved =
-                stream.filterBy(resolved, source, access, asked != null || hasVersion, isTable);
+            resolved = stream.filterBy(resolved, source, asked != null || hasVersion, isTable);
           }
           table = isTable ? new TableStart(session, reads, message, topics, resolved) : null;
         };
@@ -153,7 +154,7 @@ public final class StreamSubscription implements OpenStream {
           stream.place(positions);
           stream.open();
           if (table != null && table.resets(start)) {
-            cursors.all().forEach(cursor -> stream.gap(cursor, cursor.position, "reset"));
+            cursors.all().forEach(cursor -> stream.gap(cursor, cursor.position(), "reset"));
           }
           cursors.all().forEach(stream::toBehind);
           onImage();
@@ -161,7 +162,7 @@ public final class StreamSubscription implements OpenStream {
         });
   }
 
-  private Future<Map<PartitionId, StartResolver.StartPosition>> findStart() {
+  private Future<Map<PartitionId, StartPosition>> findStart() {
     stream.announce();
     return table == null
         ? new StartResolver(stream).resolve(start, cursors.all())
@@ -220,7 +221,7 @@ public final class StreamSubscription implements OpenStream {
     } else {
       addNew();
     }
-    cursors.unfolded().stream().filter(c -> c.fenced).forEach(stream::toUnfenced);
+    stream.retryFenced();
     if (group == null && cursors.isOver()) {
       stream.end("its topics are deleted");
     } else {
@@ -242,8 +243,7 @@ public final class StreamSubscription implements OpenStream {
       }
       return true;
     } catch (StreamException e) {
-      stream.sendError(e);
-      stream.end(String.valueOf(e.getMessage()));
+      stream.fail(e);
       return false;
     }
   }
@@ -281,7 +281,7 @@ public final class StreamSubscription implements OpenStream {
         () -> new StartResolver(stream).resolve(to, cursors.movedBy(to)),
         positions -> {
           stream.moveTo(positions);
-          return stream.positions();
+          return cursors.positions();
         });
   }
 
@@ -366,7 +366,7 @@ public final class StreamSubscription implements OpenStream {
 
   @Override
   public Map<PartitionId, Position> positions() {
-    return stream.isOpen() ? stream.positionsByPartition() : Map.of();
+    return stream.isOpen() ? cursors.positionsByPartition() : Map.of();
   }
 
   public StreamCursors cursors() {

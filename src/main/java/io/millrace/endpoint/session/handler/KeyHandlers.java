@@ -8,11 +8,11 @@ import io.millrace.endpoint.session.KeyPartitions;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
-import io.millrace.endpoint.session.read.Finding;
-import io.millrace.endpoint.session.read.HistoryRead;
-import io.millrace.endpoint.session.read.KeyLookup;
-import io.millrace.endpoint.session.read.RowRead;
-import io.millrace.endpoint.session.read.TimeBounds;
+import io.millrace.endpoint.session.search.Finding;
+import io.millrace.endpoint.session.search.HistoryRead;
+import io.millrace.endpoint.session.search.KeyLookup;
+import io.millrace.endpoint.session.search.RowRead;
+import io.millrace.endpoint.session.search.TimeBounds;
 import io.millrace.endpoint.session.write.ConditionalRequest;
 import io.millrace.endpoint.session.write.EndpointProducers;
 import io.millrace.endpoint.session.write.PlainRequest;
@@ -188,7 +188,7 @@ final class KeyHandlers {
               .compose(read::read)
               .compose(
                   page ->
-                      read.toJson(page, true)
+                      read.toJson(page.records(), true)
                           .map(json -> historyReply(message, page, List.of(), json))),
           reply -> reply);
     } else {
@@ -246,7 +246,7 @@ final class KeyHandlers {
             .compose(
                 page ->
                     message.getDecode()
-                        ? read.toJson(page, true)
+                        ? read.toJson(page.rows(), true)
                             .map(json -> rowsListed(message, page, List.of(), json))
                         : Future.succeededFuture(
                             rowsListed(message, page, page.rows(), List.of()))),

@@ -27,6 +27,7 @@ import io.millrace.protocol.stream.message.DecodeStream;
 import io.millrace.protocol.stream.message.GetPosition;
 import io.millrace.protocol.stream.message.LeaveQueue;
 import io.millrace.protocol.stream.message.Pause;
+import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.PositionReply;
 import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.Resume;
@@ -212,15 +213,17 @@ final class SubscriptionHandlers {
     StreamSubscription subscription = subscription(session, message.getStreamId());
     if (subscription.isMoving()) {
       Request request = Request.begin(session, message, frame.readableBytes());
-      request.answer(subscription.whenMoved(), moved -> reply(message, subscription.stream()));
+      request.answer(subscription.whenMoved(), moved -> reply(message, subscription));
     } else {
-      session.send(reply(message, subscription.stream()));
+      session.send(reply(message, subscription));
     }
   }
 
-  private static PositionReply reply(GetPosition message, RecordStream stream) {
+  private static PositionReply reply(GetPosition message, StreamSubscription subscription) {
+    RecordStream stream = subscription.stream();
+    List<Position> positions = subscription.cursors().positions();
     return new PositionReply(
-        message.getRequestId(), stream.id(), stream.positions(), stream.resumeToken().toText());
+        message.getRequestId(), stream.id(), positions, stream.resumeToken().toText());
   }
 
   /** Commits the positions of a stream in a group. */

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session.read;
 
 import io.millrace.endpoint.session.SessionTransport;
+import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.protocol.stream.RecordsEncoder;
 import io.millrace.protocol.stream.RecordsRange;
 import io.millrace.protocol.stream.WireFormat;
@@ -49,7 +50,7 @@ final class AvroDelivery {
    * @return true if it is finished; false if the socket is full in the middle of a batch
    */
   boolean proceed() throws IOException {
-    long records = Math.min(slice.offsetCount(), slice.nextOffset() - cursor.position);
+    long records = Math.min(slice.offsetCount(), slice.nextOffset() - cursor.position());
     if (groupEnd == 0
         && slice.sizeBytes() <= batchesMaxBytes()
         && stream.credit().covers(records, slice.sizeBytes())) {
@@ -68,7 +69,7 @@ final class AvroDelivery {
       send(
           from,
           sizeBytes,
-          last ? groupNextOffset : cursor.position,
+          last ? groupNextOffset : cursor.position(),
           last ? groupRecords : 0,
           !last);
     }
@@ -78,7 +79,7 @@ final class AvroDelivery {
 
   private int batchesMaxBytes() {
     return RecordsEncoder.avroBatchesBytes(
-        stream.session().recordsMaxBytes(), cursor.topic.value());
+        stream.session().recordsMaxBytes(), cursor.topic().value());
   }
 
   /** Finds the next batches that are sent together; false if there are none or none may be sent. */
@@ -95,7 +96,7 @@ final class AvroDelivery {
     groupRecords = 0;
     do {
       groupEnd += walk.sizeBytes();
-      groupRecords += Math.min(walk.offsetCount(), walk.nextOffset() - cursor.position);
+      groupRecords += Math.min(walk.offsetCount(), walk.nextOffset() - cursor.position());
       groupNextOffset = walk.nextOffset();
       onBatch = walk.advance();
     } while (onBatch
@@ -114,12 +115,12 @@ final class AvroDelivery {
   private void send(int position, int sizeBytes, long nextOffset, long records, boolean more) {
     RecordsRange range =
         new RecordsRange(
-            cursor.topic.value(),
-            cursor.topicIdText,
-            cursor.partition.partition(),
-            cursor.position,
+            cursor.topic().value(),
+            cursor.topicIdText(),
+            cursor.partition().partition(),
+            cursor.position(),
             nextOffset,
-            cursor.leaderEpoch,
+            cursor.leaderEpoch(),
             records,
             sizeBytes,
             more);
@@ -146,12 +147,12 @@ final class AvroDelivery {
         .send(
             new Records(
                 stream.id(),
-                cursor.topic.value(),
-                cursor.topicIdText,
-                cursor.partition.partition(),
+                cursor.topic().value(),
+                cursor.topicIdText(),
+                cursor.partition().partition(),
                 before,
-                cursor.position,
-                cursor.leaderEpoch,
+                cursor.position(),
+                cursor.leaderEpoch(),
                 0L,
                 0L,
                 false,

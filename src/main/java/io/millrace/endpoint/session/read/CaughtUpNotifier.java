@@ -1,5 +1,12 @@
 package io.millrace.endpoint.session.read;
 
+import static io.millrace.endpoint.session.cursor.StreamCursor.State.ENDED;
+import static io.millrace.endpoint.session.cursor.StreamCursor.State.TAILING;
+
+import io.millrace.bus.client.RecordTimes;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.cursor.StreamCursor;
+import io.millrace.model.Isolation;
 import io.millrace.protocol.stream.message.CaughtUp;
 import java.util.List;
 
@@ -15,9 +22,9 @@ final class CaughtUpNotifier {
   private boolean behind = true;
   private int timesAtEnd;
 
-  CaughtUpNotifier(RecordStream stream, StreamCursors cursors) {
+  CaughtUpNotifier(RecordStream stream) {
     this.stream = stream;
-    this.cursors = cursors;
+    this.cursors = stream.cursors;
   }
 
   void fellBehind() {
@@ -33,10 +40,18 @@ final class CaughtUpNotifier {
     }
     behind = false;
     // Cursors at the end of the log have no lag: new records are delivered to them at once.
-    List<StreamCursor> others =
-        cursors.unfolded().stream().filter(c -> c.state != StreamCursor.State.TAILING).toList();
+
+    SessionLoop loop = stream.session().loop();
+    Isolation isolation = loop.readIsolation(stream.session().isolation());
+    List<RecordTimes.Start> starts =
+        cursors.unfolded().stream()
+            .filter(cursor -> !cursor.isIn(TAILING))
+            .map(cursor -> new RecordTimes.Start(cursor.partition(), cursor.position(), isolation))
+            .toList();
     int mine = ++timesAtEnd;
-    Lag.measure(stream.session(), others, lag -> tell(mine, lag));
+    new RecordTimes(loop.partitions(), loop.image(), loop.requestDeadline())
+        .find(starts)
+        .onSuccess(found -> tell(mine, starts, found));
   }
 
   private boolean isAtEnd() {
@@ -45,17 +60,29 @@ final class CaughtUpNotifier {
 
   /** A table is complete only with all its partitions. */
   private boolean isLeftOut(StreamCursor cursor) {
-    return cursor.table == null && (cursor.paused || cursor.state == StreamCursor.State.ENDED);
+    return cursor.table() == null && (cursor.isPaused() || cursor.isIn(ENDED));
   }
 
-  /** Notifies the client unless the stream fell behind while its lag was measured. */
-  private void tell(int time, Lag lag) {
-    if (stream.isOpen() && !behind && time == timesAtEnd) {
-      stream.tellProgress();
-      stream
-          .session()
-          .send(new CaughtUp(stream.id(), stream.tokens().take(), lag.records(), lag.ms()));
-      stream.foldLater();
+  /**
+   * Notifies the client unless the stream fell behind while its lag was measured. The lag is the
+   * unread offsets, and the age of the oldest unread record. A partition that does not answer has
+   * none.
+   */
+  private void tell(int time, List<RecordTimes.Start> starts, List<RecordTimes.Found> found) {
+    if (!stream.isOpen() || behind || time != timesAtEnd) {
+      return;
     }
+    long nowMs = stream.session().loop().time().wallClockMs();
+    long lag = 0;
+    long oldestMs = nowMs;
+    for (int i = 0; i < starts.size(); i++) {
+      RecordTimes.Found one = found.get(i);
+      lag += one.first().lag(Math.max(starts.get(i).offset(), one.startOffset()), one.endOffset());
+      oldestMs = Math.min(oldestMs, one.first().timestampMs());
+    }
+    if (stream.filter() != null) {
+      stream.filter().onCaughtUp();
+    }
+    stream.session().send(new CaughtUp(stream.id(), stream.tokens.take(), lag, nowMs - oldestMs));
   }
 }

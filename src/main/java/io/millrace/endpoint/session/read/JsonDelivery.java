@@ -1,9 +1,12 @@
 package io.millrace.endpoint.session.read;
 
 import io.millrace.endpoint.session.RecordSchemas;
-import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionTransport;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.cursor.RecordsBodies;
+import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.JsonRecords;
 import io.millrace.protocol.stream.RecordsEncoder;
 import io.millrace.protocol.stream.RecordsRange;
@@ -12,48 +15,37 @@ import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The delivery of a slice's records as JSON, record by record, until the credit is used up or the
  * socket is full. No state is kept: the next read starts at the position that was reached.
  */
 final class JsonDelivery {
-  private static final int ENVELOPE_BYTES = 256;
 
   private JsonDelivery() {}
-
-  /** Whether a stream gets selected parts of its values. */
-  static boolean selects(RecordStream stream) {
-    StreamFilter filter = stream.filter();
-    return filter != null && filter.query().selects();
-  }
 
   /** Delivers the records of a slice, which stays the caller's. */
   static void deliver(RecordStream stream, StreamCursor cursor, RecordSlice slice)
       throws IOException {
-    SessionLoop loop = stream.session().loop();
-    ByteBuffer batches = read(loop, slice);
-    RecordSchemas.View schemas = stream.session().decoder(stream.id());
+    StreamSession session = stream.session();
     try (JsonRecords records =
-        new JsonRecords(
-            batches,
-            cursor.position,
-            slice.nextOffset(),
-            loop.decompressionBudgetBytes(),
-            schemas == null
-                ? null
-                : schemas
-                    .of(cursor.topic)
-                    .as(stream.session().streams().schemaVersion(stream.id()))
-                    .ofSelection(selects(stream)))) {
-      int bodyMaxBytes = stream.bodyMaxBytes(stream.session().recordsMaxBytes(), true);
+        RecordsBodies.open(session.loop(), slice, cursor.position(), decoder(stream, cursor))) {
+      int bodyMaxBytes = stream.bodyMaxBytes(session.recordsMaxBytes(), true);
       while (stream.mayRead() && records.hasMore()) {
         deliverOne(stream, cursor, records, bodyMaxBytes, slice.sizeBytes());
       }
-      if (!records.hasMore() && cursor.position < slice.nextOffset()) {
+      if (!records.hasMore() && cursor.position() < slice.nextOffset()) {
         stream.delivered(cursor, slice.nextOffset(), 0, 0);
       }
     }
+  }
+
+  private static @Nullable ContentDecoder decoder(RecordStream stream, StreamCursor cursor) {
+    RecordSchemas.View schemas = stream.session().decoder(stream.id());
+    return schemas == null
+        ? null
+        : schemas.of(cursor.topic()).as(stream.schemaVersion()).ofSelection(stream.selects());
   }
 
   private static void deliverOne(
@@ -63,21 +55,21 @@ final class JsonDelivery {
       int bodyMaxBytes,
       int storedBytes) {
     SessionTransport transport = stream.session().transport();
-    ByteBuf frame = transport.newFrame(expectedBytes(storedBytes, bodyMaxBytes));
+    ByteBuf frame = transport.newFrame(RecordsBodies.expectedBytes(storedBytes, bodyMaxBytes));
     RecordsRange range;
     try {
       RecordsEncoder.encodePrefix(WireFormat.JSON, stream.id(), frame);
       range =
           records.writeBody(
-              cursor.topic.value(),
-              cursor.topicIdText,
-              cursor.partition.partition(),
-              cursor.leaderEpoch,
+              cursor.topic().value(),
+              cursor.topicIdText(),
+              cursor.partition().partition(),
+              cursor.leaderEpoch(),
               stream.credit().records(),
               stream.credit().bytes(),
               bodyMaxBytes,
               frame);
-      stream.tokens().addTo(cursor, range.nextOffset(), frame);
+      stream.tokens.addTo(cursor, range.nextOffset(), frame);
     } catch (StreamException e) {
       frame.release();
       stream.gap(cursor, records.skipDamaged(), "damaged");
@@ -90,33 +82,21 @@ final class JsonDelivery {
     stream.delivered(cursor, range.nextOffset(), range.creditRecords(), range.creditBytes());
   }
 
-  /** The capacity for a message. The record that does not fit is written too, and then removed. */
-  static int expectedBytes(int storedBytes, int bodyMaxBytes) {
-    return ENVELOPE_BYTES + (int) Math.min(2L * storedBytes, bodyMaxBytes * 9L / 8);
-  }
-
   /** Writes a message without records, which has the cursor's position. */
   static void deliverNone(RecordStream stream, StreamCursor cursor) {
     SessionTransport transport = stream.session().transport();
     ByteBuf frame = transport.newFrame(256);
     RecordsEncoder.encodePrefix(WireFormat.JSON, stream.id(), frame);
-    try (JsonRecords none = new JsonRecords(ByteBuffer.allocate(0), cursor.position, 0)) {
+    try (JsonRecords none = new JsonRecords(ByteBuffer.allocate(0), cursor.position(), 0)) {
       none.writeBody(
-          cursor.topic.value(),
-          cursor.topicIdText,
-          cursor.partition.partition(),
-          cursor.leaderEpoch,
+          cursor.topic().value(),
+          cursor.topicIdText(),
+          cursor.partition().partition(),
+          cursor.leaderEpoch(),
           0,
           0,
           frame);
     }
     transport.write(frame);
-  }
-
-  /** A slice's bytes, valid until the loop's scratch memory is used again. */
-  static ByteBuffer read(SessionLoop loop, RecordSlice slice) throws IOException {
-    ByteBuffer bytes = ByteBuffer.wrap(loop.scratch(slice.sizeBytes()), 0, slice.sizeBytes());
-    slice.readFully(bytes, 0);
-    return bytes.flip();
   }
 }

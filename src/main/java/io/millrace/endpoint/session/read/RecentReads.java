@@ -4,6 +4,8 @@ import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SharedOffsets;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.cursor.StreamCursor;
+import io.millrace.endpoint.session.search.LastRecords;
 import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
 import io.millrace.model.Isolation;
@@ -76,9 +78,9 @@ final class RecentReads {
    */
   @Nullable RecordSlice recordsFor(StreamSession session, StreamCursor cursor) {
     NavigableMap<Long, Filtered> ofLog = blocks.get(logOf(session, cursor));
-    Map.Entry<Long, Filtered> block = ofLog == null ? null : ofLog.floorEntry(cursor.position);
+    Map.Entry<Long, Filtered> block = ofLog == null ? null : ofLog.floorEntry(cursor.position());
     return block != null
-            && block.getValue().nextOffset() > cursor.position
+            && block.getValue().nextOffset() > cursor.position()
             && mayShare(session, cursor)
         ? block.getValue().slice()
         : null;
@@ -108,7 +110,7 @@ final class RecentReads {
       return;
     }
     try (StoredRecords records =
-        StoredRecords.of(slice, cursor.position, loop.decompressionBudgetBytes())) {
+        StoredRecords.of(slice, cursor.position(), loop.decompressionBudgetBytes())) {
       Filtered block =
           Query.EVERYTHING
               .tellingErasures()
@@ -122,12 +124,15 @@ final class RecentReads {
         keptBytes += block.batch().capacity();
         blocks
             .computeIfAbsent(logOf(session, cursor), first -> new TreeMap<>())
-            .put(cursor.position, block);
+            .put(cursor.position(), block);
       }
     } catch (IOException | StreamException e) {
       // The stream meets the same error in its own delivery, and tells its client.
       LOG.debug(
-          "cannot share the records of {} from offset {}", cursor.partition, cursor.position, e);
+          "cannot share the records of {} from offset {}",
+          cursor.partition(),
+          cursor.position(),
+          e);
     }
   }
 
@@ -136,12 +141,12 @@ final class RecentReads {
    */
   private boolean mayShare(StreamSession session, StreamCursor cursor) {
     return session.format() == WireFormat.JSON
-        && cursor.leaderEpoch == loop.leaderEpoch(cursor.partition)
-        && !loop.image().mayGetErasures(cursor.partition.topicId());
+        && cursor.leaderEpoch() == loop.leaderEpoch(cursor.partition())
+        && !loop.image().mayGetErasures(cursor.partition().topicId());
   }
 
   private static Log logOf(StreamSession session, StreamCursor cursor) {
-    return new Log(cursor.partition, cursor.leaderEpoch, session.isolation());
+    return new Log(cursor.partition(), cursor.leaderEpoch(), session.isolation());
   }
 
   void tick() {

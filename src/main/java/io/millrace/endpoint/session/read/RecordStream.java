@@ -1,20 +1,33 @@
 package io.millrace.endpoint.session.read;
 
+import static io.millrace.endpoint.session.cursor.StreamCursor.State.TAILING;
+
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.Credit;
 import io.millrace.endpoint.session.OpenStream;
 import io.millrace.endpoint.session.Pace;
+import io.millrace.endpoint.session.SessionTransport;
+import io.millrace.endpoint.session.SharedBody;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.cursor.StartPosition;
+import io.millrace.endpoint.session.cursor.StreamCursor;
+import io.millrace.endpoint.session.tail.SharedFilters;
+import io.millrace.endpoint.session.tail.SharedRecords;
+import io.millrace.endpoint.session.tail.Subscriber;
+import io.millrace.endpoint.session.tail.TailClient;
 import io.millrace.filter.Query;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.RecordsEncoder;
+import io.millrace.protocol.stream.RecordsRange;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Gap;
-import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.StreamPartition;
+import io.millrace.protocol.stream.message.Throttle;
+import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,30 +35,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * The records of one subscription on their way to the client, within its credit. Records that wait
  * for credit stay in the log, not in memory. A cursor that has nothing left to read shares the
- * partition's {@link Broadcast} or {@link SharedScan} with all others; a cursor that is behind is
- * read by this stream's {@link StreamReader}.
- *
- * <p>Cursors, credit and reads are in classes of their own; here is what joins them.
+ * partition's broadcast or shared scan with all others; a cursor that is behind is read by this
+ * stream's {@link StreamReader}.
  *
  * <p>Threading: its session's.
  */
-public final class RecordStream {
+public final class RecordStream implements Subscriber {
 
   private static final int STREAM_BYTES = 1_200;
   private static final int FILTER_BYTES = 300;
   private static final int CURSOR_BYTES = 280;
   private static final int INTEREST_BYTES = 120;
 
+  /** A client may grant its first credit after subscribed, so the hint waits for that. */
+  private static final long CREDIT_HINT_MS = 2_000;
+
   private final StreamSession session;
-  private final SharedReads shared;
+  final SharedReads shared;
   private final int id;
-  private final StreamOptions options;
-  private final StreamCursors cursors;
+  final StreamOptions options;
+  final StreamCursors cursors;
   private final Credit credit = new Credit();
-  private final StreamReader reader;
+  final StreamReader reader;
   private final CaughtUpNotifier caughtUpNotifier;
-  private final UrlTokens tokens;
-  private final StreamInterests interests = new StreamInterests(this);
+  final UrlTokens tokens;
+  final TailClient tails;
   private final StartNotices notices = new StartNotices(this);
   private @Nullable StreamMember member;
   private @Nullable StreamFilter filter;
@@ -63,14 +77,16 @@ public final class RecordStream {
       SharedReads shared,
       int id,
       StreamOptions options,
-      StreamCursors cursors) {
+      StreamCursors cursors,
+      ClientAccess access) {
     this.session = session;
     this.shared = shared;
     this.id = id;
     this.options = options;
     this.cursors = cursors;
+    this.tails = new TailClient(this, cursors, shared.scans, access);
     this.reader = new StreamReader(this);
-    this.caughtUpNotifier = new CaughtUpNotifier(this, cursors);
+    this.caughtUpNotifier = new CaughtUpNotifier(this);
     this.tokens = new UrlTokens(this);
   }
 
@@ -85,32 +101,12 @@ public final class RecordStream {
    * @param source see {@link SharedFilters#acquire}
    * @return the equal query that the loop's streams share
    */
-  public Query filterBy(
-      Query query, Object source, ClientAccess access, boolean tellsProgress, boolean isTable) {
+  public Query filterBy(Query query, Object source, boolean tellsProgress, boolean isTable) {
     SharedFilters.Filter acquired =
         shared.filters.acquire(isTable ? query.ofTable() : query, source);
-    releaseFilter();
-    interests.keepOnly(List.of());
-    filter = new StreamFilter(this, cursors, acquired, access, tellsProgress, isTable);
+    tails.filterBy(acquired, isTable);
+    filter = new StreamFilter(this, acquired, tellsProgress);
     return acquired.searched;
-  }
-
-  private void releaseFilter() {
-    if (filter != null && !closed) {
-      filter.shared.release();
-    }
-  }
-
-  SharedReads shared() {
-    return shared;
-  }
-
-  boolean followsPattern() {
-    return cursors.followsPattern();
-  }
-
-  StreamInterests interests() {
-    return interests;
   }
 
   /**
@@ -118,24 +114,13 @@ public final class RecordStream {
    */
   public void announce() {
     if (!closed) {
-      cursors.unfolded().forEach(interests::of);
+      cursors.unfolded().forEach(tails::interestIn);
     }
   }
 
   /** A group keeps its members' cursors. */
   boolean canFold() {
     return isOpen() && member == null && !isInBatch();
-  }
-
-  /** Folds the cursors of a key reader after the present task, which may still use them. */
-  void foldLater() {
-    if (filter != null && filter.readsKeys()) {
-      session.loop().tasks().later(filter::fold);
-    }
-  }
-
-  void onFolded() {
-    reader.trim();
   }
 
   @Nullable StreamFilter filter() {
@@ -150,7 +135,20 @@ public final class RecordStream {
     }
     tokens.sendSubscribed();
     if (!hadCredit && session.format() == WireFormat.JSON) {
-      CreditHint.sendUnless(() -> hadCredit, this);
+      session.loop().after(CREDIT_HINT_MS, this::hintAtCredit);
+    }
+  }
+
+  /**
+   * The hint is a throttle, which every client knows and may ignore; an error would end the stream.
+   */
+  private void hintAtCredit() {
+    if (!hadCredit && isOpen()) {
+      String hint =
+          "stream "
+              + id
+              + " gets no records until it has credit: set both creditRecords and creditBytes in subscribe, or send credit";
+      session.send(new Throttle(0, hint));
     }
   }
 
@@ -160,20 +158,13 @@ public final class RecordStream {
       filter.onRound();
     }
     if (options.skipWhenSlow() && !mayRead()) {
-      // A burst holds back a fast reader too, but not for a whole round.
-      cursors
-          .all()
-          .forEach(cursor -> cursor.slow |= cursor.heldRounds > 0 && cursor.heldRounds++ > 1);
+      cursors.all().forEach(StreamCursor::onHeldRound);
     }
     if (tokens.onRound()) {
       // At the end of the log, caughtUp is that message.
       caughtUpNotifier.fellBehind();
       checkCaughtUp();
     }
-  }
-
-  UrlTokens tokens() {
-    return tokens;
   }
 
   public boolean isOpen() {
@@ -185,15 +176,14 @@ public final class RecordStream {
    *
    * @throws StreamException LIMIT_EXCEEDED if they are too many
    */
-  public void assign(
-      List<StreamCursor> added, Map<PartitionId, StartResolver.StartPosition> positions) {
+  public void assign(List<StreamCursor> added, Map<PartitionId, StartPosition> positions) {
     cursors.add(added);
     announce();
     place(positions);
   }
 
   /** Sets positions; partitions that the stream does not read any more are left out. */
-  public void place(Map<PartitionId, StartResolver.StartPosition> positions) {
+  public void place(Map<PartitionId, StartPosition> positions) {
     positions.forEach(
         (partition, to) -> {
           StreamCursor cursor = cursors.find(partition);
@@ -206,26 +196,23 @@ public final class RecordStream {
     }
   }
 
-  private void place(StreamCursor cursor, StartResolver.StartPosition to) {
+  private void place(StreamCursor cursor, StartPosition to) {
     leaveTail(cursor);
-    cursor.position = to.offset();
-    cursor.leaderEpoch = to.leaderEpoch();
-    cursor.proven = to.proven();
-    cursor.seenEndOffset = to.endOffset();
+    cursor.startAt(to);
     forgetUntold(cursor);
     notices.add(cursor, to);
   }
 
   /** Continues at other positions, as the client asked. */
-  public void moveTo(Map<PartitionId, StartResolver.StartPosition> positions) {
+  public void moveTo(Map<PartitionId, StartPosition> positions) {
     reader.cancel();
     place(positions);
     for (StreamCursor cursor : cursors.all()) {
-      if (positions.containsKey(cursor.partition)) {
+      if (positions.containsKey(cursor.partition())) {
         if (member != null) {
           member.onMoved(cursor);
         }
-        cursor.table = null;
+        cursor.useTable(null, cursor.rows());
         toBehind(cursor);
       } else {
         reader.updateQueue(cursor);
@@ -244,7 +231,7 @@ public final class RecordStream {
 
   /** Pauses the named partitions, or all. */
   public void pause(List<StreamPartition> partitions) {
-    cursors.named(partitions).forEach(cursor -> cursor.paused = true);
+    cursors.named(partitions).forEach(cursor -> cursor.pause(true));
     paused |= partitions.isEmpty();
     cursors.all().stream().filter(this::isPaused).forEach(this::leaveTail);
     reader.cancelFetch();
@@ -257,38 +244,13 @@ public final class RecordStream {
   public void resume(List<StreamPartition> partitions) {
     boolean all = partitions.isEmpty();
     paused &= !all;
-    (all ? cursors.all() : cursors.named(partitions)).forEach(cursor -> cursor.paused = false);
+    (all ? cursors.all() : cursors.named(partitions)).forEach(cursor -> cursor.pause(false));
     cursors.all().forEach(reader::updateQueue);
     pump();
   }
 
-  public List<Position> positions() {
-    settle();
-    return cursors.positions();
-  }
-
-  public Map<PartitionId, Position> positionsByPartition() {
-    settle();
-    return cursors.positionsByPartition();
-  }
-
   public ResumeToken resumeToken() {
-    settle();
     return cursors.resumeToken(session.loop().image().clusterId(), session.urlOptions() != null);
-  }
-
-  private void settle() {
-    if (filter != null) {
-      filter.settle();
-    }
-  }
-
-  /** Tells the client of the records that its filter has skipped. */
-  void tellProgress() {
-    if (filter != null) {
-      filter.settleAll();
-      filter.tellProgress();
-    }
   }
 
   /** Whether the client has got only a part of a batch. */
@@ -299,7 +261,7 @@ public final class RecordStream {
   /** Continues reading if there is something to read and credit and socket allow it. */
   public void pump() {
     if (isOpen()) {
-      notices.tell(reader::updateQueue);
+      notices.tell();
       reader.pump();
     }
   }
@@ -332,12 +294,12 @@ public final class RecordStream {
 
   /** Whether its next read skips to the end. */
   boolean skips(StreamCursor cursor) {
-    return cursor.slow && options.skipWhenSlow();
+    return cursor.isSlow() && options.skipWhenSlow();
   }
 
   /** True if its client or the order of a split topic holds a cursor. */
   boolean isPaused(StreamCursor cursor) {
-    return paused || cursor.paused || cursor.awaitsAncestor;
+    return paused || cursor.isPaused() || (order != null && order.holds(cursor));
   }
 
   /**
@@ -346,17 +308,16 @@ public final class RecordStream {
    */
   boolean admit(StreamCursor cursor) {
     if (isOpen() && !SplitOrder.ancestorsOf(this, cursor).isEmpty()) {
-      order = order == null ? new SplitOrder(this, cursors, reader) : order;
+      order = order == null ? new SplitOrder(this) : order;
       order.update(cursor);
     }
     return !isPaused(cursor);
   }
 
-  /** Called when records were written to the client. */
-  void delivered(StreamCursor cursor, long nextOffset, long records, long bytes) {
-    long before = cursor.position;
-    cursor.position = nextOffset;
-    cursor.proven = true;
+  @Override
+  public void delivered(StreamCursor cursor, long nextOffset, long records, long bytes) {
+    long before = cursor.position();
+    cursor.onDelivered(nextOffset);
     credit.use(records, bytes);
     session.throttle().onDelivered(bytes);
     session.liveness.onDelivered(bytes);
@@ -394,39 +355,76 @@ public final class RecordStream {
     }
   }
 
-  /**
-   * Writes shared records if this cursor can take them; false if the stream must read for it
-   * instead. Moving past records that the client does not see needs no credit.
-   */
-  boolean offer(StreamCursor cursor, TailBatch batch, boolean isPaced) {
+  int schemaVersion() {
+    return session.streams().schemaVersion(id);
+  }
+
+  /** Whether it gets selected parts of its values. */
+  boolean selects() {
+    return filter != null && filter.query.selects();
+  }
+
+  @Override
+  public Form form(boolean isDecoded, boolean isPaced) {
+    int bodyMaxBytes = bodyMaxBytes(session.messageMaxBytes(), isPaced);
+    int version = isDecoded ? schemaVersion() : ContentDecoder.AS_WRITTEN;
+    return new Form(session.format(), isDecoded, selects(), version, bodyMaxBytes);
+  }
+
+  /** Moving past records that the client does not see needs no credit. */
+  @Override
+  public boolean offer(StreamCursor cursor, SharedRecords.Encoded batch, boolean isPaced) {
     boolean fits = isReady() && credit.covers(batch.records(), batch.sizeBytes());
     if (!fits && batch.sizeBytes() > 0) {
       // A reader with little outstanding is not slow, however large the burst.
-      cursor.slow |= !isReady() || !credit.isMostlyLeft();
-      cursor.heldRounds = 1;
+      cursor.onHeldBack(!isReady() || !credit.isMostlyLeft());
       return false;
     }
     if (isPaced && batch.sizeBytes() > 0 && !pace().hasRoomAtEnd(batch.laterBytes())) {
-      cursor.heldRounds = 1;
+      cursor.onHeldBack(false);
       return false;
     }
     if (batch.sizeBytes() == 0 && tellsOfHidden() && !session.isWritable()) {
       return false;
     }
-    cursor.leaderEpoch = batch.leaderEpoch();
+    cursor.onServedBy(batch.leaderEpoch());
     if (isPaced) {
-      batch.writeTo(this, cursor);
+      write(cursor, batch);
     } else {
-      pace().exempt(() -> batch.writeTo(this, cursor));
+      pace().exempt(() -> write(cursor, batch));
     }
     return true;
   }
 
+  /** Writes shared messages. The cursor moves with each, and so does the token. */
+  private void write(StreamCursor cursor, SharedRecords.Encoded batch) {
+    SessionTransport transport = session.transport();
+    List<SharedBody> bodies = batch.bodies();
+    for (int i = 0; i < bodies.size(); i++) {
+      RecordsRange range = batch.rangeOf(i);
+      ByteBuf head = transport.newHead(RecordsEncoder.MAX_PREFIX_BYTES, bodies.get(i));
+      RecordsEncoder.encodePrefix(session.format(), id, head);
+      tokens.writeMember(cursor, range.nextOffset(), head);
+      transport.write(head, bodies.get(i));
+      delivered(cursor, range.nextOffset(), range.creditRecords(), range.creditBytes());
+    }
+    if (bodies.isEmpty()) {
+      delivered(cursor, batch.nextOffset(), 0, 0);
+    }
+  }
+
+  @Override
+  public void dismiss(StreamCursor cursor, boolean scansAlone) {
+    leaveTail(cursor);
+    cursor.onDismissed(scansAlone);
+    pump();
+  }
+
   /** Moves the position and reports to the client which offsets are skipped or repeated. */
   public void gap(StreamCursor cursor, long toOffset, String cause) {
-    boolean back = toOffset < cursor.position;
-    tellGap(cursor, toOffset, cause);
-    cursor.position = toOffset;
+    boolean back = toOffset < cursor.position();
+    session.send(gapOf(cursor, cursor.position(), toOffset, cause));
+    cursor.moveTo(toOffset);
     if (filter != null) {
       filter.onTold(cursor);
     }
@@ -437,83 +435,53 @@ public final class RecordStream {
     }
   }
 
-  private void tellGap(StreamCursor cursor, long toOffset, String cause) {
-    session.send(
-        new Gap(
-            id,
-            cursor.topic.value(),
-            cursor.partition.partition(),
-            cursor.position,
-            toOffset,
-            cause));
+  Gap gapOf(StreamCursor cursor, long from, long to, String cause) {
+    return new Gap(id, cursor.topic().value(), cursor.partition().partition(), from, to, cause);
   }
 
   /** Removes a partition whose topic was deleted, and tells the client. */
   public void onDeleted(StreamCursor cursor) {
-    tellGap(cursor, -1, "deleted");
+    session.send(gapOf(cursor, cursor.position(), -1, "deleted"));
     drop(cursor);
-    if (cursors.all().stream().noneMatch(other -> other.topicIdText.equals(cursor.topicIdText))) {
-      interests.keepOnly(cursors.all());
+    if (cursors.all().stream()
+        .noneMatch(other -> other.topicIdText().equals(cursor.topicIdText()))) {
+      tails.keepOnly(cursors.all());
     }
-  }
-
-  /** Lets a broadcast or a shared scan read for this cursor. */
-  void toTailing(StreamCursor cursor) {
-    var unused = interests.of(cursor);
-    cursor.state = StreamCursor.State.TAILING;
-    cursor.seenEndOffset = cursor.position;
-    cursor.slow = false;
-    cursor.heldRounds = 0;
   }
 
   /** Lets the stream itself read for this cursor. */
   public void toBehind(StreamCursor cursor) {
-    cursor.state = StreamCursor.State.BEHIND;
+    cursor.toBehind();
     caughtUpNotifier.fellBehind();
     reader.updateQueue(cursor);
   }
 
-  /** A new image has arrived, perhaps with the leader epoch that the partition's leader has. */
-  public void toUnfenced(StreamCursor cursor) {
-    cursor.fenced = false;
-    if (cursor.state == StreamCursor.State.RETRYING) {
-      // This attempt is an extra one, which must not bring the error for the client nearer.
-      cursor.failures -= cursor.failures > 1 ? 1 : 0;
-      toBehind(cursor);
-    }
-  }
-
-  /** Reading failed permanently. */
-  void toEnded(StreamCursor cursor) {
-    cursor.state = StreamCursor.State.ENDED;
-    if (cursor.rows != null) {
-      cursor.rows.close();
-    }
+  /** Retries the cursors that wait for a new leader, which a new image may have. */
+  public void retryFenced() {
+    cursors.unfolded().stream().filter(StreamCursor::unfence).forEach(this::toBehind);
   }
 
   /** Takes the cursor back from its broadcast or shared scan, if it has one. */
   void leaveTail(StreamCursor cursor) {
-    if (cursor.state != StreamCursor.State.TAILING) {
-      return;
-    } else if (cursor.scan != null) {
-      cursor.scan.remove(cursor);
-    } else {
-      shared.broadcasts.leave(this, cursor);
+    if (cursor.isIn(TAILING)) {
+      if (cursor.reader() != null) {
+        cursor.reader().remove(cursor);
+      }
+      toBehind(cursor);
     }
-    toBehind(cursor);
   }
 
   /** Stops reading partitions that the group takes away. */
   public void revoke(List<StreamCursor> revoked) {
     revoked.forEach(this::drop);
-    interests.keepOnly(cursors.all());
+    tails.keepOnly(cursors.all());
     checkCaughtUp();
     pump();
   }
 
   private void drop(StreamCursor cursor) {
     leaveTail(cursor);
-    toEnded(cursor);
+    cursor.toEnded();
     reader.forget(cursor);
     cursors.remove(cursor);
     forgetUntold(cursor);
@@ -526,7 +494,7 @@ public final class RecordStream {
     }
   }
 
-  /** Tells the client once when nothing is left to read. */
+  @Override
   public void checkCaughtUp() {
     if (order != null) {
       order.release();
@@ -540,6 +508,12 @@ public final class RecordStream {
     session.sendError(null, id, e.code(), String.valueOf(e.getMessage()));
   }
 
+  @Override
+  public void fail(StreamException e) {
+    sendError(e);
+    end(String.valueOf(e.getMessage()));
+  }
+
   /** Ends the subscription from the server's side. */
   public void end(String reason) {
     session.streams().end(id, reason);
@@ -548,42 +522,36 @@ public final class RecordStream {
 
   /** Stops reading. */
   public void close() {
-    releaseFilter();
     closed = true;
     shared.progressRounds.remove(this);
     reader.cancel();
     for (StreamCursor cursor : cursors.all()) {
       leaveTail(cursor);
-      toEnded(cursor);
+      cursor.toEnded();
     }
-    interests.keepOnly(List.of());
+    tails.close();
   }
 
   /** See {@link OpenStream#countHeap}. */
   public long countHeap() {
     int partitions = cursors.size();
-    int topics = Math.max(1, interests.size());
-    if (filter != null && !closed) {
-      filter.shared.count(filter.readsKeys() ? topics : partitions, topics);
-    }
+    int topics = tails.countHeap(partitions);
     // Folded cursors count too: all are unfolded at once if the node loses its cluster.
     long ofCursors = (long) partitions * CURSOR_BYTES + (long) topics * INTEREST_BYTES;
     return STREAM_BYTES + (filter == null ? 0 : FILTER_BYTES) + ofCursors;
   }
 
+  @Override
   public int id() {
     return id;
   }
 
+  @Override
   public StreamSession session() {
     return session;
   }
 
   public Credit credit() {
     return credit;
-  }
-
-  StreamOptions options() {
-    return options;
   }
 }

@@ -3,8 +3,14 @@ package io.millrace.endpoint.session.read;
 import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.endpoint.session.Rounds;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.cursor.LiveViews;
+import io.millrace.endpoint.session.cursor.TableMemory;
 import io.millrace.endpoint.session.feed.FeedClient;
 import io.millrace.endpoint.session.feed.NodeFeeds;
+import io.millrace.endpoint.session.tail.Broadcasts;
+import io.millrace.endpoint.session.tail.SharedFilters;
+import io.millrace.endpoint.session.tail.SharedScans;
+import io.millrace.endpoint.session.tail.Tail;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,11 +23,9 @@ import java.util.List;
 public final class SharedReads {
   static final int PROGRESS_MS = 5_000;
 
-  final SessionLoop loop;
-  final FeedClient feeds;
+  private final FeedClient feeds;
   final Broadcasts broadcasts;
   final SharedScans scans;
-  final KeyReaders keyReaders = new KeyReaders();
   final SharedFilters filters;
   final LiveViews liveViews;
   final Rounds<RecordStream> progressRounds;
@@ -37,15 +41,15 @@ public final class SharedReads {
    * @param tableMemory shared by all loops of the node
    */
   public SharedReads(SessionLoop loop, TableMemory tableMemory, NodeFeeds feeds) {
-    this.loop = loop;
     this.feeds = new FeedClient(loop, feeds);
     this.progressRounds =
         new Rounds<>(loop, Priority.BACKLOG, PROGRESS_MS, PROGRESS_MS, RecordStream::onRound);
     this.filters = new SharedFilters(loop.services().socketMemory());
     this.recent = new RecentReads(loop);
-    this.broadcasts = new Broadcasts(this);
+    Tail.Context context = new Tail.Context(loop, this.feeds, leaderRetries::add);
+    this.broadcasts = new Broadcasts(context);
     this.liveViews = new LiveViews(tableMemory);
-    this.scans = new SharedScans(this);
+    this.scans = new SharedScans(context, liveViews);
   }
 
   /** The number of broadcasts and shared scans. */
@@ -58,10 +62,6 @@ public final class SharedReads {
     scans.tick();
     recent.tick();
     progressRounds.tick();
-  }
-
-  void retryWithNextImage(Runnable retry) {
-    leaderRetries.add(retry);
   }
 
   /**

@@ -1,8 +1,14 @@
 package io.millrace.endpoint.session.read;
 
+import static io.millrace.endpoint.session.cursor.StreamCursor.State.BEHIND;
+import static io.millrace.endpoint.session.cursor.StreamCursor.State.ENDED;
+
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.cursor.LeaderChange;
+import io.millrace.endpoint.session.cursor.StreamCursor;
+import io.millrace.endpoint.session.tail.SharedScan;
 import io.millrace.model.Backoff;
 import io.millrace.model.image.TopicSplits.Boundary;
 import io.millrace.protocol.stream.message.AncestorBoundary;
@@ -28,8 +34,6 @@ final class SplitOrder {
   private static final Backoff CHECKS = new Backoff(5, 500);
 
   private final RecordStream stream;
-  private final StreamCursors cursors;
-  private final StreamReader reader;
   private final SessionLoop loop;
   private final Set<StreamCursor> waiting = new LinkedHashSet<>(2);
 
@@ -38,26 +42,25 @@ final class SplitOrder {
 
   private boolean isChecking;
 
-  SplitOrder(RecordStream stream, StreamCursors cursors, StreamReader reader) {
+  SplitOrder(RecordStream stream) {
     this.stream = stream;
-    this.cursors = cursors;
-    this.reader = reader;
+
     this.loop = stream.session().loop();
   }
 
   /** The ancestors of a cursor. The first call tells the client, which has buffers of its own. */
   static List<Boundary> ancestorsOf(RecordStream stream, StreamCursor cursor) {
-    List<Boundary> ancestors = cursor.ancestors;
+    List<Boundary> ancestors = cursor.ancestors();
     if (ancestors == null) {
       StreamSession session = stream.session();
-      ancestors = session.loop().image().ancestorsOf(cursor.partition);
-      cursor.ancestors = ancestors;
+      ancestors = session.loop().image().ancestorsOf(cursor.partition());
+      cursor.onAncestorsFound(ancestors);
       if (!ancestors.isEmpty() && session.routing.wantsAncestors()) {
         session.send(
             new PartitionAncestors(
                 stream.id(),
-                cursor.topic.value(),
-                cursor.partition.partition(),
+                cursor.topic().value(),
+                cursor.partition().partition(),
                 ancestors.stream()
                     .map(each -> new AncestorBoundary(each.partition(), each.offset()))
                     .toList()));
@@ -66,10 +69,13 @@ final class SplitOrder {
     return ancestors;
   }
 
+  boolean holds(StreamCursor cursor) {
+    return waiting.contains(cursor);
+  }
+
   /** Decides whether a cursor waits. */
   void update(StreamCursor cursor) {
-    cursor.awaitsAncestor = unpassed(cursor).findAny().isPresent();
-    if (!cursor.awaitsAncestor) {
+    if (unpassed(cursor).findAny().isEmpty()) {
       waiting.remove(cursor);
     } else if (waiting.add(cursor) && !isChecking) {
       checkLater(1);
@@ -78,12 +84,12 @@ final class SplitOrder {
 
   /** Stops the children whose ancestors were moved back, or were just assigned. */
   void onMoved() {
-    for (StreamCursor cursor : cursors.all()) {
-      if (cursor.state != StreamCursor.State.BEHIND || cursor.ancestors != null) {
+    for (StreamCursor cursor : stream.cursors.all()) {
+      if (!cursor.isIn(BEHIND) || cursor.ancestors() != null) {
         update(cursor);
-        if (cursor.awaitsAncestor) {
+        if (holds(cursor)) {
           stream.leaveTail(cursor);
-          reader.updateQueue(cursor);
+          stream.reader.updateQueue(cursor);
         }
       }
     }
@@ -94,12 +100,12 @@ final class SplitOrder {
     if (waiting.isEmpty()) {
       return;
     }
-    waiting.removeIf(cursor -> cursor.state == StreamCursor.State.ENDED);
+    waiting.removeIf(cursor -> cursor.isIn(ENDED));
     List<StreamCursor> free =
         waiting.stream().filter(cursor -> unpassed(cursor).findAny().isEmpty()).toList();
     for (StreamCursor cursor : free) {
       update(cursor);
-      reader.updateQueue(cursor);
+      stream.reader.updateQueue(cursor);
     }
     if (!free.isEmpty()) {
       stream.pump();
@@ -111,19 +117,17 @@ final class SplitOrder {
         .filter(
             boundary -> {
               OffsetsRequest.Entry epoch = endOfEpoch(child, boundary);
-              StreamCursor ancestor = cursors.peek(epoch.partition());
+              StreamCursor ancestor = stream.cursors.peek(epoch.partition());
               long end = Math.min(boundary.offset(), epochEnds.getOrDefault(epoch, Long.MAX_VALUE));
               return ancestor != null
-                  && ancestor.position < end
-                  && (ancestor.scan == null || ancestor.scan.position() < end);
+                  && ancestor.position() < end
+                  && !(ancestor.reader() instanceof SharedScan scan && scan.position() >= end);
             });
   }
 
   private static OffsetsRequest.Entry endOfEpoch(StreamCursor child, Boundary boundary) {
-    return new OffsetsRequest.Entry(
-        child.partition.sibling(boundary.partition()),
-        OffsetsRequest.END_OF_EPOCH,
-        boundary.leaderEpoch());
+    return LeaderChange.commonEnd(
+        child.partition().sibling(boundary.partition()), boundary.leaderEpoch());
   }
 
   private void checkLater(int number) {
@@ -150,7 +154,7 @@ final class SplitOrder {
     }
     List<OffsetsRequest.Entry> asked =
         boundaries.keySet().stream()
-            .filter(each -> Objects.requireNonNull(cursors.peek(each.partition())).isAtEnd())
+            .filter(each -> Objects.requireNonNull(stream.cursors.peek(each.partition())).isAtEnd())
             .toList();
     if (asked.isEmpty()) {
       return Future.succeededFuture();
@@ -160,8 +164,10 @@ final class SplitOrder {
         .onSuccess(
             ends -> {
               for (int i = 0; i < asked.size(); i++) {
-                if (ends.get(i).offset() < Objects.requireNonNull(boundaries.get(asked.get(i)))) {
-                  epochEnds.put(asked.get(i), ends.get(i).offset());
+                long end = ends.get(i).offset();
+                if (LeaderChange.hasTruncated(
+                    Objects.requireNonNull(boundaries.get(asked.get(i))), end)) {
+                  epochEnds.put(asked.get(i), end);
                 }
               }
             });

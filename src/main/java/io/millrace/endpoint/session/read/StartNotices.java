@@ -1,10 +1,12 @@
 package io.millrace.endpoint.session.read;
 
+import io.millrace.endpoint.session.cursor.LeaderChange;
+import io.millrace.endpoint.session.cursor.StartPosition;
+import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.protocol.stream.message.Gap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * The truncations and gaps that a stream has met at its start or in a seek. They are held back
@@ -22,19 +24,13 @@ final class StartNotices {
   }
 
   /** Notes what the client has to hear about a cursor's new position, if anything. */
-  void add(StreamCursor cursor, StartResolver.StartPosition to) {
-    if (to.isTruncated()) {
+  void add(StreamCursor cursor, StartPosition to) {
+    if (LeaderChange.hasTruncated(to.offset(), to.commonEndOffset())) {
       truncations.put(cursor, to.commonEndOffset());
     } else if (to.skipped() != null) {
+      StartPosition.Skipped skipped = to.skipped();
       gapsBeforeStart.put(
-          cursor,
-          new Gap(
-              stream.id(),
-              cursor.topic.value(),
-              cursor.partition.partition(),
-              to.skipped().fromOffset(),
-              to.offset(),
-              to.skipped().cause()));
+          cursor, stream.gapOf(cursor, skipped.fromOffset(), to.offset(), skipped.cause()));
     }
   }
 
@@ -43,12 +39,8 @@ final class StartNotices {
     gapsBeforeStart.remove(cursor);
   }
 
-  /**
-   * Tells the client.
-   *
-   * @param onTruncated gets each cursor that a truncation has moved or ended
-   */
-  void tell(Consumer<StreamCursor> onTruncated) {
+  /** Tells the client, and moves or ends the cursors that were truncated. */
+  void tell() {
     if (!gapsBeforeStart.isEmpty()) {
       List<Gap> gaps = List.copyOf(gapsBeforeStart.values());
       gapsBeforeStart.clear();
@@ -56,7 +48,7 @@ final class StartNotices {
     }
     Map<StreamCursor, Long> told = Map.copyOf(truncations);
     truncations.clear();
-    told.forEach((cursor, end) -> new ReadFailureHandler(stream, cursor).truncated(end));
-    told.keySet().forEach(onTruncated);
+    told.forEach(stream.reader.failures::truncated);
+    told.keySet().forEach(stream.reader::updateQueue);
   }
 }

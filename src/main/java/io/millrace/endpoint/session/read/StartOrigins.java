@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.read;
 
+import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StartRule.Origin;
 import io.millrace.model.TopicId;
@@ -43,11 +44,12 @@ final class StartOrigins {
   }
 
   Origin of(StreamCursor cursor) {
-    PartitionId partition = cursor.partition;
+    PartitionId partition = cursor.partition();
     Integer count = partitionCounts.get(partition.topicId());
     boolean hasAncestor =
         image.ancestorsOf(partition).stream()
-            .anyMatch(each -> start.hasPosition(cursor.topic, partition.sibling(each.partition())));
+            .anyMatch(
+                each -> start.hasPosition(cursor.topic(), partition.sibling(each.partition())));
     if (hasAncestor || (count != null && count > 0 && partition.partition() >= count)) {
       return Origin.ADDED;
     }

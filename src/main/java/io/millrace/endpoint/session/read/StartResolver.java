@@ -4,6 +4,11 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.BoundedCalls;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.cursor.LeaderChange;
+import io.millrace.endpoint.session.cursor.StartPosition;
+import io.millrace.endpoint.session.cursor.StreamCursor;
+import io.millrace.endpoint.session.search.LastMatches;
+import io.millrace.endpoint.session.search.LastRecords;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
@@ -34,8 +39,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its loop's event loop.
  */
 public final class StartResolver {
-  /** The time for counting the last records of a partition, or for scanning all partitions. */
-  static final int COUNT_TIMEOUT_MS = 2_000;
 
   private static final int PARTITIONS_AT_ONCE = 4;
   private static final int MAX_TRUNCATIONS = 5;
@@ -58,10 +61,10 @@ public final class StartResolver {
 
   /** A resolver that counts the records which pass the stream's filter. */
   public StartResolver(RecordStream stream) {
-    this(stream.session(), stream.shared(), stream.filter());
-    followsPattern = stream.followsPattern();
+    this(stream.session(), stream.shared, stream.filter());
+    followsPattern = stream.cursors.followsPattern();
     hasDefaultPolicyOfLatest =
-        stream.options().whenOutOfRange() == StreamOptions.OutOfRange.LATEST
+        stream.options.whenOutOfRange() == StreamOptions.OutOfRange.LATEST
             && session.format() == WireFormat.AVRO
             && !session.routing.knowsStartRule();
   }
@@ -75,59 +78,6 @@ public final class StartResolver {
   }
 
   /**
-   * The start position in one partition.
-   *
-   * @param leaderEpoch of the leader that served the record before it, -1 if unknown
-   * @param proven whether the records before it are known to have existed
-   * @param commonEndOffset up to here the log is unchanged since then, if that is below the offset
-   * @param skipped the records before the offset that the client should have got; null for none
-   * @param endOffset the end that the leader had, if it was asked for that; otherwise {@link
-   *     Long#MAX_VALUE}
-   */
-  public record StartPosition(
-      long offset,
-      int leaderEpoch,
-      boolean proven,
-      long commonEndOffset,
-      @Nullable Skipped skipped,
-      long endOffset) {
-    StartPosition(long offset, int leaderEpoch, boolean proven, long commonEndOffset) {
-      this(offset, leaderEpoch, proven, commonEndOffset, null, Long.MAX_VALUE);
-    }
-
-    /** The same start, after a search that has ended early. */
-    StartPosition incompleteFrom(long fromOffset) {
-      return afterGap(fromOffset, "incomplete");
-    }
-
-    /** The same start, with a gap for the offsets from this one on, if there are any. */
-    public StartPosition afterGap(long fromOffset, String cause) {
-      Skipped gap = fromOffset < offset ? new Skipped(fromOffset, cause) : null;
-      return new StartPosition(offset, leaderEpoch, proven, commonEndOffset, gap, endOffset);
-    }
-
-    static StartPosition at(long offset) {
-      return new StartPosition(offset, -1, false, Long.MAX_VALUE);
-    }
-
-    private StartPosition inEpoch(int epoch, long end) {
-      return new StartPosition(offset, epoch, proven, commonEndOffset, skipped, end);
-    }
-
-    private static StartPosition had(ResumeToken.Position position, long commonEndOffset) {
-      return new StartPosition(
-          position.nextOffset(), position.leaderEpoch(), true, commonEndOffset);
-    }
-
-    boolean isTruncated() {
-      return commonEndOffset < offset;
-    }
-  }
-
-  /** The first offset and the cause of a gap that ends at a start position. */
-  record Skipped(long fromOffset, String cause) {}
-
-  /**
    * A group's past in one partition.
    *
    * @param commit null if it has none there
@@ -136,9 +86,6 @@ public final class StartResolver {
   public record GroupPast(ResumeToken.@Nullable Position commit, Origin origin, boolean mayUseOwn) {
     private static final GroupPast NONE = new GroupPast(null, Origin.OLD, true);
   }
-
-  /** An offset request for one partition. */
-  private record PartitionQuery(StreamCursor cursor, OffsetsRequest.Entry entry) {}
 
   /**
    * Finds the start position in each of the partitions; fails with StreamException if one of them
@@ -170,12 +117,12 @@ public final class StartResolver {
     List<StreamCursor> first = new ArrayList<>();
     List<StreamCursor> whole = new ArrayList<>();
     for (StreamCursor cursor : cursors) {
-      GroupPast past = pasts.getOrDefault(cursor.partition, GroupPast.NONE);
-      boolean hasOwn = past.mayUseOwn() && start.hasPosition(cursor.topic, cursor.partition);
+      GroupPast past = pasts.getOrDefault(cursor.partition(), GroupPast.NONE);
+      boolean hasOwn = past.mayUseOwn() && start.hasPosition(cursor.topic(), cursor.partition());
       Position position = Position.of(past.commit() != null, hasOwn);
       switch (StartRule.decide(position, past.origin().or(own.of(cursor)), start.asked())) {
         case STORED_POSITION -> {
-          commits.put(cursor.partition, past.commit());
+          commits.put(cursor.partition(), past.commit());
           committed.add(cursor);
         }
         case OWN_POSITION -> asked.add(cursor);
@@ -207,21 +154,21 @@ public final class StartResolver {
           .onSuccess(found -> found.replaceAll((id, oldest) -> oldest.afterGap(0, "retention")));
     }
     Map<PartitionId, StartPosition> positions = new LinkedHashMap<>();
-    cursors.forEach(cursor -> positions.put(cursor.partition, StartPosition.at(0)));
+    cursors.forEach(cursor -> positions.put(cursor.partition(), StartPosition.at(0)));
     return Future.succeededFuture(positions);
   }
 
   /** Looks up what a start means in these partitions, whatever their origin. */
   public Future<Map<PartitionId, StartPosition>> find(
       StartSpec start, Collection<StreamCursor> cursors) {
-    List<PartitionQuery> open = new ArrayList<>();
+    List<StreamCursor> open = new ArrayList<>();
     Map<PartitionId, StartPosition> positions = new LinkedHashMap<>();
     for (StreamCursor cursor : cursors) {
       StartPosition known = known(start, cursor);
       if (known == null) {
-        open.add(new PartitionQuery(cursor, question(start, cursor)));
+        open.add(cursor);
       } else {
-        positions.put(cursor.partition, known);
+        positions.put(cursor.partition(), known);
       }
     }
     return open.isEmpty() ? Future.succeededFuture(positions) : ask(start, open, positions);
@@ -230,28 +177,30 @@ public final class StartResolver {
   /** The start position, if it needs no request. */
   private static @Nullable StartPosition known(StartSpec start, StreamCursor cursor) {
     if (start instanceof StartSpec.Offsets offsets) {
-      Long offset = offsets.find(cursor.topic, cursor.partition);
-      return offset == null
-          ? null
-          : new StartPosition(offset, -1, offsets.goesOn(), Long.MAX_VALUE);
+      Long offset = offsets.find(cursor.topic(), cursor.partition());
+      if (offset != null) {
+        return offsets.goesOn()
+            ? StartPosition.resumed(offset, -1, Long.MAX_VALUE)
+            : StartPosition.at(offset);
+      }
     } else if (start instanceof StartSpec.Resume resume) {
-      ResumeToken.Position position = resume.positions().get(cursor.partition);
+      ResumeToken.Position position = resume.positions().get(cursor.partition());
       return position == null || position.leaderEpoch() >= 0
           ? null
-          : StartPosition.had(position, Long.MAX_VALUE);
+          : StartPosition.resumed(position.nextOffset(), position.leaderEpoch(), Long.MAX_VALUE);
     }
     return null;
   }
 
   private OffsetsRequest.Entry question(StartSpec start, StreamCursor cursor) {
-    PartitionId partition = cursor.partition;
+    PartitionId partition = cursor.partition();
     if (start instanceof StartSpec.Earliest) {
       return new OffsetsRequest.Entry(partition, OffsetsRequest.EARLIEST);
     } else if (start instanceof StartSpec.Timestamp timestamp) {
       return new OffsetsRequest.Entry(partition, timestamp.timestampMs(), -1, isolation);
     } else if (start instanceof StartSpec.Resume resume) {
       int epoch = Objects.requireNonNull(resume.positions().get(partition)).leaderEpoch();
-      return new OffsetsRequest.Entry(partition, OffsetsRequest.END_OF_EPOCH, epoch);
+      return LeaderChange.commonEnd(partition, epoch);
     }
     return loop.sharedOffsets().endOf(partition, isolation);
   }
@@ -266,12 +215,12 @@ public final class StartResolver {
   }
 
   private Future<Map<PartitionId, StartPosition>> ask(
-      StartSpec start, List<PartitionQuery> open, Map<PartitionId, StartPosition> positions) {
-    return lookUp(start, open.stream().map(PartitionQuery::entry).toList())
+      StartSpec start, List<StreamCursor> open, Map<PartitionId, StartPosition> positions) {
+    return lookUp(start, open.stream().map(cursor -> question(start, cursor)).toList())
         .compose(
             results -> {
               for (int i = 0; i < open.size(); i++) {
-                PartitionId partition = open.get(i).cursor.partition;
+                PartitionId partition = open.get(i).partition();
                 StartPosition position = place(start, partition, results.get(i));
                 positions.put(partition, position);
                 if (position.offset() < results.get(i).logStartOffset()) {
@@ -315,7 +264,7 @@ public final class StartResolver {
                             .toList()));
   }
 
-  /** Runs a search in its turn, unless the client has gone by then. */
+  /** Runs a search when it has a permit, unless the client has gone by then. */
   <T> Future<T> search(Supplier<Future<T>> search) {
     return loop.queues()
         .searches
@@ -327,14 +276,11 @@ public final class StartResolver {
   }
 
   private static Map<PartitionId, StartPosition> withEpochs(
-      Map<PartitionId, StartPosition> positions,
-      List<PartitionQuery> open,
-      List<OffsetResult> ends) {
+      Map<PartitionId, StartPosition> positions, List<StreamCursor> open, List<OffsetResult> ends) {
     for (int i = 0; i < open.size(); i++) {
       OffsetResult end = ends.get(i);
       positions.computeIfPresent(
-          open.get(i).cursor.partition,
-          (id, start) -> start.inEpoch(end.leaderEpoch(), end.offset()));
+          open.get(i).partition(), (id, start) -> start.inEpoch(end.leaderEpoch(), end.offset()));
     }
     return positions;
   }
@@ -342,13 +288,13 @@ public final class StartResolver {
   /** Moves from the end of each partition back by a number of records. */
   private Future<Map<PartitionId, StartPosition>> moveBack(
       long records,
-      List<PartitionQuery> open,
+      List<StreamCursor> open,
       List<OffsetResult> ends,
       Map<PartitionId, StartPosition> positions) {
-    if (filter != null && filter.query().hasCondition()) {
+    if (filter != null && filter.query.hasCondition()) {
       LastMatches matches = new LastMatches(filter.newSearch());
       for (int i = 0; i < open.size(); i++) {
-        matches.add(open.get(i).cursor, ends.get(i), records);
+        matches.add(open.get(i), ends.get(i), records);
       }
       return matches.find();
     }
@@ -357,7 +303,7 @@ public final class StartResolver {
             IntStream.range(0, open.size()).boxed().toList(),
             PARTITIONS_AT_ONCE,
             i -> {
-              PartitionId partition = open.get(i).cursor.partition;
+              PartitionId partition = open.get(i).partition();
               return shared
                   .recent
                   .find(
@@ -369,11 +315,11 @@ public final class StartResolver {
   }
 
   private static StartPosition place(StartSpec start, PartitionId partition, OffsetResult result) {
-
     if (start instanceof StartSpec.Resume resume) {
       ResumeToken.Position position = resume.positions().get(partition);
       if (position != null) {
-        return StartPosition.had(position, result.offset());
+        return StartPosition.resumed(
+            position.nextOffset(), position.leaderEpoch(), result.offset());
       }
     }
     // No record is that new: start with the next one.

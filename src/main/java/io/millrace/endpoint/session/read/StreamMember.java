@@ -1,5 +1,7 @@
 package io.millrace.endpoint.session.read;
 
+import io.millrace.endpoint.session.cursor.StreamCursor;
+
 /** The member of a group, as the {@link RecordStream} that reads for it sees it. */
 public interface StreamMember {
   /** The client has changed its credit by this many records. */

@@ -1,5 +1,9 @@
 package io.millrace.endpoint.session.read;
 
+import static io.millrace.endpoint.session.cursor.StreamCursor.State.BEHIND;
+import static io.millrace.endpoint.session.cursor.StreamCursor.State.SCANNING;
+import static io.millrace.endpoint.session.cursor.StreamCursor.State.TAILING;
+
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
@@ -12,7 +16,9 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SharedOffsets;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.UnparsedSchemaException;
+import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.endpoint.session.feed.ReplicaReads;
+import io.millrace.endpoint.session.tail.Broadcasts;
 import io.millrace.filter.Filtered;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
@@ -36,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The reader for those cursors of one stream that are behind: one fetch at a time, for several
- * cursors in turn, never more than the credit allows, and only while the socket keeps up. Records
- * that cannot be delivered are dropped and read again later. Each read waits for its turn in the
+ * cursors at once, never more than the credit allows, and only while the socket keeps up. Records
+ * that cannot be delivered are dropped and read again later. Each read waits for a permit of the
  * {@link LoopQueues}.
  *
  * <p>Threading: its session's.
@@ -50,13 +56,13 @@ final class StreamReader {
 
   private final RecordStream stream;
   private final SessionLoop loop;
-  private final CursorRetries retries;
+  final ReadFailures failures;
   private final Pump pump = new Pump(this::step);
   private Set<StreamCursor> wanting = new LinkedHashSet<>(2);
   private boolean isQueued;
 
-  /** Its turn among the loop's reads, until the records are delivered or dropped. */
-  private @Nullable Promise<Void> turn;
+  /** Its permit among the loop's reads, until the records are delivered or dropped. */
+  private @Nullable Promise<Void> permit;
 
   /** The fetch or lookup in progress. The reply to a cancelled one is dropped. */
   private @Nullable Call call;
@@ -76,13 +82,13 @@ final class StreamReader {
 
   StreamReader(RecordStream stream) {
     this.stream = stream;
-    this.retries = new CursorRetries(stream);
+    this.failures = new ReadFailures(stream);
     this.loop = stream.session().loop();
   }
 
   /** Queues a cursor if it is behind and not paused, otherwise removes it. */
   void updateQueue(StreamCursor cursor) {
-    if (cursor.state == StreamCursor.State.BEHIND && stream.admit(cursor)) {
+    if (cursor.isIn(BEHIND) && stream.admit(cursor)) {
       wanting.add(cursor);
     } else {
       wanting.remove(cursor);
@@ -91,20 +97,21 @@ final class StreamReader {
 
   void forget(StreamCursor cursor) {
     wanting.remove(cursor);
-    AvroDelivery delivery = unfinished;
-    if (delivery != null && delivery.cursor() == cursor) {
-      unfinished = null;
-      delivery.abandon();
+    if (unfinished != null && unfinished.cursor() == cursor) {
+      abandonDelivery();
     }
   }
 
   /** Cancels the fetch and the delivery in progress; the cursors concerned must be queued again. */
   void cancel() {
     cancelFetch();
-    AvroDelivery delivery = unfinished;
-    unfinished = null;
-    if (delivery != null) {
-      delivery.abandon();
+    abandonDelivery();
+  }
+
+  private void abandonDelivery() {
+    if (unfinished != null) {
+      unfinished.abandon();
+      unfinished = null;
     }
   }
 
@@ -115,13 +122,13 @@ final class StreamReader {
     if (cancelled != null) {
       cancelled.waiting.cancel();
     }
-    endTurn();
+    releasePermit();
   }
 
-  private void endTurn() {
-    Promise<Void> ended = turn;
+  private void releasePermit() {
+    Promise<Void> ended = permit;
     if (ended != null && call == null && scans == 0) {
-      turn = null;
+      permit = null;
       ended.complete();
     }
   }
@@ -144,10 +151,10 @@ final class StreamReader {
     if (delivery != null) {
       proceed(delivery);
     }
-    endTurn();
-    if (!isQueued && turn == null && call == null && wantsToRead()) {
+    releasePermit();
+    if (!isQueued && permit == null && call == null && wantsToRead()) {
       isQueued = true;
-      loop.queues().reads(priority).hold(this::onTurn);
+      loop.queues().reads(priority).hold(this::onPermit);
     }
   }
 
@@ -155,17 +162,17 @@ final class StreamReader {
     return unfinished == null && !wanting.isEmpty() && stream.mayRead();
   }
 
-  private void onTurn(Promise<Void> own) {
+  private void onPermit(Promise<Void> own) {
     isQueued = false;
     if (!wantsToRead()) {
       own.complete();
       return;
     }
-    turn = own;
+    permit = own;
     Call begun = new Call();
     call = begun;
     StreamFilter filter = stream.filter();
-    SharedReads shared = stream.shared();
+    SharedReads shared = stream.shared;
     // A filtered stream scans for itself only while a worker is free, and no crowd is arriving.
     boolean isInCrowd =
         shared.filteredReads >= Scans.MAX_RUNNING
@@ -176,7 +183,7 @@ final class StreamReader {
     } else if (filter == null) {
       fetch(begun, isInCrowd);
     } else if (isInCrowd && wanting.stream().anyMatch(filter::canShare)) {
-      turn = null;
+      permit = null;
       own.complete(); // The more wait for one lookup, the better.
       share(begun, filter);
     } else {
@@ -191,12 +198,12 @@ final class StreamReader {
    * would read a whole batch.
    */
   private void share(Call begun, StreamFilter filter) {
-    List<StreamCursor> cursors = takeTurn(filter::canShare);
+    List<StreamCursor> cursors = takeNext(filter::canShare);
     SharedOffsets offsets = loop.sharedOffsets();
     offsets
         .find(
             cursors.stream()
-                .map(cursor -> offsets.endOf(cursor.partition, stream.session().isolation()))
+                .map(cursor -> offsets.endOf(cursor.partition(), stream.session().isolation()))
                 .toList(),
             priority)
         .onComplete(
@@ -206,10 +213,10 @@ final class StreamReader {
               }
               for (int i = 0; i < cursors.size(); i++) {
                 StreamCursor cursor = cursors.get(i);
-                if (cursor.state == StreamCursor.State.BEHIND && ends.succeeded()) {
-                  share(filter, cursor, ends.result().get(i));
+                if (cursor.isIn(BEHIND) && ends.succeeded()) {
+                  share(cursor, ends.result().get(i));
                 } else {
-                  cursor.scansAlone = true; // Its own read reports the failure.
+                  cursor.scanAlone(true); // Its own read reports the failure.
                 }
                 updateQueue(cursor);
               }
@@ -231,17 +238,15 @@ final class StreamReader {
     boolean hasServed = false;
     while (wantsToRead() && (!hasServed || loop.scheduler().hasTime())) {
       StreamCursor cursor = wanting.iterator().next();
-      long before = cursor.position;
-      RecordSlice records = stream.shared().recent.recordsFor(stream.session(), cursor);
+      long before = cursor.position();
+      RecordSlice records = stream.shared.recent.recordsFor(stream.session(), cursor);
       if (records != null && !stream.skips(cursor)) {
         deliver(cursor, records);
       }
-      if (cursor.state == StreamCursor.State.BEHIND
-          && cursor.position >= cursor.seenEndOffset
-          && stream.mayRead()) {
-        stream.shared().broadcasts.joinIfLevel(stream, cursor);
+      if (cursor.isIn(BEHIND) && cursor.hasSeenEnd() && stream.mayRead()) {
+        stream.shared.broadcasts.joinIfLevel(stream.tails, cursor);
       }
-      if (cursor.state == StreamCursor.State.BEHIND && cursor.position == before) {
+      if (cursor.isIn(BEHIND) && cursor.position() == before) {
         break;
       }
       hasServed = true;
@@ -252,23 +257,22 @@ final class StreamReader {
     return hasServed;
   }
 
-  private void share(StreamFilter filter, StreamCursor cursor, OffsetResult end) {
+  private void share(StreamCursor cursor, OffsetResult end) {
     if (end.error() != ErrorCode.NONE) {
-      retries.onFailure(cursor, ReadResult.failed(end.error(), end.reason()));
+      failures.onFailure(cursor, ReadResult.failed(end.error(), end.reason()));
     } else if (cursor.precedes(end.leaderEpoch())) {
-      retries.compare(cursor, end.leaderEpoch());
-    } else if (cursor.position < end.logStartOffset() || cursor.position > end.offset()) {
-      cursor.scansAlone = true;
+      failures.compare(cursor, end.leaderEpoch());
+    } else if (cursor.position() < end.logStartOffset() || cursor.position() > end.offset()) {
+      cursor.scanAlone(true);
     } else {
-      cursor.leaderEpoch = Math.max(cursor.leaderEpoch, end.leaderEpoch());
-      cursor.endOffset = end.offset();
+      cursor.onAnswered(end.leaderEpoch(), end.offset());
       priority = Priority.LIVE;
-      filter.share(cursor);
+      stream.tails.joinScan(cursor);
     }
   }
 
   private void fetch(Call begun, boolean isInCrowd) {
-    List<StreamCursor> cursors = takeTurn(any -> true);
+    List<StreamCursor> cursors = takeNext(any -> true);
     int maxBytes = maxBytes();
     List<FetchRequest.Entry> entries = new ArrayList<>(cursors.size());
     Isolation isolation = loop.readIsolation(stream.session().isolation());
@@ -278,11 +282,13 @@ final class StreamReader {
 
       entries.add(
           new FetchRequest.Entry(
-              cursor.partition,
-              cursor.position,
-              loop.leaderEpoch(cursor.partition),
-              cursor.table == null ? maxBytes : cursor.table.readBytes(cursor.position, maxBytes),
-              hint.isEmpty() && cursor.mayReadReplica(stream),
+              cursor.partition(),
+              cursor.position(),
+              loop.leaderEpoch(cursor.partition()),
+              cursor.table() == null
+                  ? maxBytes
+                  : cursor.table().readBytes(cursor.position(), maxBytes),
+              hint.isEmpty() && mayReadReplica(cursor),
               isolation,
               hint));
     }
@@ -296,21 +302,27 @@ final class StreamReader {
             .fetch(
                 request,
                 reply ->
-                    delivery.execute(
-                        () -> {
-                          if (call == begun) {
-                            onReply(cursors, entries, reply, isInCrowd);
-                          } else {
-                            reply.results().forEach(ReadResult::releaseRecords);
-                          }
-                        }));
+                    delivery.execute(() -> onReply(begun, cursors, entries, reply, isInCrowd)));
+  }
+
+  /**
+   * Whether this node's replica may serve a cursor. The leader serves a table, whose rows its key
+   * index names, and a cursor that skips to its end. It also gives a filtered cursor the end at
+   * which that has caught up.
+   */
+  private boolean mayReadReplica(StreamCursor cursor) {
+    return !cursor.asksLeader()
+        && cursor.table() == null
+        && !stream.skips(cursor)
+        && (stream.filter() == null || cursor.position() < cursor.endOffset())
+        && ReplicaReads.areAllowed(loop, cursor.partition());
   }
 
   /** Takes the cursors that have waited longest. */
-  private List<StreamCursor> takeTurn(Predicate<StreamCursor> which) {
+  private List<StreamCursor> takeNext(Predicate<StreamCursor> which) {
     StreamFilter filter = stream.filter();
     int most =
-        filter == null ? MAX_CURSORS_PER_FETCH : filter.hints().maxEntries(MAX_CURSORS_PER_FETCH);
+        filter == null ? MAX_CURSORS_PER_FETCH : filter.hints.maxEntries(MAX_CURSORS_PER_FETCH);
     List<StreamCursor> cursors = wanting.stream().filter(which).limit(most).toList();
     cursors.forEach(wanting::remove);
     return cursors;
@@ -339,10 +351,15 @@ final class StreamReader {
   }
 
   private void onReply(
+      Call begun,
       List<StreamCursor> cursors,
       List<FetchRequest.Entry> entries,
       FetchReply reply,
       boolean wasInCrowd) {
+    if (call != begun) {
+      reply.results().forEach(ReadResult::releaseRecords);
+      return;
+    }
     boolean isAtEnd = true;
     boolean anySlice = reply.results().stream().anyMatch(result -> result.slice().isPresent());
     boolean isCrowded = wasInCrowd || loop.scans().isCrowded();
@@ -352,19 +369,15 @@ final class StreamReader {
       ReadResult result = reply.results().get(i);
       long before = entries.get(i).offset();
       boolean current =
-          cursor.state == StreamCursor.State.BEHIND
-              && cursor.position == before
-              && !stream.isPaused(cursor);
-      cursor.asksLeader = ReplicaReads.needsLeader(loop, entries.get(i), result, anySlice);
-      if (current && !cursor.asksLeader) {
+          cursor.isIn(BEHIND) && cursor.position() == before && !stream.isPaused(cursor);
+      cursor.askLeader(ReplicaReads.needsLeader(loop, entries.get(i), result, anySlice));
+      if (current && !cursor.asksLeader()) {
         take(cursor, result, entries.get(i).fromFollower(), anySlice, isCrowded);
       } else {
-        result.slice().ifPresent(RecordSlice::release);
+        result.releaseRecords();
       }
-      isAtEnd &=
-          cursor.state == StreamCursor.State.TAILING
-              || cursor.position >= result.lastStableOffset();
-      if (cursor.position == before) {
+      isAtEnd &= cursor.isIn(TAILING) || cursor.position() >= result.lastStableOffset();
+      if (cursor.position() == before) {
         updateQueue(cursor);
       } else {
         served.add(cursor);
@@ -385,33 +398,31 @@ final class StreamReader {
     if (cursor.precedes(result.leaderEpoch())
         && (result.error() == ErrorCode.NONE || result.error() == ErrorCode.OFFSET_OUT_OF_RANGE)) {
       result.releaseRecords();
-      retries.compare(cursor, result.leaderEpoch());
+      failures.compare(cursor, result.leaderEpoch());
       return;
     }
     if (result.error() != ErrorCode.NONE) {
-      result.slice().ifPresent(RecordSlice::release);
-      retries.onFailure(cursor, result);
+      result.releaseRecords();
+      failures.onFailure(cursor, result);
       return;
     }
-    cursor.leaderEpoch = Math.max(cursor.leaderEpoch, result.leaderEpoch());
     StreamFilter filter = stream.filter();
-    if (filter != null) {
-      cursor.endOffset = Math.max(fromFollower ? cursor.endOffset : 0, result.lastStableOffset());
-    }
+    long end = Math.max(fromFollower ? cursor.endOffset() : 0, result.lastStableOffset());
+    cursor.onAnswered(result.leaderEpoch(), filter == null ? cursor.endOffset() : end);
     if (result.slice().isPresent()) {
       takeRecords(cursor, result, result.slice().get(), isCrowded);
-      if (filter == null && cursor.position >= result.lastStableOffset()) {
+      if (filter == null && cursor.position() >= result.lastStableOffset()) {
         onEndRead(cursor, fromFollower);
       }
-    } else if (cursor.position >= result.lastStableOffset() && !cursor.isInFirstPass()) {
+    } else if (cursor.position() >= result.lastStableOffset() && !cursor.isInFirstPass()) {
       if (filter == null) {
-        stream.shared().broadcasts.join(stream, cursor, result.lastStableOffset());
+        stream.shared.broadcasts.join(stream.tails, cursor, result.lastStableOffset());
       } else {
-        filter.share(cursor);
+        stream.tails.joinScan(cursor);
       }
     } else if (!anySlice) {
       // There should be records, but no cursor got any: wait, to avoid a busy loop.
-      retries.retryLater(cursor);
+      failures.retryLater(cursor);
     }
   }
 
@@ -420,17 +431,17 @@ final class StreamReader {
    * its next read would never be empty. It would then keep encoding the records for itself.
    */
   private void onEndRead(StreamCursor cursor, boolean fromFollower) {
-    Broadcasts broadcasts = stream.shared().broadcasts;
-    cursor.seenEndOffset = fromFollower ? cursor.seenEndOffset : cursor.position;
-    if (!broadcasts.has(stream, cursor) && loop.queues().reads(priority).waiting() == 0) {
+    Broadcasts broadcasts = stream.shared.broadcasts;
+    if (!fromFollower) {
+      cursor.onEndRead();
+    }
+    if (!broadcasts.has(stream.tails, cursor) && loop.queues().reads(priority).waiting() == 0) {
       return;
     }
-    if (cursor.position < cursor.seenEndOffset) {
-      cursor.asksLeader = true;
-    } else if (cursor.state == StreamCursor.State.BEHIND
-        && unfinished == null
-        && stream.mayRead()) {
-      broadcasts.join(stream, cursor, cursor.position);
+    if (!cursor.hasSeenEnd()) {
+      cursor.askLeader(true);
+    } else if (cursor.isIn(BEHIND) && unfinished == null && stream.mayRead()) {
+      broadcasts.join(stream.tails, cursor, cursor.position());
     }
   }
 
@@ -439,35 +450,36 @@ final class StreamReader {
     StreamFilter filter = stream.filter();
     RecordSlice slice;
     try {
-      if (cursor.table != null && cursor.table.mayMissTombstone(result, read, cursor.position)) {
-        cursor.table.onAtEnd(loop.nowNanos());
-        stream.gap(cursor, cursor.position, "compaction");
+      if (cursor.table() != null
+          && cursor.table().mayMissTombstone(result, read, cursor.position())) {
+        cursor.table().onAtEnd(loop.nowNanos());
+        stream.gap(cursor, cursor.position(), "compaction");
       }
       slice = loop.visible(stream.session().isolation(), result, read);
     } catch (IOException e) {
       read.release();
-      retries.retryLater(cursor);
+      failures.retryLater(cursor);
       return;
     }
     if (filter == null) {
-      cursor.failures = 0;
+      cursor.onReadSucceeded();
     }
     if (slice.sizeBytes() == 0) {
       slice.release();
-      cursor.leaderEpoch = result.leaderEpoch();
-      stream.delivered(cursor, Math.max(cursor.position, slice.nextOffset()), 0, 0);
+      cursor.onServedBy(result.leaderEpoch());
+      stream.delivered(cursor, Math.max(cursor.position(), slice.nextOffset()), 0, 0);
     } else if (stream.skips(cursor)) {
       slice.release();
-      cursor.slow = false;
-      stream.gap(cursor, Math.max(cursor.position, result.lastStableOffset()), "skipped");
+      cursor.onSkippedToEnd();
+      stream.gap(cursor, Math.max(cursor.position(), result.lastStableOffset()), "skipped");
     } else if (unfinished != null || !stream.mayRead()) {
       slice.release();
     } else if (filter == null) {
-      cursor.leaderEpoch = result.leaderEpoch();
-      if (slice.baseOffset() > cursor.position) {
+      cursor.onServedBy(result.leaderEpoch());
+      if (slice.baseOffset() > cursor.position()) {
         stream.gap(cursor, slice.baseOffset(), "compaction");
       }
-      RecordSlice shared = stream.shared().recent.share(stream.session(), cursor, slice);
+      RecordSlice shared = stream.shared.recent.share(stream.session(), cursor, slice);
       if (shared == null) {
         deliverAndMeasure(cursor, read, slice);
       } else {
@@ -476,35 +488,34 @@ final class StreamReader {
       }
     } else if (filter.shouldShare(cursor, result, slice, isCrowded)) {
       slice.release();
-      filter.share(cursor);
+      stream.tails.joinScan(cursor);
     } else if (result.isSkipped()) {
       slice.release();
-      cursor.failures = 0;
-      cursor.scansAlone = false;
-      filter.hints().count(result);
-      filter.onSkipped(cursor, slice.nextOffset(), result.leaderEpoch());
+      cursor.onReadSucceeded();
+      cursor.scanAlone(false);
+      filter.hints.count(result);
+      stream.tails.onSkipped(cursor, slice.nextOffset(), result.leaderEpoch());
     } else {
-      cursor.state = StreamCursor.State.SCANNING;
-      filter.hints().count(result);
+      cursor.toScanning();
+      filter.hints.count(result);
       scans++;
+      int epoch = result.leaderEpoch();
       filter
           .scan(cursor, slice)
           .onComplete(
-              done ->
-                  loop.schedule(
-                      priority, () -> onScanned(filter, cursor, result.leaderEpoch(), done)));
+              done -> loop.schedule(priority, () -> onScanned(filter, cursor, epoch, done)));
     }
   }
 
   /** Delivers the visible part of a read, and learns how much to read for a credit of records. */
   private void deliverAndMeasure(StreamCursor cursor, RecordSlice read, RecordSlice visible) {
     double bytesPerOffset = (double) read.sizeBytes() / (read.nextOffset() - read.baseOffset());
-    long position = cursor.position;
+    long position = cursor.position();
     long credit = stream.credit().records();
     deliver(cursor, visible);
     long used = credit - stream.credit().records();
-    if (used > 0 && cursor.position > position) {
-      bytesPerRecord = (long) Math.ceil(bytesPerOffset * (cursor.position - position) / used);
+    if (used > 0 && cursor.position() > position) {
+      bytesPerRecord = (long) Math.ceil(bytesPerOffset * (cursor.position() - position) / used);
     }
   }
 
@@ -512,17 +523,20 @@ final class StreamReader {
       StreamFilter filter, StreamCursor cursor, int leaderEpoch, AsyncResult<Filtered> done) {
     scans--;
     // Otherwise it was moved or dropped meanwhile.
-    if (cursor.state == StreamCursor.State.SCANNING) {
-      cursor.state = StreamCursor.State.BEHIND;
+    if (cursor.isIn(SCANNING)) {
+      cursor.toBehind();
       if (done.failed()) {
-        StreamException cause = StreamException.of(done.cause());
-        retries.onFailure(
-            cursor, ReadResult.failed(cause.code(), String.valueOf(cause.getMessage())));
+        failures.onFailure(cursor, StreamException.of(done.cause()));
       } else if (unfinished == null && stream.mayRead() && !stream.isPaused(cursor)) {
-        cursor.failures = 0;
-        cursor.leaderEpoch = leaderEpoch;
-        deliver(cursor, done.result());
-        filter.onScanned(cursor, done.result());
+        cursor.onReadSucceeded();
+        cursor.onServedBy(leaderEpoch);
+        Filtered filtered = done.result();
+        if (filtered.records() == 0) {
+          stream.delivered(cursor, filtered.nextOffset(), 0, 0);
+        } else {
+          deliver(cursor, filtered.slice());
+        }
+        filter.onScanned(cursor, filtered);
       }
       updateQueue(cursor);
     }
@@ -530,14 +544,6 @@ final class StreamReader {
     stream.session().throttle().onFiltered();
     stream.checkCaughtUp();
     pump();
-  }
-
-  private void deliver(StreamCursor cursor, Filtered filtered) {
-    if (filtered.records() == 0) {
-      stream.delivered(cursor, filtered.nextOffset(), 0, 0);
-    } else {
-      deliver(cursor, filtered.slice());
-    }
   }
 
   private void deliver(StreamCursor cursor, RecordSlice slice) {
@@ -548,12 +554,12 @@ final class StreamReader {
     try {
       JsonDelivery.deliver(stream, cursor, slice);
     } catch (UnparsedSchemaException e) {
-      cursor.state = StreamCursor.State.RETRYING;
-      e.whenParsed(() -> retries.retry(cursor));
+      cursor.toRetrying();
+      e.whenParsed(() -> failures.retry(cursor));
     } catch (StreamException e) {
-      retries.onFailure(cursor, ReadResult.failed(e.code(), String.valueOf(e.getMessage())));
+      failures.onFailure(cursor, e);
     } catch (IOException e) {
-      retries.retryLater(cursor);
+      failures.retryLater(cursor);
     } finally {
       slice.release();
     }
@@ -566,9 +572,8 @@ final class StreamReader {
         unfinished = null;
       }
     } catch (IOException e) {
-      unfinished = null;
-      delivery.abandon();
-      retries.retryLater(delivery.cursor());
+      abandonDelivery();
+      failures.retryLater(delivery.cursor());
     }
   }
 }

@@ -4,7 +4,11 @@ import io.millrace.bus.client.KeyClient;
 import io.millrace.endpoint.BoundedCalls;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
-import io.millrace.endpoint.session.read.StartResolver.StartPosition;
+import io.millrace.endpoint.session.cursor.LiveViews;
+import io.millrace.endpoint.session.cursor.StartPosition;
+import io.millrace.endpoint.session.cursor.StreamCursor;
+import io.millrace.endpoint.session.cursor.TableCursor;
+import io.millrace.endpoint.session.cursor.TableMemory;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
@@ -67,8 +71,8 @@ public final class TableStart {
   public static long heapBytes(Collection<StreamCursor> cursors) {
     long sizeBytes = TABLE_BYTES;
     for (StreamCursor cursor : cursors) {
-      sizeBytes += cursor.table == null ? 0 : cursor.table.heapBytes();
-      sizeBytes += cursor.rows == null ? 0 : cursor.rows.heapBytes();
+      sizeBytes += cursor.table() == null ? 0 : cursor.table().heapBytes();
+      sizeBytes += cursor.rows() == null ? 0 : cursor.rows().heapBytes();
     }
     return sizeBytes;
   }
@@ -102,7 +106,7 @@ public final class TableStart {
                       listedKeys().compose(keys -> begin(List.copyOf(cursors), keys, positions))));
     }
     for (StreamCursor cursor : cursors) {
-      cursor.table = TableCursor.resumed(loop, topicOf(cursor), cursor.partition.partition());
+      cursor.useTable(newTable(cursor), null);
     }
     return from instanceof StartSpec.Resume resume
         ? found.compose(
@@ -114,7 +118,7 @@ public final class TableStart {
       StartSpec.Resume from, Collection<StreamCursor> cursors) {
     Map<StreamCursor, Long> ends = new HashMap<>();
     for (StreamCursor cursor : cursors) {
-      ResumeToken.Position end = from.positions().get(ResumeToken.snapshotOf(cursor.partition));
+      ResumeToken.Position end = from.positions().get(ResumeToken.snapshotOf(cursor.partition()));
       if (end != null) {
         ends.put(cursor, end.nextOffset());
       }
@@ -122,12 +126,10 @@ public final class TableStart {
     return BoundedCalls.forEach(
         List.copyOf(ends.entrySet()),
         PARTITIONS_AT_ONCE,
-        end -> {
-          StreamCursor cursor = end.getKey();
-          return TableCursor.interrupted(
-                  loop, topicOf(cursor), cursor.partition.partition(), end.getValue())
-              .onSuccess(table -> cursor.table = table);
-        });
+        end ->
+            newTable(end.getKey())
+                .continueTo(end.getValue())
+                .onSuccess(table -> end.getKey().useTable(table, null)));
   }
 
   /** Follows the settings of the topics. */
@@ -153,28 +155,21 @@ public final class TableStart {
             cursors,
             PARTITIONS_AT_ONCE,
             cursor ->
-                tableOf(cursor, keys)
+                newTable(cursor)
+                    .begin(query, keys)
                     .onSuccess(
                         table -> {
-                          cursor.table = table;
-                          cursor.rows =
-                              isLiveView() ? liveViews.open(session, cursor, query) : null;
+                          cursor.useTable(
+                              table, isLiveView() ? liveViews.open(session, cursor, query) : null);
                           positions.computeIfPresent(
-                              cursor.partition,
+                              cursor.partition(),
                               (id, first) -> StartPosition.at(table.nextWanted(first.offset())));
                         }))
         .map(positions);
   }
 
-  private Future<TableCursor> tableOf(StreamCursor cursor, Optional<List<ByteBuffer>> keys) {
-    Supplier<TopicImage> topic = topicOf(cursor);
-    int partition = cursor.partition.partition();
-    return RoomListing.prefixOf(topic.get(), query)
-        .map(prefix -> TableCursor.beginRoom(loop, topic, partition, prefix))
-        .orElseGet(() -> TableCursor.begin(loop, topic, partition, keys));
-  }
-
-  private Supplier<TopicImage> topicOf(StreamCursor cursor) {
-    return () -> Objects.requireNonNull(topics.get(cursor.topic));
+  private TableCursor newTable(StreamCursor cursor) {
+    Supplier<TopicImage> topic = () -> Objects.requireNonNull(topics.get(cursor.topic()));
+    return new TableCursor(loop, topic, cursor.partition().partition());
   }
 }

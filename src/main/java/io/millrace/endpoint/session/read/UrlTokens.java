@@ -2,6 +2,7 @@ package io.millrace.endpoint.session.read;
 
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.UrlOptions;
+import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Progress;
@@ -60,7 +61,7 @@ final class UrlTokens {
   void writeMember(StreamCursor cursor, long nextOffset, ByteBuf head) {
     if (isInNextMessage()) {
       isDue = false;
-      writeMember(stream.resumeToken().movedTo(cursor.partition, nextOffset).toText(), head);
+      writeMember(stream.resumeToken().movedTo(cursor.partition(), nextOffset).toText(), head);
     }
   }
 
@@ -83,13 +84,13 @@ final class UrlTokens {
   /** A token takes the place of the positions, which would not fit for a hundred partitions. */
   void sendSubscribed() {
     if (!isInEachMessage()) {
-      session.send(new Subscribed(stream.id(), stream.positions()));
+      session.send(new Subscribed(stream.id(), stream.cursors.positions()));
       return;
     }
     ByteBuf message = session.encode(new Subscribed(stream.id(), List.of()));
     writeMember(token(), reopened(message));
     // A table's reader discards its rows when the topic has another id.
-    stream.positions().stream()
+    stream.cursors.positions().stream()
         .findFirst()
         .ifPresent(
             any -> ByteBufUtil.writeAscii(message, ",\"topicId\":\"" + any.getTopicId() + "\""));
@@ -98,7 +99,7 @@ final class UrlTokens {
 
   /** Reports the records that a filter has skipped. */
   void sendProgress(long undecodableRecords) {
-    List<Position> positions = isInEachMessage() ? List.of() : stream.positions();
+    List<Position> positions = isInEachMessage() ? List.of() : stream.cursors.positions();
     session.send(new Progress(stream.id(), positions, take(), undecodableRecords));
     session.liveness.onProgress();
   }

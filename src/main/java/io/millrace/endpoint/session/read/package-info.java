@@ -1,8 +1,7 @@
 /**
- * The reading of records for sessions: streams with their cursors, the reads that they share,
- * filters, tables and lookups by key.
+ * The streams of sessions: where each starts, its credit, and its own reads while it is behind.
  *
- * <p>Threading: the event loop of the session; all loops share {@code TableMemory}.
+ * <p>Threading: the event loop of the session.
  */
 @org.jspecify.annotations.NullMarked
 package io.millrace.endpoint.session.read;

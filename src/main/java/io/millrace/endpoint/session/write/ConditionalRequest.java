@@ -13,7 +13,7 @@ import io.millrace.endpoint.session.OldRecords;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
-import io.millrace.endpoint.session.read.KeyLookup;
+import io.millrace.endpoint.session.search.KeyLookup;
 import io.millrace.model.Acks;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;

@@ -9,7 +9,7 @@ import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
-import io.millrace.endpoint.session.read.KeyLookup;
+import io.millrace.endpoint.session.search.KeyLookup;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PublicReason;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.tail.Tail;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Gap;

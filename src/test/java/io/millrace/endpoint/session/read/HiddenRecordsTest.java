@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.session.SessionFixture;
+import io.millrace.endpoint.session.search.LastRecords;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.WireFormat;

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.session.SessionFixture;
+import io.millrace.endpoint.session.search.LastMatches;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Error;

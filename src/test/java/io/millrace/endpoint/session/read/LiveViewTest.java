@@ -4,6 +4,7 @@ import static io.millrace.endpoint.session.read.FilteredReader.subscription;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.session.SessionFixture;
+import io.millrace.endpoint.session.cursor.LiveViews;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;

@@ -8,6 +8,7 @@ import io.millrace.endpoint.session.Pace;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.endpoint.session.UrlOptions;
 import io.millrace.endpoint.session.UrlOptions.Tokens;
+import io.millrace.endpoint.session.tail.SharedRecords;
 import io.millrace.filter.Query;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ResumeToken;
