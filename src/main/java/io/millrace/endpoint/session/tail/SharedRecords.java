@@ -75,7 +75,6 @@ public final class SharedRecords implements AutoCloseable {
     if (slice.sizeBytes() > loop.limits().tailBufferBytes()) {
       return false;
     }
-
     RecordSchemas.View own = stream.session().decoder(stream.id());
     Subscriber.Form form = stream.form(own != null, isPaced);
     Encoded batch = encoded.get(form);
@@ -130,14 +129,14 @@ public final class SharedRecords implements AutoCloseable {
    * a short header of its own. Owns one reference of every body until it is released.
    */
   public final class Encoded {
-
     private final List<SharedBody> bodies = new ArrayList<>();
     private final List<RecordsRange> ranges = new ArrayList<>();
     private long records;
     private long sizeBytes;
 
-    private void encodeAvro(StreamCursor names, int messageMaxBytes) throws IOException {
-      int batchesMaxBytes = RecordsEncoder.avroBatchesBytes(messageMaxBytes, names.topic().value());
+    private void encodeAvro(StreamCursor cursor, int messageMaxBytes) throws IOException {
+      int batchesMaxBytes =
+          RecordsEncoder.avroBatchesBytes(messageMaxBytes, cursor.topic().value());
       records = Math.min(slice.offsetCount(), slice.nextOffset() - fromOffset);
       sizeBytes = slice.sizeBytes();
       for (int at = 0; at < slice.sizeBytes(); ) {
@@ -146,9 +145,9 @@ public final class SharedRecords implements AutoCloseable {
         ByteBuf body = newBody(HEADER_BYTES + size);
         RecordsRange range =
             new RecordsRange(
-                names.topic().value(),
-                names.topicIdText(),
-                names.partition().partition(),
+                cursor.topic().value(),
+                cursor.topicIdText(),
+                cursor.partition().partition(),
                 fromOffset,
                 last ? nextOffset() : fromOffset,
                 leaderEpoch,
@@ -164,7 +163,7 @@ public final class SharedRecords implements AutoCloseable {
       }
     }
 
-    private void encodeJson(StreamCursor names, @Nullable ContentDecoder decoder, int bodyMaxBytes)
+    private void encodeJson(StreamCursor cursor, @Nullable ContentDecoder decoder, int bodyMaxBytes)
         throws IOException {
       try (JsonRecords json = RecordsBodies.open(loop, slice, fromOffset, decoder)) {
         int expectedBytes = RecordsBodies.expectedBytes(slice.sizeBytes(), bodyMaxBytes);
@@ -172,9 +171,9 @@ public final class SharedRecords implements AutoCloseable {
           ByteBuf body = newBody(expectedBytes);
           RecordsRange range =
               json.writeBody(
-                  names.topic().value(),
-                  names.topicIdText(),
-                  names.partition().partition(),
+                  cursor.topic().value(),
+                  cursor.topicIdText(),
+                  cursor.partition().partition(),
                   leaderEpoch,
                   Long.MAX_VALUE,
                   Long.MAX_VALUE,
