@@ -46,10 +46,10 @@ public enum SplitRisk {
     return text.formatted(who);
   }
 
-  /** The same about a connection's client. */
+  /** The same about a connection's client, which has no id over HTTP. */
   public String describe(String clientId, String address) {
-    return describe(
-        "'%s' at %s".formatted(Refusals.printable(shortened(clientId)), Refusals.host(address)));
+    String name = clientId.isEmpty() ? "" : "'" + Refusals.printable(shortened(clientId)) + "' ";
+    return describe(name + "at " + Refusals.host(address));
   }
 
   static String shortened(String clientId) {

@@ -449,7 +449,7 @@ process.exit(0);
 
     // when / then
     assertThat(broker.talk("topic", "split", "ledger").err())
-        .contains("with ifEndOffset: each such write fails", "--force");
+        .contains("writer at 127.0.0.1 with ifEndOffset: each such write fails", "--force");
     assertThat(broker.split("named-ledger")).contains("warnings:", "uses ifEndOffset");
     broker.web().post("/v1/topics/named-ledger/records?ifEndOffset=1", record);
   }
@@ -543,6 +543,38 @@ process.exit(0);
     // then
     assertThat(broker.done("topic", "describe", result)).contains("2 partitions", setting);
     assertThat(broker.values(result)).hasLineCount(records);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "checked-keys, confluent.key.schema.validation=true",
+    "checked-values, confluent.value.schema.validation=true",
+    "checked-times, message.timestamp.before.max.ms=5000"
+  })
+  void shouldTurnOnTheChecksOfACopyOnlyAfterItsRecords(String topic, String check)
+      throws Exception {
+    // given: records that the check would refuse in the copy
+    broker.done("topic", "create", topic, "--config", "cleanup.policy=compact");
+    send(topic, 1);
+    broker.done("topic", "alter", topic, "--config", check);
+
+    // when
+    followRefusal(topic);
+
+    // then
+    assertThat(broker.values(topic + "-2")).hasLineCount(KEYS);
+    assertThat(broker.done("topic", "describe", topic + "-2"))
+        .contains("cleanup.policy=compact", check);
+  }
+
+  @Test
+  void shouldSayWhatTheWritersOfACopyNeed() {
+    // given
+    broker.done("topic", "create", "moved", "--config", "cleanup.policy=compact");
+
+    // when / then
+    assertThat(broker.talk("topic", "split", "moved").err())
+        .contains("schemas", "partitioner=murmur2_random");
   }
 
   @Test

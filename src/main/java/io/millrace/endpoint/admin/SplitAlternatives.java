@@ -6,7 +6,10 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.SplitObstacle;
 import io.millrace.model.image.TopicImage;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The other ways to more partitions, for a topic whose split is refused. Each text ends with one
@@ -19,6 +22,13 @@ record SplitAlternatives(TopicImage topic, SettingValues values, boolean showsSe
   /** The length of a topic's name, less the room for a suffix. */
   private static final int MAX_STEM_CHARS = 240;
 
+  /** The settings that a copy gets after its records, which are old and name another subject. */
+  private static final Set<String> CHECKS_OF_NEW_RECORDS =
+      Set.of(
+          TopicSettings.KEY_SCHEMA_VALIDATION.name(),
+          TopicSettings.VALUE_SCHEMA_VALIDATION.name(),
+          TopicSettings.MESSAGE_TIMESTAMP_BEFORE_MAX_MS.name());
+
   String around(SplitObstacle obstacle) {
     return switch (obstacle) {
       case STATE -> "Its partition count cannot change";
@@ -28,7 +38,8 @@ record SplitAlternatives(TopicImage topic, SettingValues values, boolean showsSe
                   ShellCommand.of(
                       "millrace link promote --topic=" + topic.name(),
                       topic.readOnlyMirror().orElseThrow().link()));
-      case PRESENCE -> "Move its clients to a topic with more partitions: '%s'".formatted(create());
+      case PRESENCE ->
+          "Move its clients to a topic with more partitions: '%s'".formatted(create(name -> true));
       case KEY_INDEX ->
           "You can add partitions for new keys, if no Kafka producer writes to it. Stop its writers, and run: '%s && %s; %s'"
               .formatted(
@@ -36,11 +47,8 @@ record SplitAlternatives(TopicImage topic, SettingValues values, boolean showsSe
                   addPartitions(),
                   alter("--config key.index.enable=true"));
       case COMPACTION ->
-          "Copy it, and move its clients to the copy, where groups have no offsets. Stop its writers, and run: '%s && %s | %s'"
-              .formatted(
-                  create(),
-                  command("consume --format json"),
-                  ShellCommand.of("millrace produce --input records", successor()));
+          "Copy it, and move its clients to the copy. The copy has no group offsets, ACLs or schemas of its own, and librdkafka must write to it with partitioner=murmur2_random. Stop the writers, and run: '%s'"
+              .formatted(copy());
       case MESSAGE_IDS -> {
         String window = "--config " + TopicSettings.MESSAGE_ID_WINDOW_MS.name() + "=";
         Object present = showsSettings ? values.get(TopicSettings.MESSAGE_ID_WINDOW_MS) : "MS";
@@ -75,21 +83,35 @@ record SplitAlternatives(TopicImage topic, SettingValues values, boolean showsSe
     return ShellCommand.of("millrace " + words, topic.name().value());
   }
 
-  private String create() {
+  private String copy() {
+    String line =
+        "%s && %s | %s"
+            .formatted(
+                create(name -> !CHECKS_OF_NEW_RECORDS.contains(name)),
+                command("consume --format json"),
+                ShellCommand.of("millrace produce --input records", successor()));
+    String checks = showsSettings ? configOptions(CHECKS_OF_NEW_RECORDS::contains) : "";
+    return checks.isEmpty()
+        ? line
+        : line + " && " + ShellCommand.of("millrace topic alter" + checks, successor());
+  }
+
+  private String create(Predicate<String> takesSetting) {
     StringBuilder line = new StringBuilder("millrace topic create --partitions " + doubled());
     if (!topic.replicationGrows()) {
       line.append(" --replication-factor ")
           .append(topic.partitions().get(0).targetReplicas().size());
     }
-    if (showsSettings) {
-      new TreeMap<>(topic.settings().given())
-          .forEach(
-              (name, value) ->
-                  line.append(" --config ").append(ShellCommand.quoted(name + "=" + value)));
-    } else {
-      line.append(" --config NAME=VALUE");
-    }
+    line.append(showsSettings ? configOptions(takesSetting) : " --config NAME=VALUE");
     return ShellCommand.of(line.toString(), successor());
+  }
+
+  private String configOptions(Predicate<String> takesSetting) {
+    return new TreeMap<>(topic.settings().given())
+        .entrySet().stream()
+            .filter(each -> takesSetting.test(each.getKey()))
+            .map(each -> " --config " + ShellCommand.quoted(each.getKey() + "=" + each.getValue()))
+            .collect(Collectors.joining());
   }
 
   private String successor() {
