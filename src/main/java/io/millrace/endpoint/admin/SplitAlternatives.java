@@ -33,7 +33,7 @@ record SplitAlternatives(TopicImage topic, SettingValues values, boolean showsSe
     return switch (obstacle) {
       case STATE -> "Its partition count cannot change";
       case MIRROR ->
-          "Split the topic in the source cluster, and the mirror follows. Or end the mirroring first: '%s'"
+          "Split the topic in the source cluster. The mirror follows, but its readers can get a key's new records before its old ones. Or end the mirroring first: '%s'"
               .formatted(
                   ShellCommand.of(
                       "millrace link promote --topic=" + topic.name(),
