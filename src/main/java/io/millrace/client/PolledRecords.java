@@ -3,9 +3,12 @@ package io.millrace.client;
 import io.millrace.model.TopicPartition;
 import java.util.AbstractList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.RandomAccess;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,9 @@ final class PolledRecords extends AbstractList<ConsumerRecord> implements Random
   private final List<ConsumerRecord> records;
   private int readCount;
   private @Nullable ConsumerRecord lastTaken;
+
+  /** True from an iterator's record until it is asked in vain for another. */
+  private boolean isInLoop;
 
   /** The offsets before which the application has itself decided about a partition. */
   private final Map<TopicPartition, Long> settled = new HashMap<>();
@@ -34,6 +40,39 @@ final class PolledRecords extends AbstractList<ConsumerRecord> implements Random
       lastTaken = record;
     }
     return record;
+  }
+
+  /**
+   * An iterator that tells a loop which has finished from one that has failed at its last record.
+   */
+  @Override
+  public Iterator<ConsumerRecord> iterator() {
+    Iterator<ConsumerRecord> all = super.iterator();
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        isInLoop &= all.hasNext();
+        return all.hasNext();
+      }
+
+      @Override
+      public ConsumerRecord next() {
+        ConsumerRecord record = all.next();
+        isInLoop = true;
+        return record;
+      }
+
+      @Override
+      public void remove() {
+        all.remove();
+      }
+    };
+  }
+
+  /** Makes streams use the iterator. */
+  @Override
+  public Spliterator<ConsumerRecord> spliterator() {
+    return Spliterators.spliterator(this, Spliterator.ORDERED);
   }
 
   @Override
@@ -74,7 +113,7 @@ final class PolledRecords extends AbstractList<ConsumerRecord> implements Random
    */
   Map<TopicPartition, Long> firstUnread() {
     Map<TopicPartition, Long> offsets = new HashMap<>();
-    if (readCount < records.size()) {
+    if (readCount < records.size() || isInLoop) {
       Stream.concat(Stream.ofNullable(lastTaken), records.stream().skip(readCount))
           .forEach(
               record -> {

@@ -40,6 +40,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -284,9 +285,9 @@ class JavaServiceIT {
       // then
       assertThat(gaps)
           .containsExactlyInAnyOrder(
-              new ConsumerGap("skip", 0, 0, 20, "retention"),
+              new ConsumerGap("skip", 0, 0, 10, "retention"),
               new ConsumerGap("skip", 1, 0, 7, "reset"));
-      assertThat(log.all().toString()).contains("0 to 19 of skip-0", "0 to 6 of skip-1");
+      assertThat(log.all().toString()).contains("0 to 9 of skip-0", "0 to 6 of skip-1");
     }
   }
 
@@ -295,6 +296,8 @@ class JavaServiceIT {
     "nothing, 0, 0",
     "nothing, 4, 3",
     "nothing, 10, 11",
+    "iterate, 10, 9",
+    "iterate-to-the-end, 10, 11",
     "commit, 4, 11",
     "commit-offset, 4, 4",
     "remove, 4, 3",
@@ -315,11 +318,16 @@ class JavaServiceIT {
     try (BlockingConsumer consumer = subscribed(name, "enable.auto.commit", "true")) {
       List<ConsumerRecord> polled = consumer.poll(Await.LIMIT);
       assertThat(polled.size()).isEqualTo(10);
+      Iterator<ConsumerRecord> loop = polled.iterator();
       for (int at = 0; at < taken; at++) {
-        ConsumerRecord record = action.equals("remove") ? polled.remove(0) : polled.get(at);
+        ConsumerRecord record =
+            action.startsWith("iterate")
+                ? loop.next()
+                : action.equals("remove") ? polled.remove(0) : polled.get(at);
         assertThat(record.offset()).isEqualTo(at);
       }
       switch (action) {
+        case "iterate-to-the-end" -> assertThat(loop.hasNext()).isFalse();
         case "commit" -> consumer.commit();
         case "commit-offset" -> consumer.commit(Map.of(partition, CommittedOffset.at(taken)));
         case "seek" -> consumer.seek(StartPosition.offsets(Map.of(partition, 7L)));
