@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "reset",
     description =
-        "Reset an inactive group's committed offsets for a topic, within the log's offset range."
+        "Reset a group's committed offsets for a topic that it is not consuming, within the log's offset range."
             + " Creates the group if it does not exist.",
     sortOptions = false,
     footerHeading = "%nExamples:%n",

@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
 /** The {@code group seek} command: {@code group reset} for whole topics, as rpk spells it. */
 @Command(
     name = "seek",
-    description = "Reset an inactive group's offsets to the start, the end or a point in time.",
+    description =
+        "Reset a group's offsets in topics that it is not consuming to the start, the end or a point in time.",
     sortOptions = false)
 final class GroupSeekCommand extends Subcommand implements Callable<Integer> {
   @Mixin private ClientOptions client;

@@ -3,6 +3,8 @@ package io.millrace.group;
 import io.millrace.group.GroupRecord.FirstSubscription;
 import io.millrace.group.GroupRecord.FirstSubscriptionStored;
 import io.millrace.group.GroupRecord.Subscribed;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.group.GroupRequest.FindOrigins;
 import io.millrace.model.image.TopicImage;
@@ -11,7 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The first subscription of each group to each topic and pattern. It tells the partitions and
@@ -32,9 +37,7 @@ final class FirstSubscriptions {
     }
     FirstSubscription before =
         value == null ? own.remove(record.to()) : own.put(record.to(), value);
-    if ((before == null) != (value == null)) {
-      sizeBytes += (value == null ? -1 : 1) * GroupSizes.of(record.to());
-    }
+    sizeBytes += GroupSizes.of(record.to(), value) - GroupSizes.of(record.to(), before);
     if (own.isEmpty()) {
       byGroup.remove(groupId);
       sizeBytes -= GroupSizes.ofOffsets(groupId);
@@ -67,8 +70,10 @@ final class FirstSubscriptions {
    *
    * @param isAwaited the test for topics that need no record
    */
-  List<FirstSubscriptionStored> missing(
+  List<FirstSubscriptionStored> changes(
       GroupBatch batch, FindOrigins request, Predicate<TopicImage> isAwaited) {
+    Set<TopicId> begun =
+        request.partitions().stream().map(PartitionId::topicId).collect(Collectors.toSet());
     String groupId = request.groupId();
     FirstSubscription withoutTopic = new FirstSubscription(request.imageVersion(), batch.stampMs());
     List<FirstSubscriptionStored> records = new ArrayList<>();
@@ -86,32 +91,56 @@ final class FirstSubscriptions {
               .orElse(null);
       if (topic == null && !of(groupId).containsKey(to)) {
         records.add(new FirstSubscriptionStored(groupId, to, withoutTopic));
-      } else if (topic != null && to(groupId, topic).isEmpty() && !isAwaited.test(topic)) {
+      } else if (topic != null && !isAwaited.test(topic)) {
+        FirstSubscription stored = to(groupId, topic).orElse(null);
         FirstSubscription first =
-            new FirstSubscription(
-                request.imageVersion(),
-                batch.stampMs(),
-                Optional.of(topic.id()),
-                topic.partitions().size());
-        records.add(new FirstSubscriptionStored(groupId, to, first));
+            stored != null
+                ? stored
+                : new FirstSubscription(
+                    request.imageVersion(),
+                    batch.stampMs(),
+                    Optional.of(topic.id()),
+                    topic.partitions().size(),
+                    List.of(),
+                    -1);
+        if (!first.isBegun()) {
+          List<Long> ends =
+              first.endOffsets().isEmpty() ? endsOf(topic, first, request) : first.endOffsets();
+          first = first.with(ends, begun.contains(topic.id()) ? batch.stampMs() : -1);
+        }
+        if (!first.equals(stored)) {
+          records.add(new FirstSubscriptionStored(groupId, to, first));
+        }
       }
     }
     return records;
   }
 
-  /** Deletes the subscriptions to topics that have been missing for the offsets' retention. */
+  private static List<Long> endsOf(TopicImage topic, FirstSubscription first, FindOrigins request) {
+    List<Long> ends =
+        IntStream.range(0, request.ends().isEmpty() ? 0 : first.partitionCount())
+            .mapToObj(partition -> request.ends().getOrDefault(topic.partitionId(partition), -1L))
+            .toList();
+    return ends.stream().anyMatch(end -> end >= 0) ? ends : List.of();
+  }
+
+  /** Deletes the subscriptions whose topic was missing or unread for the offsets' retention. */
   void expire(GroupBatch batch, String groupId, long retentionMs) {
     of(groupId)
         .forEach(
             (to, first) -> {
-              if (to.isPattern() || batch.image().topic(new TopicName(to.name())).isPresent()) {
+              if (to.isPattern()) {
                 return;
               }
+              boolean isAwaited =
+                  first.topicId().isEmpty()
+                      && batch.image().topic(new TopicName(to.name())).isPresent();
               if (first.topicId().filter(batch.image().deletedTopics()::contains).isPresent()) {
                 FirstSubscription missing =
                     new FirstSubscription(first.imageVersion(), batch.stampMs());
                 batch.append(new FirstSubscriptionStored(groupId, to, missing));
-              } else if (first.topicId().isEmpty()
+              } else if (!isAwaited
+                  && !first.isBegun()
                   && batch.judgeMs() - first.sinceMs() >= retentionMs) {
                 batch.append(new FirstSubscriptionStored(groupId, to, null));
               }

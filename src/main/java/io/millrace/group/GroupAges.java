@@ -126,7 +126,7 @@ final class GroupAges {
     }
   }
 
-  /** Deletes what a group remembers of topics that have been missing for so long. */
+  /** Deletes what a group remembers of topics that have been missing or unread for so long. */
   void expireMissingTopics(GroupBatch batch, String groupId, long retentionMs) {
     subscriptions.expire(batch, groupId, retentionMs);
   }

@@ -5,6 +5,7 @@ import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.TransactionEntry;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StateMemory;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
@@ -200,6 +201,9 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
       return CoordinatorResult.nothing();
     }
     GroupBatch batch = begin(nowNanos, nowMs);
+    if (!older.supports(Feature.FIRST_SUBSCRIPTIONS)) {
+      shareRequests.storeMissingAges(batch);
+    }
     ImageChanges changes = newImage.changesSince(older);
     if (!changes.isEmpty()) {
       expiry.onImage(batch, changes);
@@ -269,6 +273,7 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     lastNanos = nowNanos;
     groups.all().forEach(group -> group.start(nowNanos));
     context.inNextBatch(expiry::start);
+    context.inNextBatch(shareRequests::storeMissingAges);
     countMemory();
     account.loaded();
   }

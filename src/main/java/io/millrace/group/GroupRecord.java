@@ -64,11 +64,30 @@ public sealed interface GroupRecord {
    * @param imageVersion a topic that was created in a later image did not exist then
    * @param sinceMs the time of the subscription; without a topic, since when that is missing
    * @param topicId empty for a pattern, and for a topic that was missing or has been deleted
+   * @param endOffsets of each partition then, or -1; empty if none is known
+   * @param begunMs when a reader first began one of the partitions; -1 before that
    */
   record FirstSubscription(
-      long imageVersion, long sinceMs, Optional<TopicId> topicId, int partitionCount) {
+      long imageVersion,
+      long sinceMs,
+      Optional<TopicId> topicId,
+      int partitionCount,
+      List<Long> endOffsets,
+      long begunMs) {
+    public FirstSubscription {
+      endOffsets = List.copyOf(endOffsets);
+    }
+
     FirstSubscription(long imageVersion, long sinceMs) {
-      this(imageVersion, sinceMs, Optional.empty(), 0);
+      this(imageVersion, sinceMs, Optional.empty(), 0, List.of(), -1);
+    }
+
+    FirstSubscription with(List<Long> ends, long atMs) {
+      return new FirstSubscription(imageVersion, sinceMs, topicId, partitionCount, ends, atMs);
+    }
+
+    boolean isBegun() {
+      return begunMs >= 0;
     }
   }
 

@@ -28,7 +28,8 @@ final class GroupSizes {
 
   private static final long OFFSET_BYTES = 150;
   private static final long OFFSETS_OF_GROUP_BYTES = 200;
-  private static final long SUBSCRIBED_BYTES = 160;
+  private static final long SUBSCRIBED_BYTES = 190;
+  private static final long END_OFFSET_BYTES = 24;
 
   private GroupSizes() {}
 
@@ -57,9 +58,11 @@ final class GroupSizes {
         : ENTRY_BYTES + bytesOf(groupId) + ENTRY_BYTES / 3 * age.droppedTopics().size();
   }
 
-  /** Of one entry in {@link FirstSubscriptions}. */
-  static long of(GroupRecord.Subscribed to) {
-    return SUBSCRIBED_BYTES + bytesOf(to.name());
+  /** Of one entry in {@link FirstSubscriptions}; 0 for none. */
+  static long of(GroupRecord.Subscribed to, GroupRecord.@Nullable FirstSubscription first) {
+    return first == null
+        ? 0
+        : SUBSCRIBED_BYTES + bytesOf(to.name()) + END_OFFSET_BYTES * first.endOffsets().size();
   }
 
   /** Of a member, whose id is also in records and in the cause of a rebalance. */

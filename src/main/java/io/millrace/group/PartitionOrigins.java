@@ -1,5 +1,6 @@
 package io.millrace.group;
 
+import io.millrace.group.GroupRecord.FirstSubscription;
 import io.millrace.group.GroupRecord.FirstSubscriptionStored;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
@@ -10,6 +11,7 @@ import io.millrace.model.StartRule.Origin;
 import io.millrace.model.StartRule.Position;
 import io.millrace.model.StartRule.Start;
 import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
@@ -23,12 +25,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * The facts that {@link StartRule} needs of a group or a queue: which partitions and topics are
  * newer than it. They come from its age, its first subscriptions and its commits.
  */
 final class PartitionOrigins {
+  /**
+   * The time in which the members of a new group start at the same ends. It outlasts their first
+   * rebalances, and the session of one that crashes before its first commit.
+   */
+  private static final long FIRST_RUN_MS = 60_000;
+
   private final Groups groups;
   private final Offsets offsets;
   private final GroupAges ages;
@@ -104,24 +113,43 @@ final class PartitionOrigins {
       if (topic == null) {
         return GroupReply.Origins.refused(GroupError.of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
       }
+      FirstSubscription first = subscriptions.to(groupId, topic).orElse(null);
+      List<Long> ends = first == null ? List.of() : first.endOffsets();
       found.add(
           new GroupReply.PartitionOrigin(
               past.originOf(topic, partition.partition()),
               offsets.find(groupId, partition) != null,
-              subscriptions
-                  .to(groupId, topic)
-                  .map(GroupRecord.FirstSubscription::sinceMs)
-                  .orElse(Long.MAX_VALUE)));
+              partition.partition() < ends.size() ? ends.get(partition.partition()) : -1,
+              first != null
+                  && (!first.isBegun() || batch.stampMs() - first.begunMs() < FIRST_RUN_MS)));
     }
     store(batch, request, past);
-    return new GroupReply.Origins(GroupError.NONE, batch.stampMs(), found);
+    boolean wantsEnds = request.partitions().isEmpty() && request.ends().isEmpty();
+    return new GroupReply.Origins(
+        GroupError.NONE, found, wantsEnds ? withoutEnds(image, request, past) : List.of());
+  }
+
+  /** The partitions in which a member would start at the end. */
+  private List<PartitionId> withoutEnds(ClusterImage image, FindOrigins request, Past past) {
+    return request.topics().stream()
+        .flatMap(name -> image.topic(new TopicName(name)).stream())
+        .filter(topic -> !past.isNewer.test(topic) && !past.committedCounts.containsKey(topic.id()))
+        .filter(
+            topic ->
+                subscriptions
+                    .to(request.groupId(), topic)
+                    .map(first -> !first.isBegun() && first.endOffsets().isEmpty())
+                    .orElse(true))
+        .flatMap(
+            topic -> IntStream.range(0, topic.partitions().size()).mapToObj(topic::partitionId))
+        .toList();
   }
 
   /** Without memory nothing is stored: a reader that the coordinator has accepted can go on. */
   private void store(GroupBatch batch, FindOrigins request, Past past) {
     String groupId = request.groupId();
-    List<FirstSubscriptionStored> records = subscriptions.missing(batch, request, past::isAwaited);
-    long bytes = records.stream().mapToLong(record -> GroupSizes.of(record.to())).sum();
+    List<FirstSubscriptionStored> records = subscriptions.changes(batch, request, past::isAwaited);
+    long bytes = records.stream().mapToLong(each -> GroupSizes.of(each.to(), each.value())).sum();
     if (!growth.check(groupId, bytes).isError()) {
       ages.onUse(batch, groupId, request.imageVersion());
       records.forEach(batch::append);

@@ -110,6 +110,13 @@ final class ShareRequests {
     return group.heartbeat(batch, request);
   }
 
+  /** Gives the queues from before an upgrade an age, also while they have no workers. */
+  void storeMissingAges(GroupBatch batch) {
+    groups.all().stream()
+        .filter(group -> group instanceof ShareGroup && !ages.has(group.groupId()))
+        .forEach(group -> storeAge(batch, group.groupId()));
+  }
+
   /** An older coordinator would leave the age behind when it deletes the queue. */
   private void storeAge(GroupBatch batch, String groupId) {
     if (batch.image().supports(Feature.FIRST_SUBSCRIPTIONS)) {

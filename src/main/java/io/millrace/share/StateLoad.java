@@ -112,7 +112,7 @@ final class StateLoad {
       context
           .peers()
           .findOrigins(
-              new FindOrigins(groupId, image.version(), names, "", List.of(id)),
+              new FindOrigins(groupId, image.version(), names, "").of(List.of(id)),
               found -> {
                 if (succeeded(found.error().code(), found.error().reason())) {
                   begin(found.partitions().get(0).origin(), fetching.startsAtEarliest());

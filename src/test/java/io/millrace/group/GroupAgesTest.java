@@ -14,6 +14,7 @@ import io.millrace.model.group.GroupRequest.ConsumerHeartbeat;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -162,7 +163,8 @@ class GroupAgesTest {
                 Stream.of(topics)
                     .flatMap(name -> image.topic(name).stream())
                     .map(topic -> topic.partitionId(0))
-                    .toList()));
+                    .toList(),
+                Map.of()));
     reply.error().requireNone();
     return reply.partitions().stream().map(GroupReply.PartitionOrigin::origin).toList();
   }
@@ -216,6 +218,19 @@ class GroupAgesTest {
     // then
     assertThat(driver.keyCount()).isEqualTo(keys);
     create(LATER);
+    assertThat(subscribe("", LATER)).containsExactly(Origin.NEWER_TOPIC);
+  }
+
+  @Test
+  void shouldGiveAQueueWithoutWorkersAnAgeAtTheUpgrade() {
+    // given
+    driver.ask(new GroupRequest.OpenShareGroup("g"));
+
+    // when
+    driver.changeImage(driver.image().withMetadataVersion(Feature.FIRST_SUBSCRIPTIONS.version()));
+    create(LATER);
+
+    // then
     assertThat(subscribe("", LATER)).containsExactly(Origin.NEWER_TOPIC);
   }
 

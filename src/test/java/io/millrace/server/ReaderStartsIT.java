@@ -255,9 +255,6 @@ final class ReaderStartsIT {
     private long offset;
     private boolean isDue;
     private boolean isDeleted;
-
-    /** True if the reader has no position that could tell it from the topic's past. */
-    private boolean mayBeSkipped;
   }
 
   /** One reader, with its two topics. */
@@ -339,10 +336,6 @@ final class ReaderStartsIT {
           record.offset = in(where).count();
           record.partition = where;
           record.isDue = askedFor.contains(topic);
-          record.mayBeSkipped =
-              where.equals(TopicPartition.of(first, 0))
-                  && kind != Kind.QUEUE
-                  && (event == Event.REFUSAL || event == Event.NO_COMMIT);
           written.add(record);
           records.add(JsonObject.of("partition", partition, "value", record.value));
         }
@@ -438,7 +431,7 @@ final class ReaderStartsIT {
         hasLost |= isMissing;
         if (times > (each.isDue ? 1 : 0)) {
           found.add("got " + each.value + " " + times + " times");
-        } else if (isMissing && !each.isDeleted && !each.mayBeSkipped) {
+        } else if (isMissing && !each.isDeleted) {
           found.add("skipped " + each.value);
         } else if (isMissing && last.gaps.stream().noneMatch(gap -> names(gap, each))) {
           unreported++;

@@ -255,9 +255,9 @@ final class QueueCluster {
     @Override
     public void findOrigins(
         GroupRequest.FindOrigins request, Consumer<GroupReply.Origins> whenAnswered) {
-      var old = new GroupReply.PartitionOrigin(StartRule.Origin.OLD, false, Long.MAX_VALUE);
+      var old = new GroupReply.PartitionOrigin(StartRule.Origin.OLD);
       call(
-          reply -> reply.accept(new GroupReply.Origins(GroupError.NONE, 0, List.of(old))),
+          reply -> reply.accept(new GroupReply.Origins(GroupError.NONE, List.of(old), List.of())),
           GroupReply.Origins.refused(GroupError.of(ErrorCode.REQUEST_TIMED_OUT)),
           whenAnswered);
     }

@@ -46,7 +46,7 @@ public final class GroupRequestSize {
     } else if (request instanceof GroupRequest.FindAddedPartitions find) {
       size += OBJECT_BYTES * find.partitions().size();
     } else if (request instanceof GroupRequest.FindOrigins find) {
-      size += OBJECT_BYTES * (find.topics().size() + find.partitions().size());
+      size += OBJECT_BYTES * (find.topics().size() + find.partitions().size() + find.ends().size());
       size += find.pattern().length();
     } else if (request instanceof GroupRequest.DeleteOffsets delete) {
       size += OBJECT_BYTES * delete.partitions().size();

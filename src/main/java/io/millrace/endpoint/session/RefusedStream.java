@@ -4,6 +4,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
@@ -56,7 +57,11 @@ public final class RefusedStream implements OpenStream {
 
   /** Begins a group with its subscription to those of these topics that the client may read. */
   public static Future<?> storeAttempt(
-      SessionLoop loop, ClientAccess access, String group, List<String> topics) {
+      SessionLoop loop,
+      ClientAccess access,
+      Isolation isolation,
+      String group,
+      List<String> topics) {
     List<String> allowed =
         topics.stream()
             .distinct()
@@ -64,8 +69,11 @@ public final class RefusedStream implements OpenStream {
             .filter(name -> access.allows(Operation.READ, ResourceType.TOPIC, name))
             .limit(loop.limits().maxPartitions())
             .toList();
-    return new GroupRequests(loop.admin(), access)
-        .ask(new GroupRequest.FindOrigins(group, loop.image().version(), allowed, "", List.of()));
+    return FirstAttempt.store(
+        loop,
+        new GroupRequests(loop.admin(), access),
+        isolation,
+        new GroupRequest.FindOrigins(group, loop.image().version(), allowed, ""));
   }
 
   @Override

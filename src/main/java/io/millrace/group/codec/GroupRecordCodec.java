@@ -204,13 +204,17 @@ public final class GroupRecordCodec extends AvroRecordCodec<GroupRecord> {
                       first.imageVersion(),
                       first.sinceMs(),
                       first.topicId().map(TopicId::toString).orElse(null),
-                      first.partitionCount()),
+                      first.partitionCount(),
+                      first.endOffsets(),
+                      first.begunMs()),
               first ->
                   new GroupRecord.FirstSubscription(
                       first.getImageVersion(),
                       first.getSinceMs(),
                       Optional.ofNullable(first.getTopicId()).map(TopicId::parse),
-                      first.getPartitionCount()),
+                      first.getPartitionCount(),
+                      first.getEndOffsets(),
+                      first.getBegunMs()),
               (key, value) ->
                   new FirstSubscriptionStored(
                       key.getGroupId(),

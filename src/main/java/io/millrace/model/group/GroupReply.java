@@ -1,5 +1,6 @@
 package io.millrace.model.group;
 
+import io.millrace.model.PartitionId;
 import io.millrace.model.StartRule;
 import io.millrace.model.TopicPartition;
 import java.util.List;
@@ -145,12 +146,13 @@ public sealed interface GroupReply {
   /**
    * The origins of partitions, in the order of the request.
    *
-   * @param nowMs the coordinator's time
+   * @param withoutEnds the partitions of the topics that the group has yet to begin, and whose ends
+   *     it has not been told
    */
-  record Origins(GroupError error, long nowMs, List<PartitionOrigin> partitions)
+  record Origins(GroupError error, List<PartitionOrigin> partitions, List<PartitionId> withoutEnds)
       implements GroupReply {
     public static Origins refused(GroupError error) {
-      return new Origins(error, 0, List.of());
+      return new Origins(error, List.of(), List.of());
     }
   }
 
@@ -158,10 +160,15 @@ public sealed interface GroupReply {
    * A group's past in one partition.
    *
    * @param isCommitted false also for the offset 0 that is assumed in the child of a split
-   * @param subscribedMs the time of the first subscription to its topic; {@link Long#MAX_VALUE} if
-   *     that is unknown
+   * @param firstEndOffset its end at the first subscription; -1 if that is unknown
+   * @param isFirstRun whether the group has only just begun to read the topic, if at all
    */
-  record PartitionOrigin(StartRule.Origin origin, boolean isCommitted, long subscribedMs) {}
+  record PartitionOrigin(
+      StartRule.Origin origin, boolean isCommitted, long firstEndOffset, boolean isFirstRun) {
+    public PartitionOrigin(StartRule.Origin origin) {
+      this(origin, false, -1, false);
+    }
+  }
 
   /**
    * The description of a group. A group that does not exist is {@link GroupState#DEAD} with

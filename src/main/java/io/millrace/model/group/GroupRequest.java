@@ -244,14 +244,29 @@ public sealed interface GroupRequest<R extends GroupReply> {
    * @param imageVersion of the image in which the reader subscribed
    * @param topics the names in the subscription, or the matches of its pattern in that image
    * @param pattern empty for none
+   * @param ends the present ends of partitions. The group keeps the first ones that it is told
    */
   record FindOrigins(
       String groupId,
       long imageVersion,
       List<String> topics,
       String pattern,
-      List<PartitionId> partitions)
-      implements GroupRequest<GroupReply.Origins> {}
+      List<PartitionId> partitions,
+      Map<PartitionId, Long> ends)
+      implements GroupRequest<GroupReply.Origins> {
+    public FindOrigins(String groupId, long imageVersion, List<String> topics, String pattern) {
+      this(groupId, imageVersion, topics, pattern, List.of(), Map.of());
+    }
+
+    /** The same subscription, with the partitions that a reader begins. */
+    public FindOrigins of(List<PartitionId> begun) {
+      return new FindOrigins(groupId, imageVersion, topics, pattern, begun, ends);
+    }
+
+    public FindOrigins withEnds(Map<PartitionId, Long> found) {
+      return new FindOrigins(groupId, imageVersion, topics, pattern, partitions, found);
+    }
+  }
 
   /** Deletes committed offsets of topics that no member is subscribed to (KIP-496). */
   record DeleteOffsets(String groupId, List<TopicPartition> partitions)

@@ -156,7 +156,12 @@ class CoordinatorWireTest {
         new GroupRequest.ShareHeartbeat("g", "m", ORIGIN, 0, "rack", List.of("a", "b")),
         new GroupRequest.ShareHeartbeat("g", "m", ORIGIN, -1, null, null),
         new GroupRequest.FindOrigins(
-            "g", 7, List.of("flights"), "f.*", List.of(new PartitionId(new TopicId(1, 2), 3))),
+            "g",
+            7,
+            List.of("flights"),
+            "f.*",
+            List.of(new PartitionId(new TopicId(1, 2), 3)),
+            Map.of(new PartitionId(new TopicId(1, 2), 0), 5L)),
         new GroupRequest.OpenShareGroup("g"),
         new GroupRequest.DescribeShareOffsets("g"),
         new GroupRequest.ResetShareOffsets("g", Map.of(SHARE_OFFSET.partition(), 1L << 40)),
@@ -189,10 +194,10 @@ class CoordinatorWireTest {
         new GroupReply.AddedPartitions(GroupError.NONE, List.of(PARTITION)),
         new GroupReply.Origins(
             GroupError.NONE,
-            9,
             Stream.of(StartRule.Origin.values())
-                .map(origin -> new GroupReply.PartitionOrigin(origin, true, 8))
-                .toList()),
+                .map(origin -> new GroupReply.PartitionOrigin(origin, true, 8, true))
+                .toList(),
+            List.of(new PartitionId(new TopicId(1, 2), 3))),
         new GroupReply.OffsetsDeleted(GroupError.NONE, List.of()),
         new GroupReply.Described(
             GroupError.NONE,

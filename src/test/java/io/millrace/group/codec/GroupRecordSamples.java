@@ -110,7 +110,8 @@ final class GroupRecordSamples {
   }
 
   private static GroupRecord.FirstSubscription firstSubscription() {
-    return new GroupRecord.FirstSubscription(4_711, 9, Optional.of(new TopicId(1, 2)), 3);
+    return new GroupRecord.FirstSubscription(
+        4_711, 9, Optional.of(new TopicId(1, 2)), 2, List.of(5L, -1L), 10);
   }
 
   private static ShareMember shareMember() {

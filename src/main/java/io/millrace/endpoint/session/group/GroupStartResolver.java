@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session.group;
 
 import io.millrace.endpoint.admin.GroupRequests;
+import io.millrace.endpoint.session.FirstAttempt;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.cursor.StartPosition;
 import io.millrace.endpoint.session.cursor.StreamCursor;
@@ -51,13 +52,9 @@ final class GroupStartResolver {
   private final String group;
   private final StartSpec start;
   private final boolean isReconnected;
-  private final long imageVersion;
-  private final List<String> topics;
-  private final String pattern;
+  private final FindOrigins subscription;
   private final Map<TopicId, Integer> knownPartitions = new HashMap<>();
-
-  /** The coordinator's time of this subscription. An earlier one is that of another member. */
-  private long subscribedMs = Long.MAX_VALUE;
+  private Future<?> stored = Future.succeededFuture();
 
   GroupStartResolver(
       RecordStream stream,
@@ -71,10 +68,10 @@ final class GroupStartResolver {
     this.group = options.group();
     this.isReconnected = options.memberEpoch() > MemberRequests.JOINING_EPOCH;
     this.start = start;
-    this.imageVersion = loop.image().version();
-    this.pattern = subscribed.patternText();
     List<TopicImage> found = subscribed.topics();
-    this.topics = found.stream().map(topic -> topic.name().value()).toList();
+    List<String> names = found.stream().map(topic -> topic.name().value()).toList();
+    this.subscription =
+        new FindOrigins(group, loop.image().version(), names, subscribed.patternText());
     found.forEach(topic -> knownPartitions.put(topic.id(), topic.partitions().size()));
   }
 
@@ -90,22 +87,13 @@ final class GroupStartResolver {
     }
   }
 
-  /**
-   * Tells the coordinator of the subscription, for the case that the member gets no partition. If
-   * that fails, {@link #find} tells it.
-   */
+  /** Tells the coordinator of the subscription. If that fails, {@link #find} tells it. */
   void storeSubscription() {
     if (loop.image().supports(Feature.FIRST_SUBSCRIPTIONS)) {
-      requests.ask(originsOf(List.of())).onSuccess(this::onOrigins);
+      stored =
+          FirstAttempt.store(loop, requests, stream.session().isolation(), subscription)
+              .otherwiseEmpty();
     }
-  }
-
-  private FindOrigins originsOf(List<PartitionId> partitions) {
-    return new FindOrigins(group, imageVersion, topics, pattern, partitions);
-  }
-
-  private void onOrigins(GroupReply.Origins reply) {
-    subscribedMs = Math.min(subscribedMs, reply.nowMs());
   }
 
   /**
@@ -151,8 +139,8 @@ final class GroupStartResolver {
       return findAdded(open);
     }
     List<PartitionId> ids = open.stream().map(cursor -> cursor.partition()).toList();
-    return ask(originsOf(ids))
-        .onSuccess(this::onOrigins)
+    return stored
+        .compose(done -> ask(subscription.of(ids)))
         .map(
             reply ->
                 IntStream.range(0, ids.size())
@@ -163,7 +151,7 @@ final class GroupStartResolver {
   /** An older coordinator only tells which partitions are not old. */
   private Future<Map<PartitionId, PartitionOrigin>> findAdded(List<StreamCursor> open) {
     List<TopicPartition> names = open.stream().map(StreamCursor::name).toList();
-    PartitionOrigin awaited = new PartitionOrigin(Origin.AWAITED_TOPIC, false, Long.MAX_VALUE);
+    PartitionOrigin awaited = new PartitionOrigin(Origin.AWAITED_TOPIC);
     return ask(new GroupRequest.FindAddedPartitions(group, names))
         .map(added -> Set.copyOf(added.partitions()))
         .map(
@@ -188,7 +176,7 @@ final class GroupStartResolver {
     List<StreamCursor> atEnd = new ArrayList<>();
     return resolver
         .resolve(start, cursors, pasts, atEnd)
-        .compose(positions -> withGaps(resolver, atEnd, origins, positions))
+        .compose(positions -> fromFirstEnds(resolver, atEnd, origins, positions))
         .map(positions -> new Found(positions, committed));
   }
 
@@ -228,59 +216,43 @@ final class GroupStartResolver {
   }
 
   /**
-   * Adds a gap to each start at the end that passes records which the group has asked for, as when
-   * a member has stopped before its first commit.
+   * Moves the starts at the end back to where the group first subscribed. After its first run they
+   * get a gap instead: a group that never commits would replay everything at each start.
    */
-  private Future<Map<PartitionId, StartPosition>> withGaps(
+  private Future<Map<PartitionId, StartPosition>> fromFirstEnds(
       StartResolver resolver,
       List<StreamCursor> atEnd,
       Map<PartitionId, PartitionOrigin> origins,
       Map<PartitionId, StartPosition> positions) {
-    if (atEnd.isEmpty()) {
+    List<StreamCursor> unknown = new ArrayList<>();
+    for (StreamCursor cursor : atEnd) {
+      PartitionOrigin past = origins.get(cursor.partition());
+      if (past == null || past.firstEndOffset() < 0) {
+        unknown.add(cursor);
+      } else {
+        long first = past.firstEndOffset();
+        positions.computeIfPresent(
+            cursor.partition(),
+            (id, end) ->
+                past.isFirstRun() && first < end.offset()
+                    ? StartPosition.at(first)
+                    : end.afterGap(first, "reset"));
+      }
+    }
+    if (unknown.isEmpty()) {
       return Future.succeededFuture(positions);
     }
-    return committedTopics(atEnd)
-        .compose(
-            committed -> {
-              Map<Long, List<StreamCursor>> bySinceMs = new HashMap<>();
-              for (StreamCursor cursor : atEnd) {
-                PartitionOrigin origin = origins.get(cursor.partition());
-                long firstMs = origin == null ? Long.MAX_VALUE : origin.subscribedMs();
-                long sinceMs = committed.contains(cursor.name().topic()) ? 0 : firstMs;
-                if (sinceMs < subscribedMs) {
-                  bySinceMs.computeIfAbsent(sinceMs, any -> new ArrayList<>()).add(cursor);
-                }
-              }
-              return Future.all(
-                  bySinceMs.entrySet().stream()
-                      .map(each -> addGaps(resolver, each.getValue(), each.getKey(), positions))
-                      .toList());
-            })
-        .map(positions);
-  }
-
-  /** If the oldest record is already that new, so may be the deleted ones before it. */
-  private static Future<?> addGaps(
-      StartResolver resolver,
-      List<StreamCursor> cursors,
-      long sinceMs,
-      Map<PartitionId, StartPosition> positions) {
-    var oldest = resolver.find(new StartSpec.Earliest(), cursors);
-    var first = sinceMs == 0 ? oldest : resolver.find(new StartSpec.Timestamp(sinceMs), cursors);
-    return Future.all(oldest, first)
+    // A commit in the topic shows that the group has asked for it, but not when.
+    return committedTopics(unknown)
+        .map(topics -> unknown.stream().filter(each -> topics.contains(each.name().topic())))
+        .compose(skipping -> resolver.find(new StartSpec.Earliest(), skipping.toList()))
         .onSuccess(
-            found ->
-                first
-                    .result()
-                    .forEach(
-                        (partition, skipped) -> {
-                          long start =
-                              Objects.requireNonNull(oldest.result().get(partition)).offset();
-                          long from =
-                              sinceMs > 0 && skipped.offset() == start ? 0 : skipped.offset();
-                          positions.computeIfPresent(
-                              partition, (id, end) -> end.afterGap(from, "reset"));
-                        }));
+            oldest ->
+                oldest.forEach(
+                    (partition, first) ->
+                        positions.computeIfPresent(
+                            partition, (id, end) -> end.afterGap(first.offset(), "reset"))))
+        .map(positions);
   }
 
   /** The topics of these cursors in which the group has an offset for partition 0. */

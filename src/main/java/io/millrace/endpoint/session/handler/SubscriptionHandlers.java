@@ -81,7 +81,9 @@ final class SubscriptionHandlers {
     }
     SessionLoop loop = session.loop();
     Supplier<Future<?>> attempt =
-        () -> RefusedStream.storeAttempt(loop, access.filteringKeys(), group, message.getTopics());
+        () ->
+            RefusedStream.storeAttempt(
+                loop, access.filteringKeys(), session.isolation(), group, message.getTopics());
     session
         .streams()
         .open(

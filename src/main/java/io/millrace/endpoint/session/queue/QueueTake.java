@@ -7,6 +7,7 @@ import io.millrace.endpoint.session.RefusedStream;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
@@ -108,7 +109,7 @@ public final class QueueTake {
       String group,
       List<String> topics,
       boolean fromEarliest) {
-    return RefusedStream.storeAttempt(loop, client, group, topics)
+    return RefusedStream.storeAttempt(loop, client, Isolation.UNCOMMITTED, group, topics)
         .compose(
             stored -> {
               List<String> existing =

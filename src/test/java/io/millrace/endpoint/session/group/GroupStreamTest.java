@@ -669,6 +669,33 @@ final class GroupStreamTest {
   }
 
   @Test
+  void shouldStartAtTheFirstEndsForAMinuteAndLaterReportTheRecordsSinceThem() {
+    // given a group that never commits
+    fixture.broker.offer(Feature.FIRST_SUBSCRIPTIONS);
+    fixture.broker.publishEpochs();
+    fixture.broker.append(topic, 0, "past");
+    fixture.send(member(1).setStart("latest").setAutoCommitIntervalMs(0).build());
+    fixture.send(new Unsubscribe(1));
+    fixture.broker.append(topic, 0, "since");
+    fixture.transport.take();
+
+    // when
+    fixture.send(member(2).setStart("latest").setAutoCommitIntervalMs(0).build());
+    beats(13);
+    List<SpecificRecord> soon = fixture.transport.take();
+    fixture.send(new Unsubscribe(2));
+    fixture.send(member(3).setStart("latest").setAutoCommitIntervalMs(0).build());
+    beats(2);
+    List<SpecificRecord> later = fixture.transport.take();
+
+    // then
+    assertThat(SessionFixture.values(only(soon, Records.class))).containsExactly("since");
+    assertThat(only(soon, Gap.class)).isEmpty();
+    assertThat(only(later, Records.class)).isEmpty();
+    assertThat(only(later, Gap.class)).containsExactly(new Gap(3, "t", 0, 1L, 2L, "reset"));
+  }
+
+  @Test
   void shouldResetTheOffsetsOfATopicThatNoMemberReads() {
     // given
     fixture.broker.topic("next", 1);
