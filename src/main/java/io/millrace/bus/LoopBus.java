@@ -86,6 +86,11 @@ public final class LoopBus implements AutoCloseable {
     return promise.future();
   }
 
+  /** Runs a task on this loop; any thread may call it. */
+  public void execute(Runnable task) {
+    context.runOnContext(now -> task.run());
+  }
+
   /** The address for replies of other nodes to this loop. */
   public Address<ReplyBatch> nodeAddress() {
     return nodeAddress.orElseThrow(
@@ -129,7 +134,7 @@ public final class LoopBus implements AutoCloseable {
    * Registers a call until {@link #forget}; returns the correlation id that its reply must have.
    */
   public long await(Pending call) {
-    long id = nextId++;
+    long id = nextId++ | (call.hasMemory() ? ReadArrival.HAS_MEMORY : 0);
     pending.put(id, call);
     checkAt(call.deadlineNanos());
     return id;
@@ -263,5 +268,10 @@ public final class LoopBus implements AutoCloseable {
      * broken link may have lost its request or reply.
      */
     default void endIfFenced() {}
+
+    /** Whether it has reserved the memory for the records of its reply. */
+    default boolean hasMemory() {
+      return false;
+    }
   }
 }

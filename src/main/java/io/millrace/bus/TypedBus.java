@@ -11,6 +11,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PeerTraffic;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
+import io.millrace.model.memory.WorkMemory;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -41,14 +42,14 @@ public final class TypedBus {
   private final BusCodec codec;
   private final @Nullable PeerLinks links;
   private final Map<String, Context> consumed = new ConcurrentHashMap<>();
-  private final ArrivedReads arrived = new ArrivedReads(Runtime.getRuntime().maxMemory());
+  private final WorkMemory workMemory;
   private final Map<Address<ReplyBatch>, HeldReplies> loops = new ConcurrentHashMap<>();
   private final Set<Runnable> lossListeners = ConcurrentHashMap.newKeySet();
   private final AtomicInteger nextLoop = new AtomicInteger();
 
   /** Creates the bus of a single-node cluster. */
   public TypedBus(Vertx vertx) {
-    this(vertx, (PeerLinks) null);
+    this(vertx, null, WorkMemory.unlimited());
   }
 
   /**
@@ -57,23 +58,39 @@ public final class TypedBus {
    * @param peerInFlightBytes the most bytes to one other node that are not written yet
    */
   public TypedBus(Vertx vertx, Peers peers, long peerInFlightBytes, Metrics metrics) {
-    this(vertx, peers, peerInFlightBytes, peerInFlightBytes, metrics);
+    this(vertx, peers, peerInFlightBytes, peerInFlightBytes, WorkMemory.unlimited(), metrics);
   }
 
-  /** The same with this much memory for the unwritten replies to all followers together. */
+  /**
+   * The same within a node's memory.
+   *
+   * @param replyBytes for the unwritten replies to all followers together
+   */
   public TypedBus(
-      Vertx vertx, Peers peers, long peerInFlightBytes, long replyBytes, Metrics metrics) {
+      Vertx vertx,
+      Peers peers,
+      long peerInFlightBytes,
+      long replyBytes,
+      WorkMemory workMemory,
+      Metrics metrics) {
     this(
         vertx,
         new PeerLinks(
-            peers, peerInFlightBytes, replyBytes, new BusMeters(metrics), TimeSource.SYSTEM));
+            peers, peerInFlightBytes, replyBytes, new BusMeters(metrics), TimeSource.SYSTEM),
+        workMemory);
   }
 
-  private TypedBus(Vertx vertx, @Nullable PeerLinks links) {
+  private TypedBus(Vertx vertx, @Nullable PeerLinks links, WorkMemory workMemory) {
+    this.workMemory = workMemory;
     this.vertx = vertx;
     this.links = links;
     this.codec = new BusCodec(TimeSource.SYSTEM);
     vertx.eventBus().registerCodec(codec);
+  }
+
+  /** The pool in which records from other nodes count. */
+  public WorkMemory workMemory() {
+    return workMemory;
   }
 
   /** The metrics of the bus between nodes. */
@@ -171,7 +188,8 @@ public final class TypedBus {
       Consumer<BusMessage> send = passed -> vertx.eventBus().send(address, passed, options(true));
       Context consumer = consumed.get(address);
       if (consumer != null && message instanceof ReplyBatch mail) {
-        arrived.pass(mail, send::accept, task -> consumer.runOnContext(now -> task.run()));
+        ReadArrival.pass(
+            workMemory, mail, send::accept, task -> consumer.runOnContext(now -> task.run()));
       } else {
         send.accept(message);
       }

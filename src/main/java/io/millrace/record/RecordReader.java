@@ -47,6 +47,7 @@ public final class RecordReader implements AutoCloseable {
   private int valueSize;
   private int headersAt;
   private int headerCount;
+  private int maxRecordBytes = Integer.MAX_VALUE;
 
   private RecordReader(ByteBuffer buffer, int at, RecordSource source) {
     this.source = source;
@@ -86,6 +87,11 @@ public final class RecordReader implements AutoCloseable {
     ByteBuffer compressed = buffer.slice(from, limit - from);
     return new RecordReader(
         buffer, at, RecordSource.compressed(type, compressed, decompressionBudgetBytes));
+  }
+
+  /** Makes it throw {@link LargeRecordException} instead of decompressing a larger record. */
+  void limitRecords(int maxBytes) {
+    maxRecordBytes = source.isCompressed() ? maxBytes : Integer.MAX_VALUE;
   }
 
   /**
@@ -198,6 +204,9 @@ public final class RecordReader implements AutoCloseable {
     data = source.chunk();
     end = source.limit();
     int size = readInt();
+    if (size > maxRecordBytes) {
+      throw new LargeRecordException(size);
+    }
     int from = source.require(at, Math.max(size, 0));
     data = source.chunk();
     int available = source.limit() - from;

@@ -57,6 +57,10 @@ final class RecordSource implements AutoCloseable {
     return chunk;
   }
 
+  boolean isCompressed() {
+    return stream != null;
+  }
+
   long decompressedBytes() {
     return decompressedBytes;
   }
@@ -84,7 +88,8 @@ final class RecordSource implements AutoCloseable {
     while (limit - start < count) {
       if (limit == chunk.capacity()) {
         int held = limit - start;
-        ByteBuffer next = ByteBuffer.allocate(Math.max(CHUNK_BYTES, Math.addExact(held, held)));
+        long wantedBytes = Math.min(2L * held, (long) count + CHUNK_BYTES);
+        ByteBuffer next = ByteBuffer.allocate(Math.max(CHUNK_BYTES, Math.toIntExact(wantedBytes)));
         next.put(0, chunk, start, held);
         chunk = next;
         start = 0;

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The records of one read, sorted into a batch for each receiver that wants some of them. Aborted
- * records and transaction markers are left out. The split fails at a damaged batch, or if the
- * copies grow too large. The receivers then need the read as it is.
+ * records and transaction markers are left out. The split fails at a damaged batch, or if a record
+ * or the copies grow too large. The receivers then need the read as it is.
  *
  * <p>Threading: one thread at a time. Close it: decompressors hold native memory.
  *
@@ -49,12 +49,17 @@ public final class RecordSplit<R> implements AutoCloseable {
     this.fromOffset = fromOffset;
     this.isCompacted = read.isCompactedFrom(fromOffset);
     RecordSlice visible = CommittedSlice.of(read, read.slice().orElseThrow());
-    this.records = StoredRecords.of(visible, fromOffset, decompressionBudgetBytes);
+    this.records =
+        StoredRecords.of(visible, fromOffset, decompressionBudgetBytes).upTo(MAX_BATCH_BYTES);
   }
 
   /** Whether there is another record. */
   public boolean hasMore() {
-    hasFailed |= records.isDamaged();
+    try {
+      hasFailed = hasFailed || records.isDamaged();
+    } catch (LargeRecordException e) {
+      hasFailed = true;
+    }
     return !hasFailed && records.hasMore();
   }
 

@@ -19,6 +19,7 @@ public final class StoredRecords implements AutoCloseable {
   private int batchAt;
   private long nextOffset;
   private boolean recordReady;
+  private int maxRecordBytes = Integer.MAX_VALUE;
   private @Nullable RecordReader reader;
   private @Nullable StreamException damage;
 
@@ -42,6 +43,15 @@ public final class StoredRecords implements AutoCloseable {
       throws IOException {
     return new StoredRecords(
         slice.readAll(), fromOffset, slice.nextOffset(), decompressionBudgetBytes);
+  }
+
+  /**
+   * Makes these records throw {@link LargeRecordException} at a compressed one above this size.
+   * Only {@link #nextOffset} and {@link #close} may be called after that.
+   */
+  public StoredRecords upTo(int maxBytes) {
+    maxRecordBytes = maxBytes;
+    return this;
   }
 
   /** The offset after all records that were passed. */
@@ -74,6 +84,7 @@ public final class StoredRecords implements AutoCloseable {
     if (current == null) {
       BatchHeader.requireValid(batches, batchAt); // No client can check what is made of it.
       current = RecordReader.of(batches, batchAt, decompressionBudgetBytes);
+      current.limitRecords(maxRecordBytes);
       reader = current;
     }
     return current;

@@ -31,8 +31,6 @@ import io.millrace.endpoint.schema.SchemaServices;
 import io.millrace.endpoint.schema.StreamRegistry;
 import io.millrace.endpoint.session.ClientBalancer;
 import io.millrace.endpoint.session.CrowdLimits;
-import io.millrace.endpoint.session.DecodeMemory;
-import io.millrace.endpoint.session.FilterMemory;
 import io.millrace.endpoint.session.LoopScheduler;
 import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.NodeSessions;
@@ -113,8 +111,7 @@ final class Endpoints {
   private final TableMemory tableMemory;
   private final NodeProducers producers;
   private final NodePresence presence;
-  private final DecodeMemory decodeMemory = new DecodeMemory(Runtime.getRuntime().maxMemory());
-  private final FilterMemory filterMemory = new FilterMemory(Runtime.getRuntime().maxMemory());
+
   private final SchemaParser schemaParser;
   private final SchemaLookups schemaLookups = new SchemaLookups();
   private final RecordSchemas recordSchemas;
@@ -344,8 +341,7 @@ final class Endpoints {
         own.transactionWriter(),
         new ConsumerProtocolCodec(),
         recordSchemas,
-        decodeMemory,
-        filterMemory,
+        loops.memory().work(),
         access.logins(),
         access.quotas(),
         access.logins().journal(),

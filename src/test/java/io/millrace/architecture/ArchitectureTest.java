@@ -94,6 +94,11 @@ class ArchitectureTest {
   }
 
   @Test
+  void shouldDivideTheHeapInOnePlace() {
+    code.divideTheHeapInOnePlace().check(main);
+  }
+
+  @Test
   void shouldLeaveTheConsoleToTheCommands() {
     code.leaveTheConsoleToTheCommands().check(main);
   }

@@ -77,6 +77,11 @@ class ArchitectureViolationTest {
   }
 
   @Test
+  void shouldRefuseAShareOfTheHeapOutsideThePlan() {
+    assertRefused(codeRules().divideTheHeapInOnePlace(), "code", "Runtime.maxMemory");
+  }
+
+  @Test
   void shouldRefuseTheConsole() {
     assertRefused(codeRules().leaveTheConsoleToTheCommands(), "code", "System.out");
   }

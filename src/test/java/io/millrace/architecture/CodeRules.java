@@ -23,6 +23,14 @@ final class CodeRules {
   /** The only class that may read the wall clock; everybody else is handed what it reads. */
   private static final String CLOCK_CLASS = "model.TimeSource";
 
+  /** The classes that may ask for the size of the heap. Budgets get theirs from the first. */
+  private static final Set<String> HEAP_CLASSES =
+      Set.of(
+          "model.memory.MemoryPlan",
+          "model.config.RequestSizes",
+          "server.LoopCount",
+          "server.CollectorCheck");
+
   private static final Pattern EMPTY_NAME =
       Pattern.compile("(Impl|Utils?|Helpers?|Managers?)(?![a-z])");
 
@@ -249,6 +257,17 @@ final class CodeRules {
         .that(areWrittenByPeople())
         .and(describe("are not " + CLOCK_CLASS, type -> !isWithin(root + "." + CLOCK_CLASS, type)))
         .should(accessTargetWhere(isOneOf(WALL_CLOCKS)))
+        .allowEmptyShould(true);
+  }
+
+  ArchRule divideTheHeapInOnePlace() {
+    return noClasses()
+        .that(areWrittenByPeople())
+        .and(
+            describe(
+                "are not " + HEAP_CLASSES,
+                type -> HEAP_CLASSES.stream().noneMatch(name -> isWithin(root + "." + name, type))))
+        .should(accessTargetWhere(isOneOf(Set.of("java.lang.Runtime.maxMemory"))))
         .allowEmptyShould(true);
   }
 

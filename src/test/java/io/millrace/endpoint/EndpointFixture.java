@@ -14,8 +14,6 @@ import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.session.CrowdLimits;
-import io.millrace.endpoint.session.DecodeMemory;
-import io.millrace.endpoint.session.FilterMemory;
 import io.millrace.endpoint.session.LoopScheduler;
 import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.RecordSchemas;
@@ -35,6 +33,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.Disconnects;
+import io.millrace.model.memory.WorkMemory;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaParser;
@@ -61,6 +60,7 @@ public abstract class EndpointFixture implements AutoCloseable {
 
   public final InMemoryPartitions partitions = new InMemoryPartitions();
   public final InMemoryMetadata metadata = new InMemoryMetadata(partitions);
+  public final WorkMemory workMemory = new WorkMemory(() -> 32 << 20);
   public final Vertx vertx;
   public final TestUsers users = new TestUsers(metadata::changeAccess);
   public final TestQuotas quotas = new TestQuotas();
@@ -153,8 +153,7 @@ public abstract class EndpointFixture implements AutoCloseable {
             new SchemaParser(),
             topic -> Optional.empty(),
             task -> Future.succeededFuture(task.get())),
-        new DecodeMemory(1 << 28),
-        new FilterMemory(1 << 28),
+        workMemory,
         listener.logins(),
         listener.quotas(),
         listener.logins().journal(),

@@ -19,8 +19,6 @@ import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.CrowdLimits;
-import io.millrace.endpoint.session.DecodeMemory;
-import io.millrace.endpoint.session.FilterMemory;
 import io.millrace.endpoint.session.LoopScheduler;
 import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.RecordSchemas;
@@ -51,6 +49,7 @@ import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerListener;
+import io.millrace.model.memory.WorkMemory;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.schema.LatestSchemas;
@@ -177,8 +176,7 @@ final class SimulatedEndpoint extends VerticleBase implements LoopTasks {
             new SchemaParser(),
             topic -> Optional.empty(),
             parse -> onWorker(parse::get)),
-        new DecodeMemory(MEMORY_BYTES),
-        new FilterMemory(MEMORY_BYTES),
+        new WorkMemory(() -> 32 << 20),
         null,
         new TestQuotas().node(node.time()),
         new AccessJournal(AuditTrail.NONE),

@@ -1,13 +1,14 @@
 package io.millrace.bus.client;
 
-import io.millrace.bus.ArrivedReads;
 import io.millrace.bus.HeldReplies;
 import io.millrace.bus.LoopBus;
+import io.millrace.bus.ReadArrival;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.model.memory.WorkMemory;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.util.ArrayList;
@@ -39,8 +40,8 @@ final class FetchCall implements PartitionClient.Waiting {
   /** The size to which a partition may exceed a smaller limit, with default settings. */
   private static final int LARGE_BATCH_BYTES = 1 << 20;
 
-  /** The pause before records that had no room on this node are fetched again. */
-  private static final long NO_ROOM_DELAY_MS = 200;
+  /** The time before its deadline at which a fetch stops waiting for memory, and tries without. */
+  private static final long LAST_TRY_MS = 200;
 
   private final LoopBus loop;
   private final ShardPorts ports;
@@ -60,6 +61,9 @@ final class FetchCall implements PartitionClient.Waiting {
 
   /** The disk reads after the last round, or the fetch that waits after them. */
   private PartitionClient.@Nullable Waiting sequel;
+
+  /** The memory for records that another node has sent in vain before. */
+  private WorkMemory.@Nullable Reservation memory;
 
   FetchCall(
       LoopBus loop,
@@ -110,6 +114,17 @@ final class FetchCall implements PartitionClient.Waiting {
   /** Whether the shards leave their disk reads to {@link FetchTurns}. */
   boolean takesTurns() {
     return takesTurns;
+  }
+
+  boolean hasMemory() {
+    return memory != null && memory.isGranted();
+  }
+
+  private void releaseMemory() {
+    if (memory != null) {
+      memory.release();
+      memory = null;
+    }
   }
 
   boolean isDone() {
@@ -231,6 +246,7 @@ final class FetchCall implements PartitionClient.Waiting {
     if (hasNews) {
       nextRound();
     } else {
+      releaseMemory();
       parts.forEach(part -> part.waitUntil(deadlineNanos));
     }
   }
@@ -330,37 +346,50 @@ final class FetchCall implements PartitionClient.Waiting {
           new FetchTurns(
               loop, ports, request, reply, takesTurns, done -> afterTurns(done, reply, callback));
       sequel = turns;
-      turns.start();
+      turns.start(hasMemory());
     }
   }
 
   private void afterTurns(FetchTurns turns, FetchReply reply, Consumer<FetchReply> callback) {
     sequel = null;
-    boolean awaitsRoom = reply.results().contains(ArrivedReads.NO_ROOM) && canAwaitRoom();
+    releaseMemory();
+    long droppedBytes = ReadArrival.droppedBytes(reply.results());
+    boolean awaitsRoom = droppedBytes > 0 && waitForRoomMs() > 0 && !loop.isClosed();
     if (!awaitsRoom && !turns.hasReadLessThan(lastRound ? 1 : minBytes)) {
       callback.accept(reply);
       return;
     }
+    long sizeBytes = droppedBytes + reply.results().stream().mapToLong(FetchCall::sizeBytes).sum();
     reply.results().forEach(ReadResult::releaseRecords);
     FetchCall again = new FetchCall(loop, ports, request, session, callback);
     sequel = again;
     if (awaitsRoom) {
-      loop.later(NO_ROOM_DELAY_MS).onSuccess(timer -> again.startUnlessCancelled(waitingFetches));
+      again.startWithMemory(sizeBytes, waitingFetches);
     } else {
       // So few records fit without turns, and the shards have to watch for more.
       again.firstRound(waitingFetches);
     }
   }
 
-  private boolean canAwaitRoom() {
-    long leftMs = TimeUnit.NANOSECONDS.toMillis(hardDeadlineNanos() - loop.nowNanos());
-    return leftMs > NO_ROOM_DELAY_MS && !loop.isClosed();
+  private long waitForRoomMs() {
+    return TimeUnit.NANOSECONDS.toMillis(hardDeadlineNanos() - loop.nowNanos()) - LAST_TRY_MS;
   }
 
-  private void startUnlessCancelled(Set<FetchCall> waiting) {
-    if (!isDone()) {
-      start(waiting);
+  private void startWithMemory(long sizeBytes, Set<FetchCall> waiting) {
+    WorkMemory.Reservation room =
+        loop.bus().workMemory().reserve(WorkMemory.Use.ARRIVED, sizeBytes);
+    memory = room;
+    if (room.isWaiting()) {
+      loop.later(Math.max(1, waitForRoomMs()))
+          .onSuccess(
+              timer -> {
+                if (room.isWaiting()) {
+                  releaseMemory();
+                  start(waiting);
+                }
+              });
     }
+    room.whenGranted(loop::execute, () -> start(waiting));
   }
 
   private static List<ReadResult> complete(List<@Nullable ReadResult> results, boolean isInVain) {
@@ -386,6 +415,7 @@ final class FetchCall implements PartitionClient.Waiting {
       sequel.cancel();
     }
     toDone();
+    releaseMemory();
     parts.forEach(FetchPart::drop);
     parts = List.of();
   }

@@ -89,6 +89,11 @@ final class FetchPart extends ShardCall {
     return false;
   }
 
+  @Override
+  public boolean hasMemory() {
+    return fetch.hasMemory();
+  }
+
   ShardSplit<FetchRequest.Entry> split() {
     return split;
   }

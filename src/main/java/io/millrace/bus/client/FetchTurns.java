@@ -51,6 +51,7 @@ final class FetchTurns implements PartitionClient.Waiting {
   private long sizeBytes;
   private boolean mayRead;
   private boolean hasRead;
+  private boolean hasMemory;
 
   /**
    * @param reply of the shards; its list of results is changed in place
@@ -72,8 +73,13 @@ final class FetchTurns implements PartitionClient.Waiting {
     this.whenDone = whenDone;
   }
 
-  /** Starts the division; calls back at its end, possibly before this returns. */
-  void start() {
+  /**
+   * Starts the division; calls back at its end, possibly before this returns.
+   *
+   * @param isReserved whether the fetch holds memory for records from other nodes
+   */
+  void start(boolean isReserved) {
+    hasMemory = isReserved;
     if (mayRead && ports.port(ports.portOfRead(entry(0))).remote()) {
       // That node has had the first turn.
       int first = ports.portOfRead(entry(0));
@@ -207,6 +213,11 @@ final class FetchTurns implements PartitionClient.Waiting {
                   request.imageVersion(),
                   deadlineNanos(),
                   sizeBytes == 0 ? Turn.FIRST : Turn.LATER));
+    }
+
+    @Override
+    public boolean hasMemory() {
+      return hasMemory;
     }
 
     @Override

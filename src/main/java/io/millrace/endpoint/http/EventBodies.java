@@ -2,7 +2,6 @@ package io.millrace.endpoint.http;
 
 import io.millrace.bus.MemoryBudget;
 import io.millrace.endpoint.ReservedFrame;
-import io.millrace.endpoint.session.DecodeMemory;
 import io.millrace.input.EventFormat;
 import io.millrace.input.Gzip;
 import io.millrace.model.ErrorCode;
@@ -16,9 +15,9 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 import java.nio.ByteBuffer;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The formats and the decompression of bodies with events. A decompressed body counts with its full
@@ -30,7 +29,7 @@ final class EventBodies {
   private static final int LIMIT_BYTES_PER_EVENT = 64;
 
   private final RequestBodies bodies;
-  private final DecodeMemory decodeMemory;
+
   private final BodyLimit limit;
 
   /**
@@ -41,9 +40,9 @@ final class EventBodies {
    */
   record Content(ByteBuffer bytes, ByteBuf frame) {}
 
-  EventBodies(RequestBodies bodies, DecodeMemory decodeMemory, BodyLimit limit) {
+  EventBodies(RequestBodies bodies, BodyLimit limit) {
     this.bodies = bodies;
-    this.decodeMemory = decodeMemory;
+
     this.limit = limit;
   }
 
@@ -121,37 +120,50 @@ final class EventBodies {
     };
   }
 
+  /** The size that the body claims to have after decompression, within the limit. */
+  int claimedBytes(RoutingContext context) {
+    ByteBuf body = BodyReader.bytes(context);
+    if (!isGzip(context, body)) {
+      return body.readableBytes();
+    }
+    int trailerBytes = Math.min(Integer.BYTES, body.readableBytes());
+    byte[] trailer = ByteBufUtil.getBytes(body, body.writerIndex() - trailerBytes, trailerBytes);
+    return (int) Math.min(limit.bytes(), Gzip.claimedBytes(trailer));
+  }
+
+  int limitBytes() {
+    return limit.bytes();
+  }
+
+  /** A beacon cannot declare gzip, so it is also detected. */
+  private static boolean isGzip(RoutingContext context, ByteBuf body) {
+    byte[] start =
+        ByteBufUtil.getBytes(body, body.readerIndex(), Math.min(2, body.readableBytes()));
+    return Gzip.isAtStartOf(start) || (isDeclaredGzip(context.request()) && start.length > 0);
+  }
+
   /**
-   * The content of the body that was read. A beacon cannot declare gzip, so it is also detected.
+   * The content of the body that was read; null if it decompresses to more than {@code maxBytes},
+   * and may still be within the limit.
    *
-   * @param onInflated gets the size of each attempt to decompress, also of one that fails
+   * @param onInflated gets the size of the attempt to decompress, also if that fails
    */
-  Content content(RoutingContext context, IntConsumer onInflated) {
+  @Nullable Content content(RoutingContext context, int maxBytes, IntConsumer onInflated) {
     ByteBuf body = BodyReader.bytes(context);
     byte[] sent = ByteBufUtil.getBytes(body);
-    if (!Gzip.isAtStartOf(sent) && !(isDeclaredGzip(context.request()) && sent.length > 0)) {
+    if (!isGzip(context, body)) {
       return new Content(ByteBuffer.wrap(sent), body.retain());
     }
-    int claimed = (int) Math.min(limit.bytes(), Gzip.claimedBytes(sent));
-    byte[] bytes =
-        decompress(sent, claimed, onInflated)
-            .or(
-                () ->
-                    claimed < limit.bytes()
-                        ? decompress(sent, limit.bytes(), onInflated)
-                        : Optional.empty())
-            .orElseThrow(
-                () ->
-                    new BodyLimit(limit.bytes(), limit.name() + ", after decompression")
-                        .exceeded());
+    byte[] bytes = Gzip.decompress(sent, maxBytes, onInflated).orElse(null);
+    if (bytes == null && maxBytes < limit.bytes()) {
+      return null;
+    } else if (bytes == null) {
+      throw new BodyLimit(limit.bytes(), limit.name() + ", after decompression").exceeded();
+    }
     MemoryBudget.Reservation memory = reserve(bytes.length, body.writerIndex());
     return new Content(
         ByteBuffer.wrap(bytes),
         new ReservedFrame(bodies.allocator(), Unpooled.wrappedBuffer(bytes), memory));
-  }
-
-  private Optional<byte[]> decompress(byte[] sent, int maxBytes, IntConsumer onInflated) {
-    return decodeMemory.decode(maxBytes, () -> Gzip.decompress(sent, maxBytes, onInflated));
   }
 
   /**

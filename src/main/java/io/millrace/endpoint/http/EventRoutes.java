@@ -36,8 +36,7 @@ final class EventRoutes implements HttpRoutes {
             logins,
             bodies.connections(),
             settings.get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE);
-    this.writes =
-        new EventWrites(loop, new EventBodies(bodies, loop.services().decodeMemory(), limit));
+    this.writes = new EventWrites(loop, new EventBodies(bodies, limit));
   }
 
   /** The default is above that of other requests, since Vector's batches have 10 MB. */

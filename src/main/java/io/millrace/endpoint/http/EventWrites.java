@@ -46,11 +46,13 @@ final class EventWrites {
   private final SessionLoop loop;
   private final EventBodies bodies;
   private final RecordWrites writes;
+  private final SessionRequests requests;
 
   EventWrites(SessionLoop loop, EventBodies bodies) {
     this.loop = loop;
     this.bodies = bodies;
     this.writes = new RecordWrites(loop);
+    this.requests = new SessionRequests(loop);
   }
 
   /** The parameters of a request. */
@@ -89,11 +91,38 @@ final class EventWrites {
     Options options = Options.of(context.request());
     TopicImage topic = TopicRoutes.topic(context, Operation.WRITE, access.filteringKeys());
     access.quotas().require(QuotaKey.PRODUCER_BYTE_RATE);
+    decode(context, access, topic, options, bodies.claimedBytes(context));
+  }
+
+  private void decode(
+      RoutingContext context,
+      ClientAccess access,
+      TopicImage topic,
+      Options options,
+      int maxBytes) {
+    requests.decode(
+        context, access, maxBytes, () -> handle(context, access, topic, options, maxBytes));
+  }
+
+  private void handle(
+      RoutingContext context,
+      ClientAccess access,
+      TopicImage topic,
+      Options options,
+      int maxBytes) {
     // Only a write is charged by its session.
     AtomicInteger unchargedBytes = new AtomicInteger(BodyReader.bytes(context).readableBytes());
     EventBodies.Content content = null;
     try {
-      content = bodies.content(context, bytes -> unchargedBytes.accumulateAndGet(bytes, Math::max));
+      content =
+          bodies.content(
+              context, maxBytes, bytes -> unchargedBytes.accumulateAndGet(bytes, Math::max));
+      if (content == null) {
+        // Its last member has claimed only its own size. The next attempt is charged.
+        unchargedBytes.set(0);
+        decode(context, access, topic, options, bodies.limitBytes());
+        return;
+      }
       List<Event> events =
           split(
               content.bytes().array(),
@@ -122,26 +151,21 @@ final class EventWrites {
   private List<Event> split(
       byte[] body, Options options, int maxValueBytes, RejectedEvents rejected) {
     int maxEvents = bodies.maxEvents();
-    return loop.services()
-        .decodeMemory()
-        .decode(
-            body.length,
-            () -> {
-              List<Event> events =
-                  EventSplitter.split(
-                      body,
-                      options.format(),
-                      options.keyField(),
-                      maxEvents,
-                      rejected.skips() ? rejected::add : null);
-              if (events.size() != 1 || options.format() != EventFormat.JSON || options.encodes()) {
-                return events;
-              }
-              Event only = events.get(0);
-              return OtlpRequest.divide(only.value(), maxValueBytes).stream()
-                  .map(part -> new Event(only.index(), only.line(), only.key(), part))
-                  .toList();
-            });
+
+    List<Event> events =
+        EventSplitter.split(
+            body,
+            options.format(),
+            options.keyField(),
+            maxEvents,
+            rejected.skips() ? rejected::add : null);
+    if (events.size() != 1 || options.format() != EventFormat.JSON || options.encodes()) {
+      return events;
+    }
+    Event only = events.get(0);
+    return OtlpRequest.divide(only.value(), maxValueBytes).stream()
+        .map(part -> new Event(only.index(), only.line(), only.key(), part))
+        .toList();
   }
 
   private void write(

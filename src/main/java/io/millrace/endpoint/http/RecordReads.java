@@ -6,7 +6,6 @@ import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.OutgoingMemory;
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.session.FilterMemory;
 import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
@@ -17,10 +16,11 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.memory.WorkMemory;
+import io.millrace.model.memory.WorkMemory.Use;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.JsonRecords;
-import io.millrace.record.BufferSlice;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
@@ -29,6 +29,7 @@ import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
@@ -36,11 +37,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +88,7 @@ final class RecordReads {
 
   private void respond(RoutingContext context, ClientAccess access, ReadQuery query) {
     (query.offset() < 0 ? listed(query) : Future.succeededFuture(query.offset()))
-        .compose(offset -> read(query, offset, access))
+        .compose(offset -> read(query, offset, access, context.response()))
         .map(
             json -> {
               // The client may have lost the right while the request waited for records.
@@ -124,8 +125,9 @@ final class RecordReads {
     return time.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(afterMs);
   }
 
-  private Future<Buffer> read(ReadQuery query, long offset, ClientAccess access) {
-    Reading reading = new Reading(query, access, offset, closed ? 0 : query.waitMs());
+  private Future<Buffer> read(
+      ReadQuery query, long offset, ClientAccess access, HttpServerResponse response) {
+    Reading reading = new Reading(query, access, response, offset, closed ? 0 : query.waitMs());
     reading.fetch();
     if (!reading.answer.future().isComplete()) {
       waiting.add(reading);
@@ -146,11 +148,8 @@ final class RecordReads {
     /** Together they outlast a failover, or the start of a detour around a dead link. */
     private static final int MAX_TIMEOUTS = 3;
 
-    /** The pause before a block that had no room is fetched again. */
-    private static final int NO_ROOM_DELAY_MS = 200;
-
-    private final long roomDeadlineNanos;
-    private final FilterMemory.Share share = sessions.services().filterMemory().newShare();
+    private final WorkMemory pool = sessions.services().workMemory();
+    private final HttpServerResponse response;
     private final Promise<Buffer> answer = Promise.promise();
     private final ReadQuery query;
     private final ClientAccess access;
@@ -163,7 +162,16 @@ final class RecordReads {
     private boolean isBetweenFetches;
     private int timeouts;
 
-    Reading(ReadQuery query, ClientAccess access, long offset, int waitMs) {
+    /** The memory of its records and matches, while it waits for a scan or a fetch. */
+    private WorkMemory.Reservation kept = pool.reserve(Use.KEPT, 0);
+
+    Reading(
+        ReadQuery query,
+        ClientAccess access,
+        HttpServerResponse response,
+        long offset,
+        int waitMs) {
+      this.response = response;
       this.access = access;
       this.query = query;
       this.offset = offset;
@@ -174,8 +182,8 @@ final class RecordReads {
       this.waits = waitMs > 0;
       this.readAs = query.isolation();
       this.deadlineNanos = deadline(Math.max(waitMs, 1));
-      this.roomDeadlineNanos = deadline(waitMs + ReadQuery.MAX_WAIT_MS);
-      answer.future().onComplete(done -> share.release());
+
+      answer.future().onComplete(done -> kept.release());
     }
 
     void fetch() {
@@ -235,10 +243,10 @@ final class RecordReads {
           onRecords(result, visible);
         } else if (visible == null) {
           answer(filtered, result);
-        } else if (share.tryHoldForScan(filtered.sizeBytes() + heapBytes(slice))) {
+        } else if (keep(filtered.sizeBytes() + heapBytes(slice))) {
           scan(filtered, result, visible.retain());
         } else if (filtered.isEmpty() && !closed) {
-          awaitRoom();
+          awaitRoom(Math.max(Scan.BLOCK_BYTES, heapBytes(slice)));
         } else {
           answer(filtered, result);
         }
@@ -254,36 +262,78 @@ final class RecordReads {
       }
     }
 
-    private void awaitRoom() {
-      if (time.monotonicNanos() - roomDeadlineNanos > 0) {
-        throw new StreamException(
-            ErrorCode.THROTTLED, "memory for filtered reads is used up; try again later");
+    /** Whether it holds so much memory now; if not, it holds none. */
+    private boolean keep(long sizeBytes) {
+      if (kept.isGranted() && kept.sizeBytes() >= sizeBytes) {
+        return true;
       }
+      kept.release();
+      kept = Objects.requireNonNullElse(pool.tryReserve(Use.KEPT, sizeBytes), kept);
+      return kept.isGranted();
+    }
+
+    /** A fetch can wait for a failover, so matches leave half of the room to other reads. */
+    private boolean keepForFetch(long sizeBytes) {
+      kept.release();
+      return sizeBytes == 0 || (keep(sizeBytes) && !pool.keepsMuch());
+    }
+
+    /** Fetches again when it is its turn to keep records of this size. */
+    private void awaitRoom(long sizeBytes) {
       isBetweenFetches = true;
-      sessions
-          .tasks()
-          .afterReading(TimeUnit.MILLISECONDS.toNanos(NO_ROOM_DELAY_MS), this::fetchAgain);
+      kept = pool.reserve(Use.KEPT, sizeBytes);
+      kept.whenGranted(sessions.tasks()::later, () -> guarded(this::fetchAgain, this::fetchAgain));
+    }
+
+    /** Runs a step for a client that is still there; whatever fails, it gets a response. */
+    private void guarded(Runnable step, Runnable whenParsed) {
+      try {
+        if (response.closed()) {
+          throw new StreamException(ErrorCode.REQUEST_TIMED_OUT, "the client has disconnected");
+        }
+        step.run();
+      } catch (UnparsedSchemaException e) {
+        e.whenParsed(whenParsed);
+      } catch (RuntimeException e) {
+        answer.tryFail(e);
+      }
     }
 
     private void onRecords(ReadResult result, @Nullable RecordSlice visible) {
       if (visible != null && visible.sizeBytes() == 0) {
         offset = Math.max(offset, visible.nextOffset());
         if (waits || offset < result.lastStableOffset()) {
+          kept.release();
           fetchAgain();
           return;
         }
       }
       long end = visible == null ? offset : visible.nextOffset();
       memory.requireRoom();
-      Supplier<ByteBuffer> batches = batchesOf(visible);
-      complete(
-          visible == null ? 0 : visible.sizeBytes(),
-          () -> json(head(result), result, batches.get(), offset, end));
-    }
-
-    /** Answers with the JSON of so many bytes of records, once the node has the heap for it. */
-    private void complete(int sizeBytes, Supplier<Buffer> json) {
-      answer.complete(sessions.services().decodeMemory().decode(sizeBytes, json));
+      WorkMemory.Reservation work = pool.reserveForJson(visible == null ? 0 : visible.sizeBytes());
+      if (!work.isGranted() && !keep(heapBytes(visible))) {
+        work.release();
+        awaitRoom(Math.max(maxBytes, heapBytes(visible)));
+        return;
+      }
+      isBetweenFetches = true;
+      RecordSlice records = visible == null ? null : visible.retain();
+      Runnable write =
+          () -> {
+            memory.requireRoom();
+            answer.complete(json(head(result), result, readAll(records), offset, end));
+          };
+      work.useOnce(
+          sessions.tasks()::later,
+          () -> {
+            try {
+              guarded(write, this::fetchAgain);
+            } finally {
+              if (records != null) {
+                records.release();
+              }
+            }
+          });
     }
 
     private void scan(FilteredRead read, ReadResult result, RecordSlice block) {
@@ -297,28 +347,33 @@ final class RecordReads {
                 if (!read.isOver()
                     && !closed
                     && (waits || offset < result.lastStableOffset())
-                    && share.tryHoldForFetch(read.sizeBytes())) {
+                    && keepForFetch(read.sizeBytes())) {
                   fetchAgain();
                 } else {
-                  answer(read, result);
+                  // Within the memory of the scan, since its matches would count nowhere while they
+                  // wait.
+                  guarded(() -> write(read, result), () -> answer(read, result));
                 }
               });
     }
 
+    /** Answers with the matches so far, once the node has the heap for their JSON. */
     private void answer(FilteredRead read, ReadResult result) {
       isBetweenFetches = true;
-      try {
-        memory.requireRoom();
-        ByteBuf json = head(result);
-        ByteBufUtil.writeAscii(json, ",\"undecodableRecords\":\"" + read.undecodable() + "\"");
-        appendGaps(read.gaps(), json);
-        complete(
-            read.sizeBytes(), () -> json(json, result, read.batches(), read.firstOffset(), offset));
-      } catch (UnparsedSchemaException e) {
-        e.whenParsed(() -> answer(read, result));
-      } catch (RuntimeException e) {
-        answer.tryFail(e);
+      Runnable write = () -> guarded(() -> write(read, result), () -> answer(read, result));
+      if (kept.isGranted()) {
+        pool.reserveForJson(read.sizeBytes()).useOnce(sessions.tasks()::later, write);
+      } else {
+        write.run(); // Matches that have no room to wait in leave at once.
       }
+    }
+
+    private void write(FilteredRead read, ReadResult result) {
+      memory.requireRoom();
+      ByteBuf json = head(result);
+      ByteBufUtil.writeAscii(json, ",\"undecodableRecords\":\"" + read.undecodable() + "\"");
+      appendGaps(read.gaps(), json);
+      answer.complete(json(json, result, read.batches(), read.firstOffset(), offset));
     }
 
     private Buffer json(ByteBuf json, ReadResult result, ByteBuffer batches, long from, long end) {
@@ -351,23 +406,9 @@ final class RecordReads {
     }
   }
 
-  /**
-   * The bytes of a slice. A file is read at once, so that no other event loop waits for the disk.
-   * Memory is copied only when the bytes are needed.
-   */
-  private static Supplier<ByteBuffer> batchesOf(@Nullable RecordSlice slice) {
-    if (slice == null || slice instanceof BufferSlice) {
-      return () -> readAll(slice);
-    }
-    ByteBuffer batches = readAll(slice);
-    return () -> batches;
-  }
-
-  /** The heap that a block counts for. The few workers limit ordinary blocks from files. */
+  /** The heap that a block takes while it waits. */
   private static long heapBytes(@Nullable RecordSlice slice) {
-    return slice == null || (slice.file() != null && slice.sizeBytes() <= Scan.BLOCK_BYTES)
-        ? 0
-        : slice.sizeBytes();
+    return slice == null || slice.file() != null ? 0 : slice.sizeBytes();
   }
 
   private static ByteBuffer readAll(@Nullable RecordSlice slice) {

@@ -67,8 +67,13 @@ final class RecordWrites {
   }
 
   void handle(RoutingContext context, ClientAccess access) {
+    boolean isBytes = MediaTypes.of(context.request()).equals(MediaTypes.BYTES);
+    int jsonBytes = isBytes ? 0 : BodyReader.bytes(context).readableBytes();
+    requests.decode(context, access, jsonBytes, () -> handle(context, access, isBytes));
+  }
+
+  private void handle(RoutingContext context, ClientAccess access, boolean isBytes) {
     HttpServerRequest request = context.request();
-    boolean isBytes = MediaTypes.of(request).equals(MediaTypes.BYTES);
     refuseMisplaced(request, isBytes);
     // The session that gets the message checks its keys.
     TopicImage image = TopicRoutes.topic(context, Operation.WRITE, access.filteringKeys());
@@ -82,7 +87,7 @@ final class RecordWrites {
     ProduceRecords message =
         isBytes
             ? oneValue(request, topic, acks, timeoutMs, bytes)
-            : requests.decode(bytes, () -> fromJson(topic, acks, timeoutMs, bytes));
+            : fromJson(topic, acks, timeoutMs, bytes);
     int schemaId = ReadQuery.number(request, "schemaId", 0, Integer.MAX_VALUE);
     if (schemaId == 0 && !ContentDecoder.isAsked("encode", request.getParam("encode"))) {
       writeRecords(context, access, image, message, bytes);
@@ -193,12 +198,11 @@ final class RecordWrites {
 
   void handleTransaction(RoutingContext context, ClientAccess access) {
     ByteBuf body = BodyReader.bytes(context);
-    write(
+    requests.decode(
         context,
         access,
-        requests.decode(body, () -> transaction(body)),
-        body,
-        reply -> answer(context, reply));
+        body.readableBytes(),
+        () -> write(context, access, transaction(body), body, reply -> answer(context, reply)));
   }
 
   private SpecificRecord transaction(ByteBuf body) {

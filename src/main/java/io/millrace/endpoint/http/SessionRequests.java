@@ -4,12 +4,12 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.memory.WorkMemory;
 import io.millrace.protocol.stream.WireFormat;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
-import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
 
 /**
@@ -43,9 +43,29 @@ final class SessionRequests {
     return transport;
   }
 
-  /** Makes a message of a JSON body, within the node's memory for decoding. */
-  <T> T decode(ByteBuf body, Supplier<T> decoder) {
-    return sessions.services().decodeMemory().decode(body.readableBytes(), decoder);
+  /**
+   * Handles a request once the node has the memory to decode its JSON, which may be at once.
+   *
+   * @param jsonBytes the size of the body after decompression; 0 if it is not JSON
+   */
+  void decode(RoutingContext context, ClientAccess access, long jsonBytes, Runnable handler) {
+    WorkMemory.Reservation memory = sessions.services().workMemory().reserveForJson(jsonBytes);
+    if (memory.isGranted()) {
+      memory.useOnce(sessions.tasks()::later, handler);
+      return;
+    }
+    ByteBuf body = BodyReader.bytes(context).retain();
+    memory.useOnce(
+        sessions.tasks()::later,
+        () -> {
+          try {
+            access.quotas().timed(handler);
+          } catch (RuntimeException e) {
+            context.fail(e);
+          } finally {
+            body.release();
+          }
+        });
   }
 
   private static void complete(Promise<JsonObject> reply, JsonObject message) {

@@ -3,14 +3,18 @@ package io.millrace.endpoint.session;
 import io.millrace.filter.Filtered;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.memory.WorkMemory;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.quota.ClientQuotas;
+import io.millrace.record.LargeRecordException;
 import io.millrace.record.RecordSlice;
 import io.millrace.record.StoredRecords;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The scans of one event loop, which run on workers, a few at a time and in turn. A reader waits
@@ -31,6 +35,9 @@ public final class Scans {
   private final Turns searchReads = new Turns(MAX_SEARCH_READS);
   private final Turns historyPages = new Turns(MAX_HISTORY_PAGES);
 
+  /** The reservation that has queued last. */
+  private WorkMemory.@Nullable Reservation lastWaiting;
+
   private record Timed(Filtered filtered, long nanos) {}
 
   Scans(SessionLoop loop) {
@@ -39,7 +46,7 @@ public final class Scans {
 
   /** Whether scans have to wait, so that streams had better share the work. */
   public boolean isCrowded() {
-    return workers.waiting() > 0;
+    return workers.waiting() > 0 || (lastWaiting != null && lastWaiting.isWaiting());
   }
 
   /** The turns of searches to fetch and scan, which bound the blocks in memory. */
@@ -52,17 +59,38 @@ public final class Scans {
     return historyPages;
   }
 
+  /** The memory for one scan, which has reserved nothing yet. */
+  public ScanMemory newMemory() {
+    return new ScanMemory(
+        loop.memory(),
+        loop.tasks()::later,
+        loop.decompressionBudgetBytes(),
+        waiting -> lastWaiting = waiting);
+  }
+
   /**
    * Runs a scan and releases its records. Its time counts for the client's quota, and so do the
-   * bytes that it leaves out. It fails with a retriable StreamException.
+   * bytes that it leaves out. It fails with a retriable StreamException. Its memory is held until
+   * the future's listeners have run.
    */
   public Future<Filtered> scan(Scan scan) {
-    return attempt(scan, false)
-        .recover(
-            cause ->
-                cause instanceof UnknownSchemaException
-                    ? loop.readSchemas().compose(read -> attempt(scan, true))
-                    : Future.failedFuture(cause))
+    ScanMemory memory = newMemory();
+    Promise<Filtered> done = Promise.promise();
+    scan(scan, memory)
+        .onComplete(
+            result -> {
+              try {
+                done.handle(result);
+              } finally {
+                memory.release();
+              }
+            });
+    return done.future();
+  }
+
+  /** The same with memory that the caller releases, after the future has completed. */
+  public Future<Filtered> scan(Scan scan, ScanMemory memory) {
+    return attempt(scan, memory, false)
         .map(timed -> count(scan, timed))
         .onComplete(done -> scan.records().release());
   }
@@ -73,7 +101,10 @@ public final class Scans {
       return scan(scan);
     }
     return Future.succeededFuture(scan)
-        .map(small -> count(small, run(small, (isKey, content, headers) -> Optional.empty())))
+        .map(
+            small ->
+                count(
+                    small, run(small, newMemory(), (isKey, content, headers) -> Optional.empty())))
         .onComplete(done -> scan.records().release());
   }
 
@@ -89,21 +120,41 @@ public final class Scans {
     return filtered;
   }
 
-  private Future<Timed> attempt(Scan scan, boolean schemasAreCurrent) {
+  private Future<Timed> attempt(Scan scan, ScanMemory memory, boolean schemasAreCurrent) {
+    Promise<Void> granted = Promise.promise();
+    if (memory.reserve(scan.records(), granted::complete)) {
+      granted.complete();
+    }
+    return granted
+        .future()
+        .compose(now -> onWorker(scan, memory, schemasAreCurrent))
+        .recover(
+            cause -> {
+              memory.release();
+              if (cause instanceof LargeRecordException record) {
+                memory.growFor(record);
+                return attempt(scan, memory, schemasAreCurrent);
+              }
+              return cause instanceof UnknownSchemaException && !schemasAreCurrent
+                  ? loop.readSchemas().compose(read -> attempt(scan, memory, true))
+                  : Future.failedFuture(cause);
+            });
+  }
+
+  private Future<Timed> onWorker(Scan scan, ScanMemory memory, boolean schemasAreCurrent) {
     return workers.run(
         () -> {
           ContentDecoder decoder =
               loop.schemas()
                   .viewForWorker(scan.access())
                   .forFilter(scan.topic(), schemasAreCurrent);
-          return loop.tasks().onWorker(() -> run(scan, decoder));
+          return loop.tasks().onWorker(() -> run(scan, memory, decoder));
         });
   }
 
-  private Timed run(Scan scan, ContentDecoder decoder) {
+  private Timed run(Scan scan, ScanMemory memory, ContentDecoder decoder) {
     long beganNanos = loop.nowNanos();
-    try (StoredRecords records =
-        StoredRecords.of(scan.records(), scan.fromOffset(), loop.decompressionBudgetBytes())) {
+    try (StoredRecords records = memory.open(scan.records(), scan.fromOffset())) {
       Filtered filtered =
           scan.query()
               .scan(

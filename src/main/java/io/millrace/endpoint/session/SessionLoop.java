@@ -21,6 +21,7 @@ import io.millrace.model.config.LogSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.memory.WorkMemory;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
 import io.millrace.protocol.stream.WireFormat;
@@ -31,7 +32,6 @@ import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -325,15 +325,12 @@ public final class SessionLoop implements AutoCloseable {
     return limits;
   }
 
-  public MessageCodec codec() {
-    return codec;
+  WorkMemory memory() {
+    return services.workMemory();
   }
 
-  /** Decodes a frame. Only JSON is copied for that, and needs the node's memory for decoding. */
-  SpecificRecord decode(WireFormat format, ByteBuffer frame) {
-    return format == WireFormat.JSON
-        ? services.decodeMemory().decode(frame.remaining(), () -> codec.decode(format, frame))
-        : codec.decode(format, frame);
+  public MessageCodec codec() {
+    return codec;
   }
 
   /** See {@link MessageDispatcher#reserveForWrites}. */

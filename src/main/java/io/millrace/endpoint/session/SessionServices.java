@@ -15,6 +15,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.SubscriptionCodec;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
+import io.millrace.model.memory.WorkMemory;
 import io.millrace.quota.NodeQuotas;
 import io.vertx.core.Future;
 import java.util.List;
@@ -33,7 +34,7 @@ import java.util.function.Supplier;
  * @param transactions this loop's writer of transactions
  * @param subscriptions decodes the subscriptions and assignments of classic group members
  * @param schemas of the node
- * @param decodeMemory shared by all sessions of the node
+ * @param workMemory shared by all sessions of the node
  * @param logins shared by all sessions of the node
  * @param quotas shared by all listeners of the node
  * @param journal shared by all sessions of the node
@@ -56,8 +57,7 @@ public record SessionServices(
     TransactionWriter transactions,
     SubscriptionCodec subscriptions,
     RecordSchemas schemas,
-    DecodeMemory decodeMemory,
-    FilterMemory filterMemory,
+    WorkMemory workMemory,
     ClientLogins logins,
     NodeQuotas quotas,
     AccessJournal journal,

@@ -21,7 +21,6 @@ import io.millrace.protocol.stream.message.Throttle;
 import io.millrace.quota.ClientQuotas;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.avro.specific.SpecificRecord;
@@ -67,6 +66,7 @@ public final class StreamSession implements FrameHandler {
   public final SessionRouting routing = new SessionRouting(this);
   public final SessionStatus status = new SessionStatus(this);
   private final Backpressure backpressure;
+  private final WaitingFrames frames;
   private final SessionLogin login;
   private final SessionThrottle throttle = new SessionThrottle(this);
   private Phase phase = Phase.AWAITING_HELLO;
@@ -92,6 +92,7 @@ public final class StreamSession implements FrameHandler {
     this.streams = new SessionStreams(this);
     this.liveness = new Liveness(loop.limits(), loop.nowNanos(), loop.openSessions());
     this.backpressure = new Backpressure(loop.limits(), transport, this::sendThrottle);
+    this.frames = new WaitingFrames(loop.memory(), loop.tasks(), backpressure, this::requestEnded);
     this.login = new SessionLogin(this);
   }
 
@@ -103,13 +104,16 @@ public final class StreamSession implements FrameHandler {
   /** Handles one whole message, without framing; takes ownership of the frame. */
   @Override
   public void onFrame(ByteBuf frame) {
+    frames.decode(format, frame, this::receive);
+  }
+
+  private void receive(ByteBuf frame) {
     try {
       if (phase != Phase.CLOSED) {
         liveness.heard(loop.nowNanos());
-        dispatch(loop.decode(format, frame.nioBuffer()), frame);
+        dispatch(loop.codec().decode(format, frame.nioBuffer()), frame);
       } else if (takesLateWrites) {
-        SpecificRecord message = loop.decode(format, frame.nioBuffer());
-        onLateMessage(message, frame);
+        onLateMessage(loop.codec().decode(format, frame.nioBuffer()), frame);
       }
     } catch (StreamException e) {
       onMalformed(e);
@@ -386,21 +390,16 @@ public final class StreamSession implements FrameHandler {
    * then. Only its frame is kept, which counts as request memory.
    */
   public void postpone(ByteBuf frame, BooleanSupplier hasRoom) {
-    frame.retain();
-    Promise<Void> room = Promise.promise();
-    backpressure.began(0, true);
-    pauseUntil(room.future().andThen(now -> handlePostponed(frame)));
-    loop.awaitRoom(hasRoom, room);
+    loop.awaitRoom(hasRoom, frames.postpone(format, frame, this::handlePostponed));
   }
 
   private void handlePostponed(ByteBuf frame) {
     try {
-      handle(loop.decode(format, frame.nioBuffer()), frame);
+      handle(loop.codec().decode(format, frame.nioBuffer()), frame);
     } catch (StreamException e) {
       onMalformed(e);
     } finally {
       frame.release();
-      requestEnded(0);
     }
   }
 

@@ -63,6 +63,12 @@ public enum Budget {
       "recent keys, and cached pages of key indexes",
       "Keys are written to files, and pages are evicted.",
       "Index fewer topics."),
+  WORK(
+      Kind.PASSING,
+      null,
+      "scans and their matches, large JSON messages, and records from other nodes",
+      "Work waits for its turn.",
+      "Use smaller records and batches, or fewer filtered readers of old records."),
   WRITES(
       Kind.PASSING,
       StreamSettings.STREAM_BATCH_BUFFER_BYTES,

@@ -43,6 +43,7 @@ public final class MemoryPlan {
   private final long allMinimumsBytes;
   private final long totalBytes;
 
+  private final WorkMemory work = new WorkMemory(this::workLimitBytes);
   private volatile Runnable shrinkCache = () -> {};
 
   /** The figures of one budget at one moment. */
@@ -69,12 +70,13 @@ public final class MemoryPlan {
       long ceilingBytes = given > 0 ? given : defaultCeilingBytes(budget);
       parts.put(budget, new Part(given > 0, ceilingBytes, defaultMinimumBytes(budget)));
     }
-    this.allMinimumsBytes = parts.values().stream().mapToLong(part -> part.minimumBytes).sum();
+    this.allMinimumsBytes = Arrays.stream(SHARING).mapToLong(this::minimumBytes).sum();
     this.totalBytes =
         Arrays.stream(SHARING)
             .mapToLong(budget -> defaultCeilingBytes(budget) + minimumsBeside(budget))
             .max()
             .orElseThrow();
+    register(Budget.WORK, work::usedBytes);
   }
 
   /** The plan for the heap of this process; a node makes one for all its parts. */
@@ -92,7 +94,7 @@ public final class MemoryPlan {
       case STATE -> heapBytes / 2;
       // Two thirds are the serial collector's room for lasting objects.
       case SOCKETS -> Math.max(heapBytes / 8, heapBytes / 3 * 2 - IDLE_BYTES);
-      case SCHEMAS, KEY_INDEXES -> heapBytes / 4;
+      case SCHEMAS, KEY_INDEXES, WORK -> heapBytes / 4;
       case TABLES, PRODUCERS, MESSAGE_IDS -> heapBytes / 8;
       case SIEVES -> heapBytes / 16;
       case WRITES -> Math.max(MIN_BUFFER_BYTES, heapBytes / 8);
@@ -103,7 +105,7 @@ public final class MemoryPlan {
 
   private long defaultMinimumBytes(Budget budget) {
     return switch (budget) {
-      case SOCKETS -> heapBytes / 8;
+      case SOCKETS, WORK -> heapBytes / 8;
       case STATE -> heapBytes / 16;
       case TABLES, PRODUCERS, MESSAGE_IDS, SCHEMAS -> heapBytes / 128;
       default -> 0;
@@ -149,6 +151,11 @@ public final class MemoryPlan {
     return state;
   }
 
+  /** The owner of {@link Budget#WORK}. */
+  public WorkMemory work() {
+    return work;
+  }
+
   public long heapBytes() {
     return heapBytes;
   }
@@ -158,7 +165,7 @@ public final class MemoryPlan {
     return part(budget).ceilingBytes;
   }
 
-  /** The part of the total that the other budgets cannot take. */
+  /** The size that the other budgets cannot take. */
   public long minimumBytes(Budget budget) {
     return part(budget).minimumBytes;
   }
@@ -174,10 +181,22 @@ public final class MemoryPlan {
 
   /** The size to which a budget may grow now. */
   public long limitBytes(Budget budget) {
-    if (budget.kind() == Budget.Kind.LASTING && isCacheTooLarge()) {
+    if (budget == Budget.WORK) {
+      return workLimitBytes();
+    } else if (budget.kind() == Budget.Kind.LASTING && isCacheTooLarge()) {
       shrinkCache.run();
     }
     return sharesTotal(budget) ? sharedLimitBytes(budget) : ceilingBytes(budget);
+  }
+
+  /** The pool's minimum is outside the total. Beyond that, it borrows what is unused. */
+  private long workLimitBytes() {
+    long unusedBytes = totalBytes;
+    for (Budget budget : SHARING) {
+      unusedBytes -= usedBytes(budget);
+    }
+    return Math.min(
+        ceilingBytes(Budget.WORK), minimumBytes(Budget.WORK) + Math.max(0, unusedBytes));
   }
 
   private boolean isCacheTooLarge() {
@@ -232,5 +251,9 @@ public final class MemoryPlan {
         "millrace.memory.lasting.limit.bytes",
         "Size at which the lasting budgets stop together.",
         this::totalBytes);
+    metrics.gauge(
+        "millrace.memory.waiting",
+        "Scans, reads and messages that wait for working memory.",
+        work::waiting);
   }
 }

@@ -3,9 +3,9 @@ package io.millrace.bus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.Admission;
-import io.millrace.bus.ArrivedReads;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.LoopBus;
+import io.millrace.bus.ReadArrival;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
@@ -555,8 +555,10 @@ class BusPartitionClientIT {
 
     // then
     ShardRequest.Read again = shards.get(0).next(ShardRequest.Read.class);
+    assertThat(loopBus.bus().workMemory().usedBytes()).isEqualTo(5);
     shards.get(0).reply(again, readDone(again, false, new HeldSlice(5)));
     assertThat(TestLoop.get(reply).results()).map(FetchCall::sizeBytes).containsExactly(5);
+    assertThat(loopBus.bus().workMemory().usedBytes()).isZero();
     assertNothingPending();
   }
 
@@ -571,7 +573,7 @@ class BusPartitionClientIT {
     answerWithNoRoom();
 
     // then
-    assertThat(TestLoop.get(reply).results()).containsExactly(ArrivedReads.NO_ROOM);
+    assertThat(TestLoop.get(reply).results()).containsExactly(ReadArrival.dropped(5));
     assertNothingPending();
   }
 
@@ -581,7 +583,7 @@ class BusPartitionClientIT {
         .get(0)
         .reply(
             read,
-            new ShardReply.ReadDone(read.correlationId(), List.of(ArrivedReads.NO_ROOM), false));
+            new ShardReply.ReadDone(read.correlationId(), List.of(ReadArrival.dropped(5)), false));
   }
 
   /** Runs a fetch of both shards that the first one wakes; returns the read at the second. */

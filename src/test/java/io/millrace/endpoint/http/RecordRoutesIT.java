@@ -10,6 +10,7 @@ import io.millrace.endpoint.EndpointFixture;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
+import io.millrace.model.memory.WorkMemory;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaKey;
@@ -17,6 +18,9 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +66,36 @@ class RecordRoutesIT {
     assertThat(answer.getString("nextOffset")).isEqualTo("1");
     assertThat(answer.getString("endOffset")).isEqualTo("1");
     HttpFixture.until(() -> server.partitions.slicesHeld() == 0);
+  }
+
+  @Test
+  void shouldServeLargeRequestsInTheirTurnAndSmallOnesMeanwhile() throws Exception {
+    // given
+    String large =
+        "{\"partition\":0,\"key\":\"k\",\"value\":\"%s\"}".formatted("v".repeat(600_000));
+    server.send("POST", RECORDS, large);
+    WorkMemory.Reservation other = server.workMemory.reserve(WorkMemory.Use.COMPUTING, 6 << 20);
+    WorkMemory.Reservation more = server.workMemory.reserve(WorkMemory.Use.COMPUTING, 1 << 30);
+    List<Callable<HttpResponse<String>>> requests =
+        List.of(
+            () -> server.send("POST", RECORDS, large),
+            () -> server.get(RECORDS + "?partition=0&offset=0&max=1"),
+            () -> server.get(RECORDS + "?partition=0&offset=0&max=1&where=key!%3D'x'"));
+    ExecutorService clients = Executors.newCachedThreadPool();
+    var responses = requests.stream().map(clients::submit).toList();
+    clients.shutdown();
+    HttpFixture.until(() -> server.workMemory.waiting() == requests.size());
+    assertThat(server.send("POST", RECORDS, "{\"partition\":1}").statusCode()).isEqualTo(200);
+
+    // when
+    other.release();
+    more.release();
+
+    // then
+    assertThat(responses.get(0).get().statusCode()).isEqualTo(200);
+    assertThat(json(responses.get(1).get()).getJsonArray("records")).hasSize(1);
+    assertThat(json(responses.get(2).get()).getJsonArray("records")).hasSize(1);
+    HttpFixture.until(() -> server.workMemory.usedBytes() + server.partitions.slicesHeld() == 0);
   }
 
   @Test

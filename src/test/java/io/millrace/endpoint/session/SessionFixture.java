@@ -34,6 +34,7 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.memory.MemoryPlan;
+import io.millrace.model.memory.WorkMemory;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
@@ -74,6 +75,7 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
 
   public final FakeBroker broker;
   public final FakeShares shares = new FakeShares();
+  public final WorkMemory workMemory = new WorkMemory(() -> 32 << 20);
   public final FakeTasks tasks = new FakeTasks();
   public final TestQuotas quotas = new TestQuotas();
   public final LatestSchemas schemas = new LatestSchemas();
@@ -164,8 +166,7 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
                 new ConsumerProtocolCodec(),
                 new RecordSchemas(
                     schemas, new SchemaParser(), topic -> Optional.empty(), this::parseLater),
-                new DecodeMemory(1 << 28),
-                new FilterMemory(1 << 28),
+                workMemory,
                 null,
                 quotas.node(this),
                 new AccessJournal(AuditTrail.NONE),

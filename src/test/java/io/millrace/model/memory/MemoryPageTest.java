@@ -47,7 +47,18 @@ final class MemoryPageTest {
 
       | budget | minimum in MiB with 256 MiB | with 4 GiB |
       |---|---|---|
-      %s""";
+      %s
+      ## Working memory
+
+      The budget `work` is one pool for scans, large JSON messages and records from other nodes. Its minimum is outside the total. It borrows the rest of its ceiling while the lasting budgets leave room.
+
+      - Work that finds no room waits, and passes in the order of arrival. `millrace_memory_waiting` counts it.
+      - A connection is not read while its message waits.
+      - Small scans and messages do not wait behind large ones.
+      - A compressed record counts with its decompressed size, up to `decompression.max.bytes`.
+      - Work that is larger than the pool runs without other large work.
+      - Records that wait for other nodes or for a scan use half of the pool at most.
+      """;
 
   @Test
   void shouldMatchThePlan() throws IOException {

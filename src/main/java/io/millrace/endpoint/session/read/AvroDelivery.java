@@ -32,12 +32,22 @@ final class AvroDelivery {
   private long groupNextOffset;
   private long groupRecords;
   private boolean released;
+  private boolean mayPause = true;
 
   AvroDelivery(RecordStream stream, StreamCursor cursor, RecordSlice slice) {
     this.stream = stream;
     this.cursor = cursor;
     this.slice = slice;
     this.walk = new BatchHeaderIterator(slice);
+  }
+
+  /**
+   * Makes it write a batch at once. Large matches then count as response memory while a slow client
+   * reads them, instead of staying on the heap uncounted.
+   */
+  AvroDelivery withoutPause() {
+    mayPause = false;
+    return this;
   }
 
   StreamCursor cursor() {
@@ -59,7 +69,7 @@ final class AvroDelivery {
       return true;
     }
     while (groupStart < groupEnd || findGroup()) {
-      if (!stream.session().isWritable()) {
+      if (mayPause && !stream.session().isWritable()) {
         return false;
       }
       int sizeBytes = Math.min(batchesMaxBytes(), groupEnd - groupStart);

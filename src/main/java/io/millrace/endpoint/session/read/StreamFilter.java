@@ -1,7 +1,9 @@
 package io.millrace.endpoint.session.read;
 
 import io.millrace.endpoint.session.KeyHints;
+import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.endpoint.session.Scan;
+import io.millrace.endpoint.session.ScanMemory;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.cursor.StreamCursor;
@@ -15,10 +17,13 @@ import io.millrace.model.keys.KeyHint;
 import io.millrace.record.IndexedRead;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The filter of one stream. A cursor that is behind is scanned on a worker, one block at a time;
@@ -107,8 +112,31 @@ final class StreamFilter {
         && !stream.skips(cursor);
   }
 
-  /** Filters a block as far as the credit goes, and releases it. */
-  Future<Filtered> scan(StreamCursor cursor, RecordSlice slice) {
+  /**
+   * Filters a block as far as the credit goes, and releases it.
+   *
+   * @param deliver runs in a task of the scheduler, and the matches' memory is held until it
+   *     returns
+   */
+  void scan(
+      StreamCursor cursor,
+      RecordSlice slice,
+      Supplier<Priority> priority,
+      Consumer<AsyncResult<Filtered>> deliver) {
+    ScanMemory memory = loop.scans().newMemory();
+    Consumer<AsyncResult<Filtered>> deliverAndRelease =
+        done -> {
+          try {
+            deliver.accept(done);
+          } finally {
+            memory.release();
+          }
+        };
+    scan(cursor, slice, memory)
+        .onComplete(done -> loop.schedule(priority.get(), () -> deliverAndRelease.accept(done)));
+  }
+
+  private Future<Filtered> scan(StreamCursor cursor, RecordSlice slice, ScanMemory memory) {
     TableCursor table = cursor.isInFirstPass() ? cursor.table() : null;
     long credit = stream.credit().records();
     long blockEnd = slice.nextOffset();
@@ -124,14 +152,23 @@ final class StreamFilter {
             (int) Math.min(Scan.BLOCK_BYTES, stream.credit().bytes()),
             table == null && cursor.rows() != null ? cursor.rows().keys() : null);
     return loop.scans()
-        .scan(scan)
+        .scan(scan, memory)
         .compose(
             filtered -> {
+              if (!isLarge(filtered)) {
+                memory.release(); // The turns of reads bound these matches.
+              }
+
               cursor.scanAlone(cursor.scansAlone() && filtered.nextOffset() < blockEnd);
               return table == null
                   ? Future.succeededFuture(filtered)
                   : table.rowsOf(filtered).map(rows -> filtered.keeping(rows, credit));
             });
+  }
+
+  /** Whether matches are far larger than a block, which takes a large record. */
+  static boolean isLarge(Filtered matches) {
+    return matches.batch().limit() > 4 * Scan.BLOCK_BYTES;
   }
 
   /** Called when the records of a scan were written, as far as the socket took them. */

@@ -500,10 +500,7 @@ final class StreamReader {
       filter.hints.count(result);
       scans++;
       int epoch = result.leaderEpoch();
-      filter
-          .scan(cursor, slice)
-          .onComplete(
-              done -> loop.schedule(priority, () -> onScanned(filter, cursor, epoch, done)));
+      filter.scan(cursor, slice, () -> priority, done -> onScanned(filter, cursor, epoch, done));
     }
   }
 
@@ -533,6 +530,8 @@ final class StreamReader {
         Filtered filtered = done.result();
         if (filtered.records() == 0) {
           stream.delivered(cursor, filtered.nextOffset(), 0, 0);
+        } else if (stream.session().format() == WireFormat.AVRO && StreamFilter.isLarge(filtered)) {
+          proceed(new AvroDelivery(stream, cursor, filtered.slice()).withoutPause());
         } else {
           deliver(cursor, filtered.slice());
         }

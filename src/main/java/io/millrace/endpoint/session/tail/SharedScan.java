@@ -77,7 +77,7 @@ public final class SharedScan implements StreamCursor.SharedReader {
    */
   private int joinedEpoch = -1;
 
-  private @Nullable Block block;
+  private @Nullable ScanBlock block;
   private @Nullable Slot lastSlot;
   private boolean isDismissing;
 
@@ -89,18 +89,6 @@ public final class SharedScan implements StreamCursor.SharedReader {
 
   private boolean isAtEnd;
   private boolean closed;
-
-  /** The records of one read. */
-  private static final class Block {
-    private final StoredRecords records;
-    private final ReadResult read;
-    private boolean schemasAreCurrent;
-
-    Block(StoredRecords records, ReadResult read) {
-      this.records = records;
-      this.read = read;
-    }
-  }
 
   SharedScan(SharedScans scans, SharedScans.Key key, StreamCursor first) {
     this.loop = scans.loop;
@@ -230,16 +218,28 @@ public final class SharedScan implements StreamCursor.SharedReader {
       return true;
     }
     position = scanned;
-    Block current = block;
+    ScanBlock current = block;
     if (current == null) {
       readNext();
       return false;
-    } else if (current.records.isDamaged()) {
+    } else if (current.needsMemory()) {
+      return current.reserve(this::scheduleWork);
+    }
+    try {
+      current.open(position);
+    } catch (IOException e) {
+      onUnreadable(e);
+      return true;
+    }
+    boolean hasRecord = current.hasRecord();
+    if (current.needsMemory()) {
+      return true;
+    } else if (current.records().isDamaged()) {
       dismiss(recipient -> true, true);
-    } else if (current.records.hasMore() || current.records.nextOffset() > position) {
+    } else if (hasRecord || current.records().nextOffset() > position) {
       return scan(current);
     } else {
-      block = null;
+      closeBlock();
       isAtEnd = position >= current.read.lastStableOffset();
       tellArrived();
       scans.merge(key);
@@ -311,14 +311,19 @@ public final class SharedScan implements StreamCursor.SharedReader {
         dismiss(recipient -> recipient.cursor().table() != null, true);
       }
       RecordSlice visible = loop.visible(key.isolation(), result, slice);
-      block =
-          new Block(StoredRecords.of(visible, position, loop.decompressionBudgetBytes()), result);
+      if (!closed) {
+        block = new ScanBlock(result, visible.retain(), loop.scans().newMemory());
+      }
     } catch (IOException e) {
-      LOG.debug("cannot read the batches of {} from offset {}", key.partition(), position, e);
-      dismiss(recipient -> true, true);
+      onUnreadable(e);
     } finally {
       slice.release();
     }
+  }
+
+  private void onUnreadable(IOException cause) {
+    LOG.debug("cannot read the batches of {} from offset {}", key.partition(), position, cause);
+    dismiss(recipient -> true, true);
   }
 
   private void scheduleWork() {
@@ -330,18 +335,17 @@ public final class SharedScan implements StreamCursor.SharedReader {
   }
 
   /** Matches the records of one round; false if it has to wait for a schema. */
-  private boolean scan(Block current) {
-    StoredRecords records = current.records;
+  private boolean scan(ScanBlock current) {
+    StoredRecords records = current.records();
     RecordSchemas.View schemas = loop.schemas().sharedView();
     ContentDecoder decoder = schemas.forFilter(key.topic(), current.schemasAreCurrent);
     RuntimeException obstacle = null;
     try {
-      recipients.timed(loop::nowNanos, () -> match(records, decoder));
+      recipients.timed(loop::nowNanos, () -> match(current, decoder));
     } catch (UnparsedSchemaException | UnknownSchemaException | StreamException e) {
       obstacle = e;
     }
-    boolean hasNext = records.hasMore() && !records.isDamaged();
-    scanned = hasNext ? records.current().offset() : records.nextOffset();
+    scanned = current.hasRecord() ? records.current().offset() : records.nextOffset();
     leaderEpoch = current.read.leaderEpoch();
     if (!loop.schemas().viewOf(key.topic()).covers(schemas)) {
       dismiss(recipient -> !recipient.client().maySee(schemas), true);
@@ -352,21 +356,21 @@ public final class SharedScan implements StreamCursor.SharedReader {
     return obstacle == null;
   }
 
-  private void match(StoredRecords records, ContentDecoder decoder) {
-    for (boolean hasTime = true; hasTime && isInRound(records); records.skip()) {
+  private void match(ScanBlock current, ContentDecoder decoder) {
+    StoredRecords records = current.records();
+    for (boolean hasTime = true; hasTime && isInRound(current); records.skip()) {
       recipients.match(records.current(), decoder);
       hasTime = loop.scheduler().hasTime();
     }
   }
 
   /** Whether there is another record, near enough to the first for one batch. */
-  private boolean isInRound(StoredRecords records) {
-    return records.hasMore()
-        && !records.isDamaged()
-        && records.current().offset() - position < Integer.MAX_VALUE;
+  private boolean isInRound(ScanBlock current) {
+    return current.hasRecord()
+        && current.records().current().offset() - position < Integer.MAX_VALUE;
   }
 
-  private void awaitSchemas(Block current, RuntimeException cause) {
+  private void awaitSchemas(ScanBlock current, RuntimeException cause) {
     if (cause instanceof UnparsedSchemaException unparsed) {
       unparsed.whenParsed(this::scheduleWork);
     } else if (cause instanceof UnknownSchemaException) {
@@ -516,8 +520,12 @@ public final class SharedScan implements StreamCursor.SharedReader {
     tail.close();
     keyReaders.release();
     releasePermit();
+    closeBlock();
+  }
+
+  private void closeBlock() {
     if (block != null) {
-      block.records.close();
+      block.close();
       block = null;
     }
   }

@@ -22,4 +22,8 @@ class PartitionManagerImpl {
   Thread runner(Runnable task) {
     return new Thread(task);
   }
+
+  long shareOfHeap() {
+    return Runtime.getRuntime().maxMemory() / 8;
+  }
 }

@@ -6,6 +6,7 @@ import io.millrace.bus.request.BusReply;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.memory.WorkMemory;
 import io.millrace.record.BufferSlice;
 import io.millrace.record.ReadResult;
 import java.nio.ByteBuffer;
@@ -14,10 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class ArrivedReadsTest {
+class ReadArrivalTest {
   private static final int LIMIT_BYTES = 100;
 
-  private final ArrivedReads arrived = new ArrivedReads(8 * LIMIT_BYTES);
+  private final WorkMemory memory = new WorkMemory(() -> 4 * LIMIT_BYTES);
   private final List<Runnable> loopTasks = new ArrayList<>();
 
   @Test
@@ -31,7 +32,7 @@ class ArrivedReadsTest {
     List<BusReply> passed = pass(read(records(1), empty), other);
 
     // then
-    assertThat(passed).containsExactly(read(ArrivedReads.NO_ROOM, empty), other);
+    assertThat(passed).containsExactly(read(ReadArrival.dropped(1), empty), other);
   }
 
   @Test
@@ -47,10 +48,26 @@ class ArrivedReadsTest {
     assertThat(pass(oversized)).containsExactly(oversized);
   }
 
+  @Test
+  void shouldPassTheReplyOfAFetchThatHasWaitedForItsMemory() {
+    // given
+    pass(read(records(LIMIT_BYTES)));
+
+    // when
+    BusReply reserved =
+        new ShardReply.ReadDone(ReadArrival.HAS_MEMORY | 7, List.of(records(LIMIT_BYTES)), false);
+
+    // then
+    assertThat(pass(reserved)).containsExactly(reserved);
+  }
+
   private List<BusReply> pass(BusReply... replies) {
     List<BusReply> passed = new ArrayList<>();
-    arrived.pass(
-        new ReplyBatch(List.of(replies)), mail -> passed.addAll(mail.replies()), loopTasks::add);
+    ReadArrival.pass(
+        memory,
+        new ReplyBatch(List.of(replies)),
+        mail -> passed.addAll(mail.replies()),
+        loopTasks::add);
     return passed;
   }
 
