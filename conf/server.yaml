@@ -615,10 +615,10 @@
 
 # ---- Replication ----
 
-# A follower that lags for this long is removed from the in-sync replicas (ISR); up to 25 % later if it has no records to fetch. [int, ms, 100 to 3600000]
+# A follower that lags for this long is removed from the in-sync replicas (ISR); up to 25 % earlier or later if it has no records to fetch. [int, ms, 100 to 3600000]
 #replica.lag.time.max.ms: 30000
 
-# How long a leader holds a follower's fetch when there are no new records. [int, ms, 1 to 60000]
+# How long a leader holds a follower's fetch when there are no new records. Unless it is set, idle partitions wait up to 10 s. [int, ms, 1 to 60000]
 #replica.fetch.wait.max.ms: 500
 
 # A follower abandons a fetch whose reply takes this much longer than the wait time, unless records are still arriving. [int, ms, 10 to 60000]
@@ -636,7 +636,7 @@
 # Maximum delay before a follower retries a failed fetch. [int, ms, 1 to 60000]
 #replica.fetch.backoff.max.ms: 1000
 
-# Number of concurrent fetches from a log shard to one leader, each for other partitions. [int, 1 to 64]
+# Number of concurrent fetches from a log shard to one leader, each for other partitions. Unless it is set, idle partitions get more. [int, 1 to 64]
 #num.replica.fetchers: 4
 
 # Maximum number of partitions in one fetch. [int, 1 to 100000]

@@ -141,6 +141,8 @@ public enum Feature {
    * Indexes and tables know the erasure marker of a moved key. An older node would keep its row.
    */
   MOVED_KEY_MARKERS(14),
+  /** Followers leave idle partitions in long fetches, which leaders answer in parts. */
+  IDLE_FETCHES(14),
   /** Groups and queues store their first subscription to each topic, also a refused one. */
   FIRST_SUBSCRIPTIONS(14);
 

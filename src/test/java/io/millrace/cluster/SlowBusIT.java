@@ -303,7 +303,9 @@ class SlowBusIT {
             now,
             now + 4 * SECOND,
             List.of(new ReplicaFetchRequest.Entry(PARTITION, 1, 0, 0, -1, 0)),
-            false);
+            false,
+            0,
+            0);
     context.runOnContext(there -> new ReplicaClient(loop).fetch(LEADER, question, listener));
     BusNode.until(() -> carried.get() > 100_000);
     return size.future();

@@ -90,6 +90,7 @@ class RowsTest {
               Feature.NAMED_LISTENERS,
               Feature.LIVE_ID_EXPIRY,
               Feature.REPLICA_STREAMS,
+              Feature.IDLE_FETCHES,
               Feature.ROW_LISTS,
               Feature.DISK_REPORTS,
               Feature.BALANCE_INTENT,

@@ -2,10 +2,12 @@ package io.millrace.bus.client;
 
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.Sender;
+import io.millrace.bus.request.Address;
 import io.millrace.bus.request.Addresses;
 import io.millrace.bus.request.BusReply;
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
+import io.millrace.bus.request.ReplyBatch;
 import io.millrace.model.NodeId;
 import io.millrace.model.PeerTraffic;
 import io.millrace.model.ReplyRoute;
@@ -15,8 +17,8 @@ import java.util.Map;
 
 /**
  * A client that fetches from leaders on other nodes. A call gets one reply from each shard of the
- * leader, and ends when every entry is answered. It is given up after its deadline, but not while
- * its reply may be among the records that are still arriving.
+ * leader, or several if it is idle, and ends when every entry is answered. It is given up after its
+ * deadline, but not while its reply may be among the records that are still arriving.
  *
  * <p>Threading: belongs to the event loop of its {@link LoopBus}.
  */
@@ -41,11 +43,30 @@ public final class ReplicaClient {
       long waitUntilNanos,
       long deadlineNanos,
       List<ReplicaFetchRequest.Entry> entries,
-      boolean hasReaders) {}
+      boolean hasReaders,
+      int idleMs,
+      int heartbeatMs) {
+    /** The request that asks this. */
+    public ReplicaFetchRequest toRequest(long correlationId, Address<ReplyBatch> replyTo) {
+      return new ReplicaFetchRequest(
+          correlationId,
+          replyTo,
+          replica,
+          brokerEpoch,
+          imageVersion,
+          maxBytes,
+          waitUntilNanos,
+          deadlineNanos,
+          entries,
+          hasReaders,
+          idleMs,
+          heartbeatMs);
+    }
+  }
 
   /** The receiver of a fetch's replies. */
   public interface Listener {
-    /** Called for the reply of one shard; the receiver releases its slices. */
+    /** Called for each reply of a shard; the receiver releases its slices. */
     void onPart(ReplicaFetchReply part);
 
     /** Called exactly once at the end, whether every entry was answered or not. */
@@ -61,17 +82,7 @@ public final class ReplicaClient {
     Call call = new Call(question, listener, loop.bus().traffic(leader), loop.nowNanos());
     call.correlationId = loop.await(call);
     ReplicaFetchRequest request =
-        new ReplicaFetchRequest(
-            call.correlationId,
-            loop.nodeAddress(question.route()),
-            question.replica(),
-            question.brokerEpoch(),
-            question.imageVersion(),
-            question.maxBytes(),
-            question.waitUntilNanos(),
-            question.deadlineNanos(),
-            question.entries(),
-            question.hasReaders());
+        question.toRequest(call.correlationId, loop.nodeAddress(question.route()));
     Sender<ReplicaFetchRequest> sender =
         senders.computeIfAbsent(leader, node -> loop.bus().sender(Addresses.replicas(node)));
     if (!sender.send(request)) {
@@ -85,8 +96,8 @@ public final class ReplicaClient {
     private final PeerTraffic traffic;
     private final long sentNanos;
     private final Listener listener;
+    private final ReplicaFetchProgress progress;
     private long deadlineNanos;
-    private int missing;
     private long correlationId;
     private boolean ended;
 
@@ -94,23 +105,26 @@ public final class ReplicaClient {
       this.question = question;
       this.traffic = traffic;
       this.deadlineNanos = question.deadlineNanos();
-      this.missing = question.entries().size();
+      this.progress = new ReplicaFetchProgress(question);
       this.listener = listener;
       this.sentNanos = sentNanos;
     }
 
     @Override
     public void onReply(BusReply reply) {
-      if (ended || !(reply instanceof ReplicaFetchReply part)) {
+      if (ended || !(reply instanceof ReplicaFetchReply part) || !progress.isFor(part)) {
         reply.discard();
         return;
       }
       long heldNanos = part.heldMs() * NANOS_PER_MS;
       loop.bus().meters().onReplicaAnswer(Math.max(0, loop.nowNanos() - sentNanos - heldNanos));
       traffic.onAnswered(question.route(), sentNanos);
-      missing -= part.results().size();
+      progress.onPart(part, loop.nowNanos());
+      if (progress.deadlineNanos() - deadlineNanos > 0) {
+        deadlineNanos = progress.deadlineNanos();
+      }
       listener.onPart(part);
-      if (missing <= 0) {
+      if (progress.isComplete()) {
         end();
       }
     }
@@ -140,7 +154,7 @@ public final class ReplicaClient {
       long timeoutNanos = question.deadlineNanos() - question.waitUntilNanos();
       if (!loop.isClosed()
           && traffic.mayStillArrive(
-              question.route(), question.deadlineNanos(), now - timeoutNanos)) {
+              question.route(), progress.deadlineNanos(), now - timeoutNanos)) {
         deadlineNanos = now + RECHECK_NANOS;
         loop.checkAt(deadlineNanos);
       } else {

@@ -12,14 +12,31 @@ import java.util.Optional;
  *
  * @param heldMs how long the shard waited for new records, which does not count as part of the
  *     round trip
+ * @param shard in a part of an idle fetch, the answering shard, counted from 1; otherwise 0
+ * @param waiting in such a part, the number of partitions that still wait at that shard
+ * @param brokerEpoch in such a part, that of the request: an idle fetch may outlive its sender's
+ *     process, and the next process uses the same correlation ids
  */
-public record ReplicaFetchReply(long correlationId, int heldMs, List<Result> results)
+public record ReplicaFetchReply(
+    long correlationId, int heldMs, List<Result> results, int shard, int waiting, long brokerEpoch)
     implements BusReply {
   /** The {@code divergingEndOffset} of a result without divergence. */
   public static final long NOT_DIVERGING = -1;
 
   public ReplicaFetchReply {
     results = List.copyOf(results);
+  }
+
+  /** A reply for all partitions that a shard was asked for. */
+  public ReplicaFetchReply(long correlationId, int heldMs, List<Result> results) {
+    this(correlationId, heldMs, results, 0, 0, 0);
+  }
+
+  /**
+   * Whether this is one of a shard's parts of an idle fetch; one without results is a heartbeat.
+   */
+  public boolean isOfIdleFetch() {
+    return shard > 0;
   }
 
   /**
@@ -76,7 +93,12 @@ public record ReplicaFetchReply(long correlationId, int heldMs, List<Result> res
   /** A copy in which each partition with batches is told to fetch them again. It owns no slice. */
   public ReplicaFetchReply throttled() {
     return new ReplicaFetchReply(
-        correlationId, heldMs, results.stream().map(Result::throttled).toList());
+        correlationId,
+        heldMs,
+        results.stream().map(Result::throttled).toList(),
+        shard,
+        waiting,
+        brokerEpoch);
   }
 
   /** The size of all batches in bytes. */

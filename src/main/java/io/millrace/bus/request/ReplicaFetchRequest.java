@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A follower's fetch of records from a leader. Each shard of the leader answers for its own
  * partitions with one {@link ReplicaFetchReply} of this correlation id; together they answer every
- * entry once.
+ * entry once. An idle fetch gets several from each shard.
  *
  * @param replica the follower
  * @param brokerEpoch the follower's broker epoch
@@ -19,6 +19,10 @@ import java.util.List;
  * @param deadlineNanos monotonic; a request that is read later is not executed
  * @param hasReaders whether consumers read the follower, and so wait for each new high watermark;
  *     only once all nodes know {@code Feature.REPLICA_STREAMS}
+ * @param idleMs how long the partitions of an idle fetch wait beyond {@code waitUntilNanos}, which
+ *     is when its first heartbeat is due
+ * @param heartbeatMs the time between the heartbeats of an idle fetch, and 0 in any other; only
+ *     once all nodes know {@code Feature.IDLE_FETCHES}
  */
 public record ReplicaFetchRequest(
     long correlationId,
@@ -30,7 +34,9 @@ public record ReplicaFetchRequest(
     long waitUntilNanos,
     long deadlineNanos,
     List<Entry> entries,
-    boolean hasReaders)
+    boolean hasReaders,
+    int idleMs,
+    int heartbeatMs)
     implements BusMessage {
   /** The size of a reply that flow control always allows. */
   public static final int BASE_BYTES = 128 * 1024;
@@ -64,6 +70,38 @@ public record ReplicaFetchRequest(
         deadlineNanos,
         entries,
         false);
+  }
+
+  /** An ordinary fetch, which is not idle. */
+  public ReplicaFetchRequest(
+      long correlationId,
+      Address<ReplyBatch> replyTo,
+      NodeId replica,
+      long brokerEpoch,
+      long imageVersion,
+      int maxBytes,
+      long waitUntilNanos,
+      long deadlineNanos,
+      List<Entry> entries,
+      boolean hasReaders) {
+    this(
+        correlationId,
+        replyTo,
+        replica,
+        brokerEpoch,
+        imageVersion,
+        maxBytes,
+        waitUntilNanos,
+        deadlineNanos,
+        entries,
+        hasReaders,
+        0,
+        0);
+  }
+
+  /** Whether the leader answers only the partitions with news, and keeps the others waiting. */
+  public boolean isIdle() {
+    return heartbeatMs > 0;
   }
 
   @Override
@@ -100,6 +138,8 @@ public record ReplicaFetchRequest(
         waitUntilNanos,
         deadlineNanos,
         some,
-        hasReaders);
+        hasReaders,
+        idleMs,
+        heartbeatMs);
   }
 }

@@ -8,6 +8,7 @@ import io.millrace.bus.request.BusMessage;
 import io.millrace.bus.request.ControllerRequest;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
+import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.ShardReply;
@@ -150,6 +151,10 @@ final class FrameCodec {
     } else if (sent instanceof ShardReply.Shared shared
         && shared.results().stream().anyMatch(result -> result.fetched().isLastAttempt())) {
       return WireKind.ATTEMPT_SHARED;
+    } else if (sent instanceof ReplicaFetchRequest fetch && fetch.isIdle()) {
+      return WireKind.IDLE_REPLICA_FETCH;
+    } else if (sent instanceof ReplicaFetchReply part && part.isOfIdleFetch()) {
+      return WireKind.IDLE_REPLICA_FETCHED;
     } else if (sent instanceof ReplicaFetchRequest fetch && fetch.hasReaders()) {
       return WireKind.SERVING_REPLICA_FETCH;
     }

@@ -118,6 +118,10 @@ enum WireKind {
   // Fetches of followers with consumers; earlier releases do not know it.
   SERVING_REPLICA_FETCH(117, "ServingReplicaFetch", ReplicaFetchRequest.class),
 
+  // Fetches of idle partitions; earlier releases do not know them.
+  IDLE_REPLICA_FETCH(118, "IdleReplicaFetch", ReplicaFetchRequest.class),
+  IDLE_REPLICA_FETCHED(119, "IdleReplicaFetched", ReplicaFetchReply.class),
+
   // Feeds of some keys; earlier releases do not know them.
   CHANGE_SIEVE(107, "ChangeSieveRequest", ShardRequest.ChangeSieve.class),
   SIEVED_READ(108, "SievedReadRequest", ShardRequest.SievedRead.class),

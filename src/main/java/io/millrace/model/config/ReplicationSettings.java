@@ -10,11 +10,11 @@ public final class ReplicationSettings {
   public static final Setting<Integer> REPLICA_LAG_TIME_MAX_MS =
       Setting.integer("replica.lag.time.max.ms", 30_000, 100, 3_600_000)
           .doc(
-              "A follower that lags for this long is removed from the in-sync replicas (ISR); up"
-                  + " to 25 % later if it has no records to fetch.");
+              "A follower that lags for this long is removed from the in-sync replicas (ISR); up to 25 % earlier or later if it has no records to fetch.");
   public static final Setting<Integer> REPLICA_FETCH_WAIT_MAX_MS =
       Setting.integer("replica.fetch.wait.max.ms", 500, 1, 60_000)
-          .doc("How long a leader holds a follower's fetch when there are no new records.");
+          .doc(
+              "How long a leader holds a follower's fetch when there are no new records. Unless it is set, idle partitions wait up to 10 s.");
   public static final Setting<Integer> REPLICA_FETCH_TIMEOUT_MS =
       Setting.integer("replica.fetch.timeout.ms", 2_000, 10, 60_000)
           .doc(
@@ -41,8 +41,7 @@ public final class ReplicationSettings {
   public static final Setting<Integer> NUM_REPLICA_FETCHERS =
       Setting.integer("num.replica.fetchers", 4, 1, 64)
           .doc(
-              "Number of concurrent fetches from a log shard to one leader, each for other"
-                  + " partitions.");
+              "Number of concurrent fetches from a log shard to one leader, each for other partitions. Unless it is set, idle partitions get more.");
   public static final Setting<Integer> REPLICA_FETCH_PARTITIONS_MAX =
       Setting.integer("replica.fetch.partitions.max", 1_000, 1, 100_000)
           .doc("Maximum number of partitions in one fetch.");

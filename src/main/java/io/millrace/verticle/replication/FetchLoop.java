@@ -21,6 +21,10 @@ import java.util.function.Predicate;
  * out of the fetches of busy ones, and together in one. For that, all waits end at multiples of the
  * wait time: quiet fetches return together, and go out again as one.
  *
+ * <p>Partitions that stay quiet move to an idle fetch, which waits longer and gives them back one
+ * by one; see {@link IdleFetches}. Such a partition must acknowledge its records at once, even if
+ * all other fetches are waiting. So each part allows one more fetch until the present waits end.
+ *
  * <p>Threading: the shard's thread.
  */
 final class FetchLoop {
@@ -29,14 +33,27 @@ final class FetchLoop {
 
   private static final int MIN_HALF = 16;
 
+  /** The limit of idle fetches, and the number of further fetches from which none begins. */
+  private static final int MAX_IDLE_FETCHES = 32;
+
+  private static final long MAX_IDLE_NANOS = 10_000_000_000L;
+
   private final int maxFetches;
   private final int maxPartitions;
   private final long waitNanos;
+  private final boolean hasIdleFetches;
+
+  /** The time at whose multiples idle fetches end; a multiple of the wait time. */
+  private final long idleNanos;
 
   private final Consumer<FollowedPartition> whenOffline;
   private final Set<FollowedPartition> ready = new LinkedHashSet<>();
   private final List<Fetch> inFlight = new ArrayList<>();
+  private final Set<FollowedPartition> readyIdle = new LinkedHashSet<>();
   private long splitUntilNanos;
+  private int idleInFlight;
+  private int raisedMaxFetches;
+  private long raisedUntilNanos;
 
   /**
    * @param whenOffline gets a partition that went offline while it was ready, and has left the loop
@@ -46,16 +63,41 @@ final class FetchLoop {
     this.maxPartitions = settings.get(ReplicationSettings.REPLICA_FETCH_PARTITIONS_MAX);
     this.waitNanos =
         TimeUnit.MILLISECONDS.toNanos(settings.get(ReplicationSettings.REPLICA_FETCH_WAIT_MAX_MS));
+    // An operator's own limit allows no further fetches, and idle ones need them.
+    this.hasIdleFetches = !settings.isGiven(ReplicationSettings.NUM_REPLICA_FETCHERS);
+    this.idleNanos = maxIdleNanos(settings) / waitNanos * waitNanos;
 
     this.whenOffline = whenOffline;
+  }
+
+  /** The longest wait of an idle fetch: a quarter of the lag time, unless the wait time is set. */
+  static long maxIdleNanos(SettingValues settings) {
+    long waitNanos =
+        TimeUnit.MILLISECONDS.toNanos(settings.get(ReplicationSettings.REPLICA_FETCH_WAIT_MAX_MS));
+    long lagNanos =
+        TimeUnit.MILLISECONDS.toNanos(settings.get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS));
+    return settings.isGiven(ReplicationSettings.REPLICA_FETCH_WAIT_MAX_MS)
+        ? waitNanos
+        : Math.max(waitNanos, Math.min(MAX_IDLE_NANOS, lagNanos / 4));
   }
 
   /**
    * A fetch in flight.
    *
    * @param isQuiet whether none of its partitions got records within the last wait time
+   * @param idleMs how long an idle fetch waits beyond {@code waitUntilNanos}
+   * @param heartbeatMs the time between the heartbeats of an idle fetch; 0 for any other
    */
-  record Fetch(List<FollowedPartition> partitions, long waitUntilNanos, boolean isQuiet) {
+  record Fetch(
+      List<FollowedPartition> partitions,
+      long waitUntilNanos,
+      boolean isQuiet,
+      int idleMs,
+      int heartbeatMs) {
+    boolean isIdle() {
+      return heartbeatMs > 0;
+    }
+
     boolean has(Predicate<FollowedPartition> wanted) {
       for (FollowedPartition partition : partitions) {
         if (wanted.test(partition)) {
@@ -73,6 +115,33 @@ final class FetchLoop {
 
   void remove(FollowedPartition partition) {
     ready.remove(partition);
+    readyIdle.remove(partition);
+  }
+
+  /** Adds a partition that is ready, and that may go into an idle fetch if it has nothing to do. */
+  void addOrIdle(FollowedPartition partition, long nowNanos) {
+    // By whole wait times, so that partitions become idle together.
+    boolean isIdle =
+        hasIdleFetches
+            && !partition.gotRecordsAfter(endOf(waitNanos, nowNanos) - 2 * waitNanos)
+            && !partition.expectsMuch() // Its records may not have fitted.
+            && partition.isSettled();
+    (isIdle ? readyIdle : ready).add(partition);
+  }
+
+  /** Allows one more fetch until the present waits end, for partitions that left an idle fetch. */
+  void onLeftIdleFetch(long nowNanos) {
+    raisedMaxFetches = Math.max(maxFetches(nowNanos), inFlight.size()) + 1;
+    raisedUntilNanos = endOf(waitNanos, nowNanos);
+  }
+
+  private int maxFetches(long nowNanos) {
+    return raisedMaxFetches > 0 && raisedUntilNanos - nowNanos > 0 ? raisedMaxFetches : maxFetches;
+  }
+
+  /** The first multiple of a period after this time. */
+  private static long endOf(long periodNanos, long nowNanos) {
+    return nowNanos + periodNanos - Math.floorMod(nowNanos, periodNanos);
   }
 
   /**
@@ -81,13 +150,17 @@ final class FetchLoop {
    * @param addingBudget the throttle of partitions that are being added
    */
   Optional<Fetch> next(long nowNanos, ByteRateLimit addingBudget) {
-    if (ready.isEmpty() || inFlight.size() >= maxFetches) {
+    Optional<Fetch> idle = readyIdle.isEmpty() ? Optional.empty() : nextIdle(nowNanos);
+    if (idle.isPresent()) {
+      return idle;
+    }
+    if (ready.isEmpty() || inFlight.size() >= maxFetches(nowNanos)) {
       return Optional.empty();
     }
     boolean addingToo = addingBudget.hasSome(nowNanos);
     Predicate<FollowedPartition> busy = each -> each.gotRecordsAfter(nowNanos - waitNanos);
     Predicate<FollowedPartition> wanted = each -> addingToo || !each.isAdding();
-    long untilNanos = nowNanos + waitNanos - Math.floorMod(nowNanos, waitNanos);
+    long untilNanos = endOf(waitNanos, nowNanos);
     boolean isQuiet = !isAnyReady(busy);
     if (isQuiet && isQuietFetchDue(nowNanos)) {
       return Optional.empty();
@@ -98,14 +171,31 @@ final class FetchLoop {
       splitUntilNanos = untilNanos;
       wanted = wanted.and(busy);
     }
-    return begin(take(wanted, maxPartitions), untilNanos, isQuiet);
+    return begin(take(ready, wanted, maxPartitions), untilNanos, isQuiet);
+  }
+
+  private Optional<Fetch> nextIdle(long nowNanos) {
+    if (idleInFlight >= MAX_IDLE_FETCHES || inFlight.size() >= maxFetches + MAX_IDLE_FETCHES) {
+      ready.addAll(readyIdle);
+      readyIdle.clear();
+      return Optional.empty();
+    }
+    List<FollowedPartition> taken = take(readyIdle, each -> true, maxPartitions);
+    if (taken.isEmpty()) {
+      return Optional.empty();
+    }
+    idleInFlight++;
+    long untilNanos = endOf(waitNanos, nowNanos);
+    int idleMs = (int) TimeUnit.NANOSECONDS.toMillis(endOf(idleNanos, nowNanos) - untilNanos);
+    int heartbeatMs = (int) TimeUnit.NANOSECONDS.toMillis(waitNanos);
+    return Optional.of(new Fetch(taken, untilNanos, true, idleMs, heartbeatMs));
   }
 
   private Optional<Fetch> begin(List<FollowedPartition> taken, long untilNanos, boolean isQuiet) {
     if (taken.isEmpty()) {
       return Optional.empty();
     }
-    Fetch fetch = new Fetch(taken, untilNanos, isQuiet);
+    Fetch fetch = new Fetch(taken, untilNanos, isQuiet, 0, 0);
     inFlight.add(fetch);
     return Optional.of(fetch);
   }
@@ -124,7 +214,7 @@ final class FetchLoop {
     // Many go in two halves, so that the leader reads for one while this node writes the other.
     int most = inFlight.isEmpty() ? Math.max(MIN_HALF, (ready.size() + 1) / 2) : ready.size();
     return begin(
-        take(each -> addingToo || !each.isAdding(), Math.min(most, maxPartitions)),
+        take(ready, each -> addingToo || !each.isAdding(), Math.min(most, maxPartitions)),
         nowNanos,
         false);
   }
@@ -148,9 +238,10 @@ final class FetchLoop {
     return false;
   }
 
-  private List<FollowedPartition> take(Predicate<FollowedPartition> wanted, int most) {
+  private List<FollowedPartition> take(
+      Set<FollowedPartition> from, Predicate<FollowedPartition> wanted, int most) {
     List<FollowedPartition> taken = new ArrayList<>();
-    Iterator<FollowedPartition> each = ready.iterator();
+    Iterator<FollowedPartition> each = from.iterator();
     while (each.hasNext() && taken.size() < most) {
       FollowedPartition next = each.next();
       if (next.hosted().partition().replication().leaderToFetchFrom().isEmpty()) {
@@ -166,6 +257,10 @@ final class FetchLoop {
 
   /** Called when a fetch is answered or given up. */
   void onEnd(Fetch ended) {
-    inFlight.remove(ended);
+    if (ended.isIdle()) {
+      idleInFlight--;
+    } else {
+      inFlight.remove(ended);
+    }
   }
 }

@@ -1,6 +1,9 @@
 package io.millrace.verticle.replication;
 
+import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.model.NodeId;
+import io.millrace.partition.Partition;
+import io.millrace.replication.ReplicaFetch;
 
 /**
  * A partition that this node follows, and the state of its next fetch.
@@ -132,6 +135,35 @@ final class FollowedPartition {
     } else if (nowNanos - caughtUpNanos > JOINING_NANOS) {
       isBehind = true;
     }
+  }
+
+  /** Whether it is in sync, and neither it nor its leader has anything to tell the other. */
+  boolean isSettled() {
+    return isInSync && !adding && hasLeadersStart && hosted.isStartStored() && isAtHighWatermark();
+  }
+
+  /**
+   * Whether the leader's picture of it is out of date, although nothing has arrived since it sent
+   * this entry in an idle fetch. It may have left the in-sync replicas, or found damage.
+   */
+  boolean hasChangedSince(ReplicaFetchRequest.Entry sent) {
+    if (!isInSync || !isAtHighWatermark()) {
+      return true;
+    }
+    Partition partition = hosted.partition();
+    long durableOffset = partition.replication().nextFetch().durableOffset();
+    return durableOffset != sent.durableOffset()
+        && (partition.countsDurable() || sent.durableOffset() < 0);
+  }
+
+  private boolean isAtHighWatermark() {
+    Partition partition = hosted.partition();
+    if (partition.replication().leaderToFetchFrom().isEmpty()) {
+      return false;
+    }
+    ReplicaFetch next = partition.replication().nextFetch();
+    return next.fetchOffset() == partition.log().endOffset()
+        && next.highWatermark() == next.fetchOffset();
   }
 
   /** Whether no write waits for this replica, so that it goes after the others. */

@@ -58,8 +58,20 @@ public final class PendingDeletions {
   boolean hasNewsFor(ReplicaFetchRequest fetch) {
     return !waiting.isEmpty()
         && fetch.entries().stream()
-            .flatMap(entry -> of(entry.partition()).stream())
-            .anyMatch(deletion -> !deletion.told().contains(fetch.replica()));
+            .anyMatch(entry -> hasNewsFor(fetch.replica(), entry.partition()));
+  }
+
+  boolean hasNewsFor(NodeId follower, PartitionId partition) {
+    for (Deletion deletion : of(partition)) {
+      if (!deletion.told().contains(follower)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
   }
 
   void onReply(NodeId follower, List<ReplicaFetchReply.Result> results) {

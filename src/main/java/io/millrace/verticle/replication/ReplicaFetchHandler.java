@@ -6,6 +6,8 @@ import io.millrace.log.ReadOutcome;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.KafkaSettings;
+import io.millrace.model.config.SettingValues;
 import io.millrace.partition.FetchWatch;
 import io.millrace.partition.Partition;
 import io.millrace.partition.ReplicaRead;
@@ -23,11 +25,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The handler of followers' fetches. A fetch waits if there are no records and no errors. It is
  * then only an entry here and at its partitions; the next append wakes it, and it is answered
- * without records when its time is over.
+ * without records when its time is over. An idle fetch waits in {@link IdleFetches} instead.
  *
  * <p>A new high watermark goes with the next records, or alone after a short wait for them: under
  * load, a reply of its own would double the round trips. Only if consumers read from followers is
@@ -54,25 +58,42 @@ public final class ReplicaFetchHandler {
   private final Executor afterwards;
   private final boolean followersServeReads;
   private final Set<Pass> waiting = new LinkedHashSet<>();
+  private final IdleFetches idle;
 
+  /**
+   * @param shard the shard's number, from 0
+   * @param settings the broker's
+   */
   public ReplicaFetchHandler(
+      int shard,
       LeaderLogs partitions,
       PendingDeletions deletions,
       Outbox outbox,
       TimeSource time,
       Executor afterwards,
-      boolean followersServeReads) {
+      SettingValues settings) {
     this.partitions = partitions;
     this.deletions = deletions;
     this.outbox = outbox;
     this.time = time;
     this.afterwards = afterwards;
-    this.followersServeReads = followersServeReads;
+    this.followersServeReads = !settings.get(KafkaSettings.REPLICA_SELECTOR_CLASS).isEmpty();
+    this.idle =
+        new IdleFetches(
+            shard,
+            FetchLoop.maxIdleNanos(settings),
+            partitions,
+            deletions,
+            outbox,
+            time,
+            afterwards,
+            (some, whenRead) -> new Pass(some, time.monotonicNanos(), false, whenRead).run());
   }
 
   public void handle(ReplicaFetchRequest request) {
+    idle.onFetch(request);
     deletions.onFetch(request);
-    new Pass(request, time.monotonicNanos(), true).run();
+    new Pass(request, time.monotonicNanos(), true, null).run();
   }
 
   /**
@@ -81,6 +102,7 @@ public final class ReplicaFetchHandler {
    */
   public void expire() {
     deletions.settle();
+    idle.onTick();
     if (waiting.isEmpty()) {
       return;
     }
@@ -103,6 +125,10 @@ public final class ReplicaFetchHandler {
     private final ReplicaFetchRequest request;
     private final long begunNanos;
     private final boolean mayWait;
+
+    /** The receiver of the results, if they are a part of an idle fetch. */
+    private final @Nullable Consumer<List<ReplicaFetchReply.Result>> whenRead;
+
     private final List<ReplicaFetchReply.Result> results = new ArrayList<>();
     private Optional<FetchWatch> watch = Optional.empty();
     private long sizeBytes;
@@ -112,10 +138,15 @@ public final class ReplicaFetchHandler {
     private boolean hasNews;
     private boolean readNewHighWatermark;
 
-    Pass(ReplicaFetchRequest request, long begunNanos, boolean mayWait) {
+    Pass(
+        ReplicaFetchRequest request,
+        long begunNanos,
+        boolean mayWait,
+        @Nullable Consumer<List<ReplicaFetchReply.Result>> whenRead) {
       this.request = request;
       this.begunNanos = begunNanos;
       this.mayWait = mayWait;
+      this.whenRead = whenRead;
       this.limitBytes = request.maxBytes();
     }
 
@@ -126,8 +157,13 @@ public final class ReplicaFetchHandler {
         }
       }
       long now = time.monotonicNanos();
-      hasNews |= servesReads() && readNewHighWatermark;
-      if (hasNews || !mayWait || now - request.waitUntilNanos() >= 0) {
+      hasNews |= (servesReads() || request.isIdle()) && readNewHighWatermark;
+      if (whenRead != null) {
+        deletions.onReply(request.replica(), results);
+        whenRead.accept(results);
+      } else if (request.isIdle() && !hasNews) {
+        idle.add(request, results);
+      } else if (hasNews || !mayWait || now - request.waitUntilNanos() >= 0) {
         int heldMs = (int) ((now - begunNanos) / 1_000_000);
         deletions.onReply(request.replica(), results);
         outbox.reply(
@@ -165,7 +201,7 @@ public final class ReplicaFetchHandler {
 
     private void again(boolean thenWait) {
       watch.ifPresent(FetchWatch::end);
-      new Pass(request, begunNanos, thenWait).run();
+      new Pass(request, begunNanos, thenWait, null).run();
     }
 
     /** Reads one entry; false if the pass continues later. */

@@ -137,7 +137,13 @@ public final class ReplicaFetcher {
     }
     partition.toReady();
     Leader leader = leaders.computeIfAbsent(partition.leader(), Leader::new);
-    (partition.isCatchingUp() ? leader.catchingUp : leader.inSync).add(partition);
+    if (partition.isCatchingUp()) {
+      leader.catchingUp.add(partition);
+    } else if (latestImage.get().supports(Feature.IDLE_FETCHES)) {
+      leader.inSync.addOrIdle(partition, time.monotonicNanos());
+    } else {
+      leader.inSync.add(partition);
+    }
   }
 
   /** Stops fetching a partition; a reply still in flight is ignored. */
@@ -247,6 +253,7 @@ public final class ReplicaFetcher {
     private final FetchWindows.Grant grant;
     private final List<ReplicaFetchRequest.Entry> entries = new ArrayList<>();
     private final long number = ++lastCall;
+    private final long askedBrokerEpoch = brokerEpoch.getAsLong();
     private final int maxBytes;
     private long receivedBytes;
     private int answered;
@@ -280,13 +287,15 @@ public final class ReplicaFetcher {
           new ReplicaClient.Question(
               route,
               self,
-              brokerEpoch.getAsLong(),
+              askedBrokerEpoch,
               imageVersion.getAsLong(),
               maxBytes,
               fetch.waitUntilNanos(),
               fetch.waitUntilNanos() + timeoutNanos,
               entries,
-              hasReaders),
+              hasReaders,
+              fetch.idleMs(),
+              fetch.heartbeatMs()),
           this);
     }
 
@@ -294,6 +303,13 @@ public final class ReplicaFetcher {
     public void onPart(ReplicaFetchReply part) {
       long now = time.monotonicNanos();
       long recordBytes = part.recordBytes();
+      if (part.results().isEmpty()) {
+        withdrawChanged(now);
+        return;
+      } else if (fetch.isIdle()) {
+        loop.onLeftIdleFetch(now);
+        receivedBytes = 0; // Earlier parts say nothing of a backlog.
+      }
       receivedBytes += recordBytes;
       answered += part.results().size();
       isLarge = windows.isLarge(recordBytes);
@@ -325,9 +341,27 @@ public final class ReplicaFetcher {
       }
     }
 
+    /** Fetches partitions again that have something to tell the leader; called at a heartbeat. */
+    private void withdrawChanged(long now) {
+      boolean isNewEpoch = brokerEpoch.getAsLong() != askedBrokerEpoch;
+      boolean hasWithdrawn = false;
+      for (int i = 0; i < entries.size(); i++) {
+        FollowedPartition partition = fetch.partitions().get(i);
+        if (partition.isIn(number)
+            && followed.get(entries.get(i).partition()) == partition
+            && (isNewEpoch || partition.hasChangedSince(entries.get(i)))) {
+          makeReady(partition);
+          hasWithdrawn = true;
+        }
+      }
+      if (hasWithdrawn) {
+        loop.onLeftIdleFetch(now);
+      }
+    }
+
     /** Small fetches that return in one event go out again as one, at its end. */
     private void keepApartIfLarge() {
-      if (isLarge || entries.size() > FEW_PARTITIONS) {
+      if (isLarge || (entries.size() > FEW_PARTITIONS && !fetch.isIdle())) {
         run();
       }
     }

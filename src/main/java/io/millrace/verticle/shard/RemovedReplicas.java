@@ -193,7 +193,9 @@ final class RemovedReplicas {
           nowNanos,
           nowNanos + QUERY_TIMEOUT_NANOS,
           entries,
-          false);
+          false,
+          0,
+          0);
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
-import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.transaction.TransactionPartition;
 import io.millrace.model.transaction.TransactionRequest;
@@ -120,11 +119,7 @@ final class Shard {
     this.rows = new RowsHandler(partitions, keyIndexes, decompressionBytes, tasks, outbox);
     LeaderLogs leaderLogs = new ShardLeaderLogs(partitions, tasks);
     PendingDeletions pendingDeletions = new PendingDeletions(leaderLogs, outbox, time);
-    boolean hasSelector =
-        !environment.settings().get(KafkaSettings.REPLICA_SELECTOR_CLASS).isEmpty();
-    this.replicaFetches =
-        new ReplicaFetchHandler(
-            leaderLogs, pendingDeletions, outbox, time, afterwards::add, hasSelector);
+    this.replicaFetches = replicaFetchHandler(environment, leaderLogs, pendingDeletions);
     this.deletions = new DeletionHandler(partitions, logs, flushes, pendingDeletions, time);
     this.descriptions = new DescriptionHandler(partitions, outbox);
     // Tiers come first: a tiered partition needs its host before another part uses it.
@@ -162,6 +157,18 @@ final class Shard {
             .journal()
             .map(journal -> new JointFlushes(journal, tasks.on(Tasks.Pool.FLUSH), running))
             .orElse(null));
+  }
+
+  private ReplicaFetchHandler replicaFetchHandler(
+      ShardEnvironment environment, LeaderLogs leaderLogs, PendingDeletions pending) {
+    return new ReplicaFetchHandler(
+        environment.shard(),
+        leaderLogs,
+        pending,
+        outbox,
+        time,
+        afterwards::add,
+        environment.settings());
   }
 
   /** By the new protocol, the first batch of a transaction adds the partition to it. */

@@ -377,21 +377,27 @@ final class WireSamples {
       case CONTROLLER_REFUSAL ->
           new ControllerReply.Refused(
               17, ErrorCode.NOT_CONTROLLER, "not this node", Optional.of(NODE));
-      case REPLICA_FETCH, SERVING_REPLICA_FETCH ->
-          new ReplicaFetchRequest(
-              18,
-              LOOP,
-              NODE,
-              5,
-              77,
-              131_072,
-              DEADLINE_NANOS / 4,
-              DEADLINE_NANOS,
-              List.of(new ReplicaFetchRequest.Entry(PARTITION, 3, 100, 90, 2, 95)),
-              kind == WireKind.SERVING_REPLICA_FETCH);
+      case REPLICA_FETCH, SERVING_REPLICA_FETCH, IDLE_REPLICA_FETCH -> replicaFetch(kind);
+      case IDLE_REPLICA_FETCHED -> new ReplicaFetchReply(19, 250, List.of(fetched()), 2, 40, 5);
       case REPLICA_FETCHED -> new ReplicaFetchReply(19, 250, List.of(fetched()));
       default -> ofOpaqueBytes(kind);
     };
+  }
+
+  private static ReplicaFetchRequest replicaFetch(WireKind kind) {
+    return new ReplicaFetchRequest(
+        18,
+        LOOP,
+        NODE,
+        5,
+        77,
+        131_072,
+        DEADLINE_NANOS / 4,
+        DEADLINE_NANOS,
+        List.of(new ReplicaFetchRequest.Entry(PARTITION, 3, 100, 90, 2, 95)),
+        kind == WireKind.SERVING_REPLICA_FETCH,
+        kind == WireKind.IDLE_REPLICA_FETCH ? 7_000 : 0,
+        kind == WireKind.IDLE_REPLICA_FETCH ? 500 : 0);
   }
 
   private static BusMessage ofOpaqueBytes(WireKind kind) {

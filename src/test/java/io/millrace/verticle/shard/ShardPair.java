@@ -2,6 +2,7 @@ package io.millrace.verticle.shard;
 
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.ReplicaClient;
+import io.millrace.bus.client.ReplicaFetchProgress;
 import io.millrace.bus.request.Addresses;
 import io.millrace.bus.request.BusReply;
 import io.millrace.bus.request.ImageUpdate;
@@ -17,6 +18,7 @@ import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
+import io.millrace.model.Feature;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -44,6 +46,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -74,16 +78,23 @@ final class ShardPair implements AutoCloseable {
   private final Vertx vertx = Vertx.vertx();
   private final TypedBus bus = new TypedBus(vertx);
   private final ManualTime time = new ManualTime();
-  private final QueuedTasks tasks = new QueuedTasks();
+  private final List<QueuedTasks> leaderTasks = new ArrayList<>();
   private final QueuedTasks followerTasks = new QueuedTasks();
   private final InMemoryLogs followerLogs = new InMemoryLogs();
   private final ArrayDeque<Runnable> messages = new ArrayDeque<>();
-  private final Map<Long, ReplicaClient.Listener> unanswered = new LinkedHashMap<>();
+  private final Map<Long, Call> unanswered = new LinkedHashMap<>();
   private final ArrayDeque<Runnable> followerEvents = new ArrayDeque<>();
   private final ArrivedReplies arrived = new ArrivedReplies(followerEvents::add, () -> {});
   private final ArrayDeque<Runnable> appendTurns = new ArrayDeque<>();
+  private final List<Shard> leaders = new ArrayList<>();
   private final Shard leader;
   private final Shard follower;
+  private final boolean hasDeadlines;
+  private final List<Runnable> heldUp = new ArrayList<>();
+  private int stuckShard = -1;
+  private Predicate<ReplicaFetchReply> isLost = reply -> false;
+
+  private record Call(ReplicaClient.Listener listener, ReplicaFetchProgress progress) {}
 
   /** The follower has sent its first fetches when this returns; none has arrived. */
   ShardPair(int partitions, Map<String, String> brokerSettings) {
@@ -109,29 +120,52 @@ final class ShardPair implements AutoCloseable {
     return new ShardPair(Map.of(), image(2, true, List.of(), List.of(), topic), check);
   }
 
+  /**
+   * A pair with idle fetches and so many shards on the leader. Its fetches time out by themselves.
+   */
+  static ShardPair withIdleFetches(
+      int partitions, int leaderShards, Map<String, String> brokerSettings) {
+    ClusterImage image = image(partitions, true, List.of(), List.of(), Map.of());
+    return new ShardPair(
+        brokerSettings,
+        image.withMetadataVersion(Feature.IDLE_FETCHES.version()),
+        BatchCheck.NONE,
+        leaderShards);
+  }
+
   private ShardPair(Map<String, String> brokerSettings, ClusterImage image, BatchCheck check) {
+    this(brokerSettings, image, check, 1);
+  }
+
+  private ShardPair(
+      Map<String, String> brokerSettings, ClusterImage image, BatchCheck check, int leaderShards) {
     SettingValues settings = BrokerSettings.of(brokerSettings);
-    leader = shard(LEADER, new InMemoryLogs(), settings, check);
-    follower = shard(FOLLOWER, followerLogs, settings, check);
-    ImageUpdate update = new ImageUpdate(0, Addresses.loop(0), image);
-    for (Shard shard : List.of(leader, follower)) {
-      shard.run(() -> shard.onImage(update));
-      while (tasks.waiting() > 0) {
-        shard.run(tasks::runNext);
-      }
+    hasDeadlines = image.supports(Feature.IDLE_FETCHES);
+    int shards = Math.max(1, settings.get(ServerSettings.LOG_SHARDS));
+    int first = new PartitionId(TOPIC, 0).shard(shards);
+    for (int i = 0; i < leaderShards; i++) {
+      leaderTasks.add(new QueuedTasks());
+      leaders.add(shard(LEADER, first + i, Math.max(shards, leaderShards), settings, check));
     }
+    leader = leaders.get(0);
+    follower = shard(FOLLOWER, first, shards, settings, check);
+    ImageUpdate update = new ImageUpdate(0, Addresses.loop(0), image);
+    leaders.forEach(shard -> shard.run(() -> shard.onImage(update)));
+    runLeadersTasks();
+    follower.run(() -> follower.onImage(update));
     runFollowersTasks();
   }
 
-  private Shard shard(NodeId self, InMemoryLogs logs, SettingValues settings, BatchCheck check) {
-    int shards = Math.max(1, settings.get(ServerSettings.LOG_SHARDS));
+  private Shard shard(
+      NodeId self, int number, int shards, SettingValues settings, BatchCheck check) {
+    int index = leaders.size();
     ShardEnvironment environment =
         new ShardEnvironment(
-            new PartitionId(TOPIC, 0).shard(shards),
+            number,
             shards,
             self,
             bus,
-            logs,
+            self.equals(LEADER) ? new InMemoryLogs() : followerLogs,
             settings,
             time,
             Metrics.NONE,
@@ -156,12 +190,13 @@ final class ShardPair implements AutoCloseable {
     return new Shard(
         environment,
         new Outbox((to, batch) -> batch.replies().forEach(this::sendReply)),
-        self.equals(LEADER) ? tasks : followerTasks,
+        self.equals(LEADER) ? leaderTasks.get(index) : followerTasks,
         nanos -> {},
         (node, question, listener) -> sendFetch(question, listener),
         (request, deadlineNanos, whenAnswered) -> {},
         new BusSharePeers(environment, messages::add, messages::add),
-        event -> messages.add(() -> (self.equals(LEADER) ? leader : follower).run(event)),
+        event ->
+            messages.add(() -> (self.equals(LEADER) ? leaders.get(index) : follower).run(event)),
         appendTurns::add);
   }
 
@@ -200,20 +235,65 @@ final class ShardPair implements AutoCloseable {
   }
 
   private void sendFetch(ReplicaClient.Question question, ReplicaClient.Listener listener) {
-    ReplicaFetchRequest request =
-        new ReplicaFetchRequest(
-            fetches.size(),
-            Addresses.loop(1),
-            question.replica(),
-            question.brokerEpoch(),
-            question.imageVersion(),
-            question.maxBytes(),
-            question.waitUntilNanos(),
-            question.deadlineNanos(),
-            question.entries());
+    ReplicaFetchRequest request = question.toRequest(fetches.size(), Addresses.loop(1));
     fetches.add(request);
-    unanswered.put(request.correlationId(), listener);
-    messages.add(() -> leader.run(() -> leader.onReplicaFetch(request)));
+    unanswered.put(request.correlationId(), new Call(listener, new ReplicaFetchProgress(question)));
+    messages.add(() -> split(request));
+  }
+
+  private void split(ReplicaFetchRequest request) {
+    for (int i = 0; i < leaders.size(); i++) {
+      int index = i;
+      List<ReplicaFetchRequest.Entry> own =
+          request.entries().stream()
+              .filter(entry -> shardOf(entry.partition().partition()) == index)
+              .toList();
+      if (!own.isEmpty()) {
+        onLeader(index, shard -> shard.onReplicaFetch(request.of(own, request.maxBytes())));
+      }
+    }
+  }
+
+  /** The leader's shard that has a partition. */
+  int shardOf(int partition) {
+    return new PartitionId(TOPIC, partition).shard(leaders.size());
+  }
+
+  private void onLeader(int index, Consumer<Shard> event) {
+    Shard shard = leaders.get(index);
+    if (index == stuckShard) {
+      heldUp.add(() -> onLeader(index, event));
+    } else {
+      shard.run(() -> event.accept(shard));
+    }
+  }
+
+  /** Stops one of the leader's shards, or none for -1. One that was stuck catches up. */
+  void setStuckShard(int index) {
+    stuckShard = index;
+    List<Runnable> events = List.copyOf(heldUp);
+    heldUp.clear();
+    events.forEach(Runnable::run);
+  }
+
+  /** Loses these of the replies to fetches from now on. */
+  void loseReplies(Predicate<ReplicaFetchReply> which) {
+    isLost = which;
+  }
+
+  private void receive(ReplicaFetchReply part) {
+    Call call = unanswered.get(part.correlationId());
+    if (call == null || isLost.test(part)) {
+      part.discard();
+      return;
+    }
+    replies.add(part);
+    call.progress().onPart(part, time.monotonicNanos());
+    arrived.passingTo(call.listener()).onPart(part);
+    if (call.progress().isComplete()) {
+      unanswered.remove(part.correlationId());
+      arrived.passingTo(call.listener()).onEnd();
+    }
   }
 
   private void sendReply(BusReply reply) {
@@ -222,13 +302,7 @@ final class ShardPair implements AutoCloseable {
     } else if (reply instanceof ShardReply.Appended answer) {
       appended.addAll(answer.results());
     } else if (reply instanceof ReplicaFetchReply fetched) {
-      messages.add(
-          () -> {
-            replies.add(fetched);
-            ReplicaClient.Listener listener = unanswered.remove(fetched.correlationId());
-            arrived.passingTo(listener).onPart(fetched);
-            arrived.passingTo(listener).onEnd();
-          });
+      messages.add(() -> receive(fetched));
     }
   }
 
@@ -258,7 +332,7 @@ final class ShardPair implements AutoCloseable {
             List.of(entry),
             1,
             time.monotonicNanos() + timeoutMs * 1_000_000);
-    leader.run(() -> leader.onRequest(append));
+    onLeader(shardOf(partition), shard -> shard.onRequest(append));
     runAppendTurns();
   }
 
@@ -274,6 +348,14 @@ final class ShardPair implements AutoCloseable {
     leader.run(() -> leader.onImage(new ImageUpdate(0, Addresses.loop(0), next)));
   }
 
+  /** Tells the follower of one partition that it is out of sync. */
+  void tellFollowerItIsOut() {
+    ClusterImage next =
+        image(1, false, List.of(), List.of(FOLLOWER), Map.of())
+            .withMetadataVersion(Feature.IDLE_FETCHES.version());
+    follower.run(() -> follower.onImage(new ImageUpdate(0, Addresses.loop(0), next)));
+  }
+
   /** Deletes records on the leader, which does all its own work for that at once. */
   void deleteRecords(int partition, long beforeOffset, long timeoutMs) {
     long deadlineNanos = time.monotonicNanos() + timeoutMs * 1_000_000;
@@ -285,7 +367,7 @@ final class ShardPair implements AutoCloseable {
             beforeOffset,
             1,
             deadlineNanos);
-    leader.run(() -> leader.onRequest(request));
+    onLeader(shardOf(partition), shard -> shard.onRequest(request));
     runLeadersTasks();
   }
 
@@ -294,8 +376,11 @@ final class ShardPair implements AutoCloseable {
   }
 
   void runLeadersTasks() {
-    while (tasks.waiting() > 0) {
-      leader.run(tasks::runNext);
+    for (int i = 0; i < leaders.size(); i++) {
+      QueuedTasks tasks = leaderTasks.get(i);
+      while (i != stuckShard && tasks.waiting() > 0) {
+        leaders.get(i).run(tasks::runNext);
+      }
     }
   }
 
@@ -321,6 +406,10 @@ final class ShardPair implements AutoCloseable {
     }
   }
 
+  int messagesOnTheirWay() {
+    return messages.size();
+  }
+
   /** Loses the messages that are on their way. */
   void loseAll() {
     messages.clear();
@@ -328,9 +417,13 @@ final class ShardPair implements AutoCloseable {
 
   /** Ends the follower's fetches without a reply. */
   void timeOutFetches() {
-    List<ReplicaClient.Listener> listeners = List.copyOf(unanswered.values());
-    unanswered.clear();
-    listeners.forEach(listener -> follower.run(listener::onEnd));
+    timeOut(call -> true);
+  }
+
+  private void timeOut(Predicate<Call> which) {
+    List<Call> calls = unanswered.values().stream().filter(which).toList();
+    unanswered.values().removeAll(calls);
+    calls.forEach(call -> follower.run(call.listener()::onEnd));
   }
 
   /** Lets the follower finish its work on the disk. */
@@ -348,7 +441,12 @@ final class ShardPair implements AutoCloseable {
   /** The same for a tick that comes after this time. */
   void tick(long afterMs) {
     time.advanceMs(afterMs);
-    leader.run(leader::onFlushTick);
+    for (int i = 0; i < leaders.size(); i++) {
+      onLeader(i, Shard::onFlushTick);
+    }
+    if (hasDeadlines) {
+      timeOut(call -> time.monotonicNanos() - call.progress().deadlineNanos() >= 0);
+    }
     follower.run(follower::onFlushTick);
   }
 
@@ -356,6 +454,9 @@ final class ShardPair implements AutoCloseable {
   void pass(long ms) {
     for (long passed = 0; passed < ms; passed += TICK_MS) {
       tick();
+      if (hasDeadlines) {
+        deliverTogether(messages.size()); // The replies of one tick are one message.
+      }
       deliverAll();
     }
   }
