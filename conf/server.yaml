@@ -503,7 +503,7 @@
 # Maximum size of one step of reading and checking records from disk. [int, bytes, 65536 to 67108864]
 #log.read.step.bytes: 1048576
 
-# Rate at which old segments are checked for corruption in the background; 0 to disable. [long, bytes/s, 0 or more; live]
+# Rate at which old segments are checked for corruption in the background, at most once a day; 0 to disable. [long, bytes/s, 0 or more; live]
 #log.scrub.bytes.per.second: 4194304
 
 # Interval at which segments are checked for retention. Compaction of an idle topic waits for this check too. [long, ms, 1 or more; live]

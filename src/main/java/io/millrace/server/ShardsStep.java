@@ -258,7 +258,8 @@ final class ShardsStep implements StartStep {
     Level level = recoveries.hasCut() ? Level.WARN : Level.INFO;
     recoveries.line().ifPresent(line -> LOG.atLevel(level).log(line));
     // The directory's own disk would empty the trash to make room for this file.
-    ScrubPositionFile position = new ScrubPositionFile(new NioDisk(), data.directory().path());
+    ScrubPositionFile position =
+        new ScrubPositionFile(new NioDisk(), data.directory().path(), TimeSource.SYSTEM);
     scrubCycle.start(position.read(), position::write, TimeSource.SYSTEM.monotonicNanos());
   }
 

@@ -9,7 +9,9 @@ import io.millrace.log.directory.CheckpointFile;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.scrub.ScrubPosition;
 import io.millrace.log.scrub.ScrubPositionFile;
+import io.millrace.log.scrub.ScrubProgress;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.testing.Await;
 import io.millrace.testing.Released;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The data directories of a single node or a cluster, prepared once and copied for each case. A
@@ -90,9 +93,12 @@ final class Sample implements AutoCloseable {
     for (int node : nodes.ids()) {
       // A partition that the metadata does not know, for stray/.
       Released.unpack("95cca10", "one-node/orders-0/", nodes.data(node).resolve("orders-0"));
-      // These logs are too small for the scrubber to save a position.
-      new ScrubPositionFile(new NioDisk(), nodes.data(node))
-          .write(new ScrubPosition(new PartitionId(new TopicId(1, 1), 0), 1, 2));
+      // These logs are too new for the scrubber to save a position.
+      new ScrubPositionFile(new NioDisk(), nodes.data(node), TimeSource.SYSTEM)
+          .write(
+              new ScrubProgress(
+                  new ScrubPosition(new PartitionId(new TopicId(1, 1), 0), 1, 2),
+                  TimeSource.SYSTEM.monotonicNanos() - TimeUnit.DAYS.toNanos(1)));
     }
     start(nodes.ids(), true);
     workload.write(8);

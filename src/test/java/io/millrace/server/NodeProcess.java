@@ -520,7 +520,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         new NodeCompaction(settings, Metrics.NONE, world.random()::nextLong);
     NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy();
     NodeLimits ofNode = new NodeLimits(settings, admissions.size(), node);
-    ofNode.scrubCycle().start(Optional.empty(), position -> {}, node.monotonicNanos());
+    ofNode.scrubCycle().start(Optional.empty(), progress -> {}, node.monotonicNanos());
     for (int shard = 0; shard < admissions.size(); shard++) {
       deploy(
               new LogVerticle(

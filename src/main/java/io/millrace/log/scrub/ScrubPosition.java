@@ -12,4 +12,8 @@ public record ScrubPosition(PartitionId partition, long offset, long endOffset) 
   static ScrubPosition startOf(PartitionId partition) {
     return new ScrubPosition(partition, 0, Long.MAX_VALUE);
   }
+
+  static ScrubPosition endOf(PartitionId partition) {
+    return new ScrubPosition(partition, 0, 0);
+  }
 }

@@ -65,7 +65,7 @@ public final class Scrubber {
 
   /**
    * The next piece to check; empty while one is being checked, the rate limit is reached, no data
-   * is cold, or a log of another shard has the turn.
+   * is cold, the next cycle is not due, or a log of another shard has the turn.
    *
    * @param nowNanos monotonic
    */

@@ -44,8 +44,8 @@ public final class LogSettings {
       Setting.longInteger("log.scrub.bytes.per.second", 4_194_304, 0, Long.MAX_VALUE)
           .live(SettingScope.NODE)
           .doc(
-              "Rate at which old segments are checked for corruption in the background; 0 to"
-                  + " disable.");
+              "Rate at which old segments are checked for corruption in the background, at most"
+                  + " once a day; 0 to disable.");
   public static final Setting<Long> LOG_RETENTION_CHECK_INTERVAL_MS =
       Setting.longInteger("log.retention.check.interval.ms", 300_000, 1, Long.MAX_VALUE)
           .live(SettingScope.NODE)

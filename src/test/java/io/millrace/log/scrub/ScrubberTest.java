@@ -7,6 +7,7 @@ import io.millrace.log.NioDisk;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.record.RecordSlice;
 import java.io.IOException;
@@ -24,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ScrubberTest {
   private static final int PIECE_BYTES = 100;
+  private static final int POSITION_FRAME_BYTES = 52;
   private static final long SECOND = 1_000_000_000L;
+  private static final long DAY = 86_400 * SECOND;
 
   @TempDir Path directory;
   private ScrubCycle cycle = new ScrubCycle();
@@ -32,10 +35,23 @@ final class ScrubberTest {
   private final List<Object> released = new ArrayList<>();
   private final List<String> found = new ArrayList<>();
   private long now;
+  private long wallClockShiftMs;
+  private final TimeSource time =
+      new TimeSource() {
+        @Override
+        public long wallClockMs() {
+          return now / 1_000_000 + wallClockShiftMs;
+        }
+
+        @Override
+        public long monotonicNanos() {
+          return now;
+        }
+      };
 
   @BeforeEach
   void startCycle() {
-    ScrubPositionFile file = new ScrubPositionFile(new NioDisk(), directory);
+    ScrubPositionFile file = new ScrubPositionFile(new NioDisk(), directory, time);
     cycle.start(file.read(), file::write, now);
   }
 
@@ -47,10 +63,107 @@ final class ScrubberTest {
     scrubber.add(id(1), one.asLog());
     scrubber.add(id(2), two.asLog());
     // when
-    List<String> checked = check(6);
+    List<String> checked = check(5);
     // then
-    assertThat(checked).containsExactly("1@0", "1@10", "1@20", "2@0", "2@10", "1@0");
-    assertThat(released).hasSize(6);
+    assertThat(checked).containsExactly("1@0", "1@10", "1@20", "2@0", "2@10");
+    assertThat(released).hasSize(5);
+  }
+
+  @Test
+  void shouldBeginACycleADayAfterTheStartOfTheLast() throws IOException {
+    // given
+    restartWith(20, 1, 2);
+    check(4);
+
+    // when / then
+    assertRestsUntil(SECOND + DAY);
+    assertThat(check(4)).containsExactly("1@0", "1@10", "2@0", "2@10");
+    assertRestsUntil(SECOND + 2 * DAY);
+  }
+
+  @Test
+  void shouldNotRestAfterACycleOfMoreThanADay() throws IOException {
+    // given
+    restartWith(20, 1);
+    check(1);
+
+    // when
+    now += DAY;
+
+    // then
+    assertThat(check(2)).containsExactly("1@10", "1@0");
+  }
+
+  @Test
+  void shouldKeepItsPositionAndItsRestOverACleanRestart() throws IOException {
+    // given
+    scrubber.add(id(1), new FakeLog(30, 100).asLog());
+    check(2);
+
+    // when
+    cycle.stop();
+    restartWith(30, 1);
+
+    // then
+    assertThat(check(1)).containsExactly("1@20");
+    cycle.stop();
+    // The monotonic clock of the next process has another origin.
+    now += 5 * DAY;
+    wallClockShiftMs -= 5 * DAY / 1_000_000;
+    restartWith(30, 1);
+    assertRestsUntil(SECOND + 6 * DAY);
+    assertThat(check(1)).containsExactly("1@0");
+  }
+
+  @Test
+  void shouldRestAfterAKillOnceItHasRepeatedTheUnsavedPieces() throws IOException {
+    // given
+    scrubber.add(id(1), new FakeLog(20, 100).asLog());
+    check(2);
+
+    // when
+    restartWith(20, 1);
+
+    // then
+    assertThat(check(2)).containsExactly("1@0", "1@10");
+    assertRestsUntil(SECOND + DAY);
+  }
+
+  @Test
+  void shouldNotRestIfTheClockWasSetBack() throws IOException {
+    // given
+    restartWith(20, 1);
+    check(2);
+    cycle.stop();
+
+    // when
+    wallClockShiftMs = -3_600_000;
+    restartWith(20, 1);
+
+    // then
+    assertThat(check(1)).containsExactly("1@0");
+  }
+
+  @Test
+  void shouldResumeFromAFileWithoutTheStartOfItsCycle() throws IOException {
+    // given
+    restartWith(20, 1, 2);
+    check(4);
+    Path file = directory.resolve(ScrubPositionFile.NAME);
+
+    // when
+    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), POSITION_FRAME_BYTES));
+    restartWith(20, 1, 2);
+
+    // then
+    assertThat(check(2)).containsExactly("2@10", "1@0");
+  }
+
+  /** Leaves the clock so that the next check is at that time. */
+  private void assertRestsUntil(long nanos) {
+    assertThat(scrubber.next(now + SECOND)).isEmpty();
+    assertThat(scrubber.next(nanos - 1)).isEmpty();
+    now = nanos - SECOND;
   }
 
   @Test
@@ -87,7 +200,9 @@ final class ScrubberTest {
     scrubber.add(id(1), damaged.asLog());
     scrubber.add(id(2), new FakeLog(10, 100).asLog());
     // when
-    List<String> checked = check(4);
+    List<String> checked = check(3);
+    now += DAY;
+    checked.addAll(check(1));
     // then
     assertThat(checked).containsExactly("1@0", "1@10", "2@0", "2@0");
     assertThat(found).containsExactly("CRC");
@@ -132,7 +247,9 @@ final class ScrubberTest {
     log.start = 20;
     scrubber.add(id(1), log.asLog());
     // when / then
-    assertThat(check(2)).containsExactly("1@20", "1@20");
+    assertThat(check(1)).containsExactly("1@20");
+    now += DAY;
+    assertThat(check(1)).containsExactly("1@20");
   }
 
   @Test
@@ -183,7 +300,8 @@ final class ScrubberTest {
     for (int at = 0; at < intact.length; at++) {
       byte[] flipped = intact.clone();
       flipped[at] = (byte) ~flipped[at];
-      for (byte[] corrupt : List.of(flipped, Arrays.copyOf(intact, at))) {
+      for (byte[] corrupt :
+          List.of(flipped, Arrays.copyOf(intact, at == POSITION_FRAME_BYTES ? 0 : at))) {
         // when
         Files.write(file, corrupt);
         restartWith(30, 1, 2);

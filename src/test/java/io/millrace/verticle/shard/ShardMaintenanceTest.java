@@ -2,6 +2,8 @@ package io.millrace.verticle.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import io.millrace.bus.TypedBus;
 import io.millrace.link.Mirrors;
 import io.millrace.log.DiskFullException;
@@ -93,7 +95,7 @@ class ShardMaintenanceTest {
     environment
         .limits()
         .scrubCycle()
-        .start(Optional.empty(), position -> {}, time.monotonicNanos());
+        .start(Optional.empty(), progress -> {}, time.monotonicNanos());
     upkeep =
         new ShardMaintenance(
             environment,
@@ -298,11 +300,14 @@ class ShardMaintenanceTest {
     }
 
     // when
-    for (int ms = 0; ms < 10_000; ms += 25) {
+    List<Integer> readsAtMs = new ArrayList<>();
+    for (int ms = 0; ms < 20_000; ms += 25) {
+      int nowMs = ms;
       pieces.replaceAll(
           (shard, before) -> {
             shard.onTick();
             int begun = tasks.waiting();
+            readsAtMs.addAll(Collections.nCopies(begun, nowMs));
             tasks.runAll();
             return before + begun;
           });
@@ -310,10 +315,10 @@ class ShardMaintenanceTest {
     }
 
     // then
-    assertThat(pieces.values()).allMatch(count -> count >= 4);
-    assertThat(pieces.values().stream().mapToInt(count -> count).sum())
+    assertThat(pieces.values()).containsOnly(1);
+    assertThat(readsAtMs)
         .as("steps of 1 MiB")
-        .isEqualTo(40);
+        .containsExactly(0, 250, 500, 750, 1_000, 1_250, 1_500, 1_750);
   }
 
   private ShardMaintenance shardWithColdRecords(int number) throws IOException {

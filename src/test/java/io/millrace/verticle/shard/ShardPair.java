@@ -186,7 +186,7 @@ final class ShardPair implements AutoCloseable {
     environment
         .limits()
         .scrubCycle()
-        .start(Optional.empty(), position -> {}, time.monotonicNanos());
+        .start(Optional.empty(), progress -> {}, time.monotonicNanos());
     return new Shard(
         environment,
         new Outbox((to, batch) -> batch.replies().forEach(this::sendReply)),

@@ -141,7 +141,7 @@ final class ShardStorageTest {
     environment
         .limits()
         .scrubCycle()
-        .start(Optional.empty(), position -> {}, time.monotonicNanos());
+        .start(Optional.empty(), progress -> {}, time.monotonicNanos());
     flushes = new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(() -> 100, 1), tasks, null);
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     logChanges = new LogChanges(logs, flushes, upkeep);

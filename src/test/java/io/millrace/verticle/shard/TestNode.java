@@ -197,7 +197,7 @@ public final class TestNode implements AutoCloseable {
     NodeCompaction compaction = new NodeCompaction(settings, metrics, () -> 1);
     NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy();
     NodeLimits ofNode = new NodeLimits(settings, count, TimeSource.SYSTEM);
-    ofNode.scrubCycle().start(Optional.empty(), position -> {}, TimeSource.SYSTEM.monotonicNanos());
+    ofNode.scrubCycle().start(Optional.empty(), progress -> {}, TimeSource.SYSTEM.monotonicNanos());
     return IntStream.range(0, count)
         .mapToObj(
             shard ->
