@@ -54,6 +54,26 @@ class LauncherIT {
   }
 
   @ParameterizedTest
+  @CsvSource({"17.0.15, true", "24, true", "25.0.3, false", "170, false"})
+  void shouldSlowTheSamplerOnlyOfAJdkThatHasOne(String version, boolean isSlowed) throws Exception {
+    // given
+    Path bin = Files.createDirectory(home.resolve("bin"));
+    Files.copy(Path.of("scripts/millrace"), bin.resolve("millrace"));
+    Path java = Files.writeString(bin.resolve("java"), "#!/bin/sh\necho \"$@\" >&2\n");
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+    Files.createFile(home.resolve("millrace.jar"));
+    Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+
+    // when
+    String options = errorsOf("serve");
+
+    // then
+    assertThat(options.contains("-XX:PerfDataSamplingInterval=1000"))
+        .as(options)
+        .isEqualTo(isSlowed);
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "-Xmx256m, '', Serial",
     "-Xmx256m, -Xmx8g -XX:ActiveProcessorCount=1, G1",
