@@ -11,9 +11,10 @@ import io.millrace.model.config.SettingValues;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The start step of the journal of removals, which listens before any log is opened. */
 final class JournalStep implements StartStep {
@@ -21,13 +22,16 @@ final class JournalStep implements StartStep {
 
   private final DataDirectoryStep data;
   private final RemovalJournal journal;
-  private final ScheduledExecutorService writer =
-      Executors.newSingleThreadScheduledExecutor(
+  private final AtomicBoolean isScheduled = new AtomicBoolean();
+  private final ScheduledThreadPoolExecutor writer =
+      new ScheduledThreadPoolExecutor(
+          1,
           task -> {
             Thread thread = new Thread(task, "journal");
             thread.setDaemon(true);
             return thread;
-          });
+          },
+          new ThreadPoolExecutor.DiscardPolicy());
 
   JournalStep(SettingValues settings, DataDirectoryStep data) {
     this.data = data;
@@ -46,12 +50,23 @@ final class JournalStep implements StartStep {
   @Override
   public void start() {
     data.directory().trash().listen(journal);
-    var unused =
-        writer.scheduleWithFixedDelay(
-            () -> journal.write(false),
-            WRITE_INTERVAL_MS,
-            WRITE_INTERVAL_MS,
-            TimeUnit.MILLISECONDS);
+    writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    journal.onAdded(this::scheduleWrite);
+    scheduleWrite();
+  }
+
+  private void scheduleWrite() {
+    if (isScheduled.compareAndSet(false, true)) {
+      var unused = writer.schedule(this::write, WRITE_INTERVAL_MS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void write() {
+    isScheduled.set(false);
+    journal.write(false);
+    if (!journal.isIdle()) {
+      scheduleWrite();
+    }
   }
 
   /** Called when the node has started; a refused start changes no file. */

@@ -49,6 +49,7 @@ final class RemovalJournal implements RemovalListener {
   private final Map<Series, JournalEntry> repeated = new LinkedHashMap<>();
   private long mergingSinceNanos;
   private long lostLines;
+  private Runnable onAdded = () -> {};
 
   // Guarded by file.
   private boolean isFailing;
@@ -98,7 +99,21 @@ final class RemovalJournal implements RemovalListener {
             records.endOffset()));
   }
 
+  /** Sets the task that runs for each line; it must not block. */
+  synchronized void onAdded(Runnable task) {
+    onAdded = task;
+  }
+
+  /** Whether {@link #write} has nothing to do until a line is added. */
+  synchronized boolean isIdle() {
+    return due.isEmpty() && recent.isEmpty() && repeated.isEmpty() && lostLines == 0;
+  }
+
   synchronized void add(JournalEntry entry) {
+    if (isIdle()) {
+      mergingSinceNanos = time.monotonicNanos();
+    }
+    onAdded.run();
     Series series = new Series(entry.event(), entry.partition());
     JournalEntry earlier = repeated.get(series);
     if (earlier != null && earlier.adjoins(entry)) {

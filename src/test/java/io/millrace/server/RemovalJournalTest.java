@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,6 +56,32 @@ class RemovalJournalTest {
 
   private static String told(RemovalHistory history) {
     return history.describe(true).stream().map(Evidence::value).collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void shouldNeedWritesOnlyUntilItsRepetitionsAreWritten() throws IOException {
+    // given
+    AtomicInteger added = new AtomicInteger();
+    journal.onAdded(added::incrementAndGet);
+    assertThat(journal.isIdle()).isTrue();
+    time.advanceMs(3_600_000);
+
+    // when
+    for (int offset = 0; offset < 3; offset++) {
+      expire(0, offset, offset + 1);
+      journal.write(false);
+    }
+
+    // then
+    assertThat(added).hasValue(3);
+    assertThat(Files.readAllLines(file)).hasSize(1);
+    for (int minute = 0; minute < 2; minute++) {
+      assertThat(journal.isIdle()).isFalse();
+      time.advanceMs(60_000);
+      journal.write(false);
+    }
+    assertThat(journal.isIdle()).isTrue();
+    assertThat(Files.readAllLines(file)).hasSize(2);
   }
 
   @Test
