@@ -41,7 +41,7 @@ public abstract class FrameListener extends ListenerVerticle {
   private final AtomicInteger open = new AtomicInteger();
   private Metrics.@Nullable Registration openGauge;
   private @Nullable NetServer server;
-  private long timer = -1;
+  private @Nullable Ticks ticks;
 
   /**
    * Creates a listener. Reads the TLS files, so do not call it on an event loop.
@@ -96,7 +96,7 @@ public abstract class FrameListener extends ListenerVerticle {
             .metrics()
             .gauge(
                 "connections.open", "Open connections.", open::get, "listener", listener.title());
-    timer =
+    ticks =
         Ticks.every(
             vertx,
             tickMs(),
@@ -245,7 +245,9 @@ public abstract class FrameListener extends ListenerVerticle {
             () -> {
               unread.close();
               release();
-              vertx.cancelTimer(timer);
+              if (ticks != null) {
+                ticks.cancel();
+              }
               if (openGauge != null) {
                 openGauge.close();
               }

@@ -25,6 +25,9 @@ public interface HttpRoutes {
     return List.of();
   }
 
+  /** Checks deadlines; called several times a second while the listener has connections. */
+  default void tick() {}
+
   /** Closes what the routes have open; completes when all is closed or the time for it is up. */
   default Future<Void> close() {
     return Future.succeededFuture();

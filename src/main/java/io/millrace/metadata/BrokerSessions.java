@@ -128,6 +128,16 @@ final class BrokerSessions {
     }
   }
 
+  /** Whether a heartbeat is on time, and repeats the image version that this node last heard. */
+  boolean isRoutine(NodeId node, long imageVersion, long nowNanos) {
+    Session session = sessions.get(node);
+    return session != null
+        && imageVersion > 0
+        && imageVersion == session.appliedVersion
+        && nowNanos - (session.endsAtNanos - sessionNanos)
+            < Math.min(overdueNanos, sessionNanos / 2);
+  }
+
   /** A broker reported that it has applied the image of this version. */
   void onApplied(NodeId node, long imageVersion) {
     Session session = sessions.get(node);

@@ -128,7 +128,7 @@ public final class BrokerSupervisor {
 
   /**
    * Handles a heartbeat. The stage completes when this node was confirmed as the controller at a
-   * time after this call.
+   * time after this call. One that only renews a running lease waits for the next {@link #tick}.
    *
    * @return fails with NOT_CONTROLLER, STALE_BROKER_EPOCH if it must register again, or
    *     POLICY_VIOLATION if its settings do not fit the cluster's
@@ -142,6 +142,9 @@ public final class BrokerSupervisor {
       return CompletableFuture.failedFuture(unknown(report));
     }
     BrokerImage broker = known.get();
+    boolean isRoutine =
+        !report.wantsToStop()
+            && sessions.isRoutine(report.nodeId(), report.imageVersion(), nowNanos);
     sessions.onHeartbeat(report.nodeId(), report.incarnation(), nowNanos);
     sessions.onApplied(report.nodeId(), report.imageVersion());
     states.add(report.nodeId(), report.stateBytes(), report.stateLimitBytes());
@@ -152,7 +155,9 @@ public final class BrokerSupervisor {
     // A broker that starts is answered once it leads; a running one needs its lease regardless.
     CompletionStage<?> elected = propose("elect leaders", BrokerDecisions::elections);
     return (broker.fenced() ? decided.thenCombine(elected, (mayStop, done) -> mayStop) : decided)
-        .thenCombine(rounds.confirm(nowNanos), (mayStop, confirmed) -> answer(report, mayStop));
+        .thenCombine(
+            isRoutine ? rounds.confirmWithOthers() : rounds.confirm(nowNanos),
+            (mayStop, confirmed) -> answer(report, mayStop));
   }
 
   /**

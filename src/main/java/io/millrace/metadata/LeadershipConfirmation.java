@@ -43,9 +43,15 @@ final class LeadershipConfirmation {
    * StreamException.
    */
   CompletionStage<Void> confirm(long nowNanos) {
+    CompletionStage<Void> confirmed = confirmWithOthers();
+    tick(nowNanos);
+    return confirmed;
+  }
+
+  /** The same, but it begins no round before the next {@link #tick}. */
+  CompletionStage<Void> confirmWithOthers() {
     CompletableFuture<Void> confirmed = new CompletableFuture<>();
     waiting.add(confirmed);
-    tick(nowNanos);
     return confirmed;
   }
 

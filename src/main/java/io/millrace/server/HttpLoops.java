@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.bus.Ticks;
+import io.millrace.endpoint.http.HttpEndpoint;
 import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
 import io.netty.channel.EventLoopGroup;
@@ -15,7 +16,9 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.transport.Transport;
 import java.lang.reflect.Field;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -34,6 +37,7 @@ final class HttpLoops {
 
   private final VertxInternal vertx;
   private final EventLoopGroup group;
+  private final Map<HttpEndpoint, EventExecutor> listeners = new ConcurrentHashMap<>();
 
   /** Creates the loops. Each starts its thread when it gets its first task. */
   HttpLoops(Vertx vertx, int count) throws ReflectiveOperationException {
@@ -67,6 +71,10 @@ final class HttpLoops {
     CloseFuture resources = new CloseFuture();
     ContextInternal own =
         vertx.contextBuilder().withEventLoop(group.next()).withCloseFuture(resources).build();
+    if (verticle instanceof HttpEndpoint listener) {
+      listeners.put(listener, own.nettyEventLoop());
+      resources.future().onComplete(closed -> listeners.remove(listener));
+    }
     return new Deployable() {
       @Override
       public Future<?> deploy(Context home) {
@@ -109,15 +117,22 @@ final class HttpLoops {
     }
   }
 
-  private static void probe(EventExecutor loop, Metrics.Timer lag) {
-    long delayMs = Ticks.delayMs(TimeSource.SYSTEM, LAG_PROBE_MS);
-    long dueNanos = TimeSource.SYSTEM.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(delayMs);
+  /** Whether all listeners of the calling loop sleep. */
+  private boolean isAsleep() {
+    return listeners.entrySet().stream()
+        .allMatch(each -> !each.getValue().inEventLoop() || each.getKey().isAsleep());
+  }
+
+  private void probe(EventExecutor loop, Metrics.Timer lag) {
+    long periodMs = loop.inEventLoop() && isAsleep() ? HttpEndpoint.SLEEP_MS : LAG_PROBE_MS;
+    long delayNanos = Ticks.delayNanos(TimeSource.SYSTEM, periodMs);
+    long dueNanos = TimeSource.SYSTEM.monotonicNanos() + delayNanos;
     Runnable record =
         () -> {
           lag.recordNanos(Math.max(0, TimeSource.SYSTEM.monotonicNanos() - dueNanos));
           probe(loop, lag);
         };
-    var unused = loop.schedule(record, delayMs, TimeUnit.MILLISECONDS);
+    var unused = loop.schedule(record, delayNanos, TimeUnit.NANOSECONDS);
   }
 
   /** Ends the threads, after their verticles are undeployed. */

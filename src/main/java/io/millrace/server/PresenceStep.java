@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.bus.Ticks;
 import io.millrace.bus.presence.PresenceSweeper;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -40,8 +41,7 @@ final class PresenceStep implements StartStep {
     @Override
     public Future<?> start() {
       PresenceSweeper sweeper = sweepers.get();
-      return Future.succeededFuture(
-          vertx.setPeriodic(PresenceSweeper.TICK_MS, timer -> sweeper.tick()));
+      return Future.succeededFuture(Ticks.every(vertx, PresenceSweeper.TICK_MS, sweeper::tick));
     }
   }
 }

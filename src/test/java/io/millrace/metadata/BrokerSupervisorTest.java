@@ -60,6 +60,35 @@ class BrokerSupervisorTest {
   }
 
   @Test
+  void shouldConfirmOnlyRoutineHeartbeatsAtTheNextTick() {
+    // given
+    assertThat(answerAfter(0, 7)).as("the first").isCompleted();
+
+    // when
+    CompletableFuture<HeartbeatReply> routine = answerAfter(500, 7);
+
+    // then
+    assertThat(routine).isNotDone();
+    supervisor.tick(NOW + 510_000_000L);
+    log.run();
+    assertThat(routine).isCompleted();
+    assertThat(answerAfter(1_000, 8)).as("with a new image").isCompleted();
+    assertThat(answerAfter(2_000, 8)).as("overdue").isCompleted();
+    supervisor.onDeposed();
+    supervisor.onLeading(log.state.cluster(), NOW + 2_400_000_000L);
+    assertThat(answerAfter(2_500, 8)).as("after an election").isCompleted();
+  }
+
+  private CompletableFuture<HeartbeatReply> answerAfter(long ms, long imageVersion) {
+    HeartbeatRequest report =
+        new HeartbeatRequest(NODE, 1, true, false, Map.of(), imageVersion, false);
+    CompletableFuture<HeartbeatReply> answer =
+        supervisor.onHeartbeat(report, NOW + ms * 1_000_000L).toCompletableFuture();
+    log.run();
+    return answer;
+  }
+
+  @Test
   void shouldGrantNothingOnceAnotherLeads() {
     // given
     CompletableFuture<HeartbeatReply> answer = beat();

@@ -16,6 +16,7 @@ import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.MessageProducer;
+import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.FutureInternal;
 import io.vertx.core.internal.VertxInternal;
@@ -26,6 +27,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -154,7 +156,11 @@ final class SimulatedVertx {
       case "setTimer" -> timer((long) arguments[0], 0, last(arguments));
       case "setPeriodic" ->
           timer((long) arguments[0], (long) arguments[arguments.length - 2], last(arguments));
-      case "timer" -> timerFuture((long) arguments[0]);
+      case "timer" -> {
+        TimeUnit unit = arguments.length > 1 ? last(arguments) : TimeUnit.MILLISECONDS;
+        yield timerFuture(unit.toNanos((long) arguments[0]));
+      }
+      case "closeFuture" -> new CloseFuture();
       case "cancelTimer" -> timers.remove((Long) arguments[0]);
       case "executeBlocking" -> blocking((Callable<?>) arguments[0]);
       default -> only("close", method, Future.succeededFuture());
@@ -171,9 +177,9 @@ final class SimulatedVertx {
     return id;
   }
 
-  private Object timerFuture(long delayMs) {
+  private Object timerFuture(long delayNanos) {
     Promise<Void> over = Promise.promise();
-    after(delayMs, over::complete);
+    time.after(delayNanos, () -> run(over::complete));
     return Proxy.newProxyInstance(
         Timer.class.getClassLoader(),
         new Class<?>[] {Timer.class, FutureInternal.class},

@@ -115,6 +115,10 @@ final class HttpConnections implements AutoCloseable {
     }
   }
 
+  boolean isEmpty() {
+    return entries.isEmpty();
+  }
+
   /** Registers a new connection, or refuses it if there are too many. */
   void add(HttpConnection connection) {
     AcceptPace.applyTo(channel(connection));

@@ -17,6 +17,7 @@ import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.endpoint.session.Turns;
+import io.millrace.model.TimeSource;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
@@ -49,6 +50,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its event loop.
  */
 public final class HttpEndpoint extends ListenerVerticle {
+  /** The period of its ticks while it {@link #isAsleep}. */
+  public static final long SLEEP_MS = 1_000;
+
   private static final long SWEEP_MS = 1_000;
   private static final int[] ERROR_STATUSES = {400, 404, 405, 406, 413, 415, 417, 500};
 
@@ -62,7 +66,8 @@ public final class HttpEndpoint extends ListenerVerticle {
   private @Nullable HttpServer server;
   private @Nullable HttpConnections connections;
   private @Nullable SessionLoop sessions;
-  private final List<Long> timers = new ArrayList<>();
+  private @Nullable HttpTicker ticker;
+  private final List<Ticks> timers = new ArrayList<>();
 
   /**
    * Reads the TLS files, so do not call it on an event loop.
@@ -111,10 +116,20 @@ public final class HttpEndpoint extends ListenerVerticle {
     SessionLoop loop =
         services.sessions().apply(new RequestMeters(listener.metrics(), Listener.HTTP));
     sessions = loop;
-    timers.add(Ticks.every(vertx, SessionLoop.TICK_MS, loop::tick));
     IncomingRequests incomingRequests =
         new IncomingRequests(listener.memory().incoming(), settings, listener.time());
-    timers.add(Ticks.every(vertx, SessionLoop.TICK_MS, incomingRequests::tick));
+    HttpTicker ticks =
+        new HttpTicker(
+            vertx,
+            TimeSource.SYSTEM,
+            () -> book.isEmpty() && loop.openSessions() == 0 && loop.timers().size() == 0,
+            () -> {
+              incomingRequests.tick();
+              routes.forEach(HttpRoutes::tick);
+              loop.tick();
+            });
+    ticker = ticks;
+    loop.timers().onSet(ticks::wake);
     RequestBodies bodies =
         new RequestBodies(
             listener.memory().incoming(), incomingRequests, book, ByteBufAllocator.DEFAULT);
@@ -125,7 +140,11 @@ public final class HttpEndpoint extends ListenerVerticle {
     HttpServer http = vertx.createHttpServer(options);
     server = http;
     listensOn(http::actualPort, http::updateSSLOptions);
-    return http.connectionHandler(book::add)
+    return http.connectionHandler(
+            connection -> {
+              ticks.beforeConnection();
+              book.add(connection);
+            })
         .exceptionHandler(new FailedHandshakes(services.kind(), listener.time())::onFailed)
         .invalidRequestHandler(HttpErrors::respondInvalid)
         .requestHandler(
@@ -135,6 +154,11 @@ public final class HttpEndpoint extends ListenerVerticle {
               }
             })
         .listen(address(services.kind(), settings));
+  }
+
+  /** Whether it has had neither a connection nor a deadline for some seconds. */
+  public boolean isAsleep() {
+    return ticker == null || ticker.isAsleep();
   }
 
   /**
@@ -316,13 +340,16 @@ public final class HttpEndpoint extends ListenerVerticle {
             ended.tryComplete();
           }
         };
-    timers.add(vertx.setPeriodic(SessionLoop.TICK_MS, tick -> look.run()));
+    timers.add(Ticks.every(vertx, SessionLoop.TICK_MS, look));
     look.run();
     return ended.future();
   }
 
   private Future<Void> release() {
-    timers.forEach(vertx::cancelTimer);
+    timers.forEach(Ticks::cancel);
+    if (ticker != null) {
+      ticker.stop();
+    }
     if (sessions != null) {
       sessions.close();
     }

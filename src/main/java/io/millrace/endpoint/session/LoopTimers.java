@@ -16,11 +16,18 @@ public final class LoopTimers {
             return byTime != 0 ? byTime : Long.compare(one.sequence, other.sequence);
           });
   private long sequence;
+  private Runnable onSet = () -> {};
+
+  /** Sets the task that runs for each new timer, to wake a tick that sleeps. */
+  public void onSet(Runnable task) {
+    onSet = task;
+  }
 
   /** Runs the action at the first tick at or after this monotonic time. */
   public Timer at(long dueNanos, Runnable action) {
     Timer timer = new Timer(dueNanos, sequence++, action);
     queue.add(timer);
+    onSet.run();
     return timer;
   }
 

@@ -7,7 +7,6 @@ import static io.millrace.endpoint.StreamOpenings.wantsWebSocket;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
-import io.millrace.bus.Ticks;
 import io.millrace.bus.client.KeyClient;
 import io.millrace.endpoint.ConnectionMemory;
 import io.millrace.endpoint.HttpPeer;
@@ -95,7 +94,6 @@ public final class StreamRoutes implements HttpRoutes {
   private final ConnectionMemory memory;
   private final BoundedFrameDecoder.Inputs inputs;
   private final @Nullable MessageDeflater deflater;
-  private long timer = -1;
   private final long maxOutstandingBytes;
 
   /**
@@ -127,14 +125,17 @@ public final class StreamRoutes implements HttpRoutes {
 
   @Override
   public Future<Void> close() {
-    vertx.cancelTimer(timer);
     inputs.unread().close();
     return Future.succeededFuture();
   }
 
   @Override
+  public void tick() {
+    inputs.watcher().tick();
+  }
+
+  @Override
   public void mount(Resources resources) {
-    timer = Ticks.every(vertx, SessionLoop.TICK_MS, inputs.watcher()::tick);
     resources.at("/v1/stream").on(HttpMethod.GET, Needs.PRINCIPAL, this::onStream).end();
     resources
         .at("/v1/topics/:topic")

@@ -1,6 +1,7 @@
 package io.millrace.verticle.controller;
 
 import io.millrace.bus.LoopBus;
+import io.millrace.bus.Ticks;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.ImagePublisher;
 import io.millrace.bus.client.RemoteControllerClient;
@@ -60,6 +61,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   private final List<TypedBus.Registration> registrations = new ArrayList<>();
   private final List<Long> timers = new ArrayList<>();
   private ClusterImage committed = ClusterImage.empty();
+  private @Nullable Ticks ticks;
   private @Nullable LoopBus loop;
   private @Nullable ClusterMeters meters;
   private @Nullable BrokerSupervisor brokerSupervisor;
@@ -170,10 +172,17 @@ public final class ClusterMetadataVerticle extends VerticleBase {
                 environment.settings().get(ServerSettings.METADATA_PENDING_MAX))
             .listen(environment.bus()));
     startDiskBalancing(driver, service, controller);
-    timers.add(vertx.setPeriodic(TICK_MS, id -> tick(driver, supervisor)));
-    timers.add(vertx.setPeriodic(1, heartbeatMs(), id -> broker.onHeartbeatDue()));
+    ticks = Ticks.every(vertx, environment.time(), TICK_MS, () -> tick(driver, supervisor));
+    startHeartbeats(broker);
     driver.start();
     return holdsLeadership ? broker.hold() : broker.active();
+  }
+
+  /** All nodes send theirs together, by the wall clock, so that one confirmation serves them. */
+  private void startHeartbeats(BrokerLifecycle broker) {
+    int delayMs = heartbeatMs() - Math.floorMod(environment.time().wallClockMs(), heartbeatMs());
+    timers.add(vertx.setTimer(1, id -> broker.onHeartbeatDue()));
+    timers.add(vertx.setPeriodic(delayMs, heartbeatMs(), id -> broker.onHeartbeatDue()));
   }
 
   /** Makes the node report its disk use, and plan by sizes; call this before the deployment. */
@@ -394,6 +403,9 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   public Future<?> stop() {
     registrations.forEach(TypedBus.Registration::close);
     timers.forEach(vertx::cancelTimer);
+    if (ticks != null) {
+      ticks.cancel();
+    }
     lease.end();
     return Future.fromCompletionStage(environment.log().close())
         .onComplete(

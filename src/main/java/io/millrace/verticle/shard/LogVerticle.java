@@ -2,6 +2,7 @@ package io.millrace.verticle.shard;
 
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.LoopBus;
+import io.millrace.bus.Ticks;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.ReplicaClient;
 import io.millrace.bus.request.Addresses;
@@ -41,7 +42,7 @@ public final class LogVerticle extends VerticleBase {
   private final TimeSource time;
   private final Metrics.Timer loopLag;
   private final List<TypedBus.Registration> registrations = new ArrayList<>();
-  private long upkeepTimer;
+  private @Nullable Ticks upkeep;
   private @Nullable LoopBus replicaLoop;
   private @Nullable PeerOutbox peerOutbox;
 
@@ -111,7 +112,7 @@ public final class LogVerticle extends VerticleBase {
         environment.bus().consume(Addresses.shard(number), r -> run(() -> shard.onRequest(r))));
     registrations.add(
         environment.bus().consume(Addresses.shardImages(number), i -> run(() -> shard.onImage(i))));
-    upkeepTimer = vertx.setPeriodic(UPKEEP_MS, id -> runRoutine(shard::onUpkeepTick));
+    upkeep = Ticks.every(vertx, time, UPKEEP_MS, () -> runRoutine(shard::onUpkeepTick));
     return Future.succeededFuture();
   }
 
@@ -205,7 +206,9 @@ public final class LogVerticle extends VerticleBase {
   public Future<?> stop() {
     registrations.forEach(TypedBus.Registration::close);
     ticker.stop();
-    vertx.cancelTimer(upkeepTimer);
+    if (upkeep != null) {
+      upkeep.cancel();
+    }
     if (replicaLoop != null) {
       replicaLoop.close();
     }

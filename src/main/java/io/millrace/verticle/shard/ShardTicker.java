@@ -21,7 +21,7 @@ final class ShardTicker {
   private final Context context;
   private final TimeSource time;
   private final LongConsumer onTick;
-  private long timer;
+  private Runnable cancelTimer = () -> {};
   private long periodMs;
   private long expectedNanos;
   private long lastTaskNanos;
@@ -39,7 +39,7 @@ final class ShardTicker {
     this.time = time;
     this.onTick = onTick;
     this.lastTaskNanos = time.monotonicNanos();
-    start(BUSY_MS, BUSY_MS);
+    start(BUSY_MS);
   }
 
   /** Called for each event that may leave something for a tick to do. */
@@ -47,7 +47,7 @@ final class ShardTicker {
     ticksWithoutWork = 0;
     if (periodMs == IDLE_MS) {
       // A timer ends with the verticle whose context sets it, and a reply may come on another's.
-      context.runOnContext(now -> changeTo(BUSY_MS, BUSY_MS));
+      context.runOnContext(now -> changeTo(BUSY_MS));
     }
   }
 
@@ -65,20 +65,26 @@ final class ShardTicker {
 
   void stop() {
     isStopped = true;
-    context.owner().cancelTimer(timer);
+    cancelTimer.run();
   }
 
-  private void changeTo(long delayMs, long newPeriodMs) {
+  private void changeTo(long newPeriodMs) {
     if (periodMs != newPeriodMs && !isStopped) {
-      context.owner().cancelTimer(timer);
-      start(delayMs, newPeriodMs);
+      cancelTimer.run();
+      start(newPeriodMs);
     }
   }
 
-  private void start(long delayMs, long newPeriodMs) {
+  private void start(long newPeriodMs) {
     periodMs = newPeriodMs;
-    expectedNanos = time.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(delayMs);
-    timer = context.owner().setPeriodic(delayMs, periodMs, id -> tick());
+    if (periodMs == IDLE_MS) {
+      expectedNanos = time.monotonicNanos() + Ticks.delayNanos(time, IDLE_MS);
+      cancelTimer = Ticks.every(context.owner(), time, IDLE_MS, this::tick)::cancel;
+    } else {
+      expectedNanos = time.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(periodMs);
+      long timer = context.owner().setPeriodic(periodMs, periodMs, id -> tick());
+      cancelTimer = () -> context.owner().cancelTimer(timer);
+    }
   }
 
   private void tick() {
@@ -86,7 +92,7 @@ final class ShardTicker {
     long lateNanos = Math.max(0, now - expectedNanos);
     expectedNanos = now + TimeUnit.MILLISECONDS.toNanos(periodMs);
     if (periodMs == BUSY_MS && ++ticksWithoutWork >= TICKS_UNTIL_IDLE) {
-      changeTo(Ticks.delayMs(time, IDLE_MS), IDLE_MS);
+      changeTo(IDLE_MS);
     }
     onTick.accept(lateNanos);
   }

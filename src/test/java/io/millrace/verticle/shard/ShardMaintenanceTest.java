@@ -2,8 +2,6 @@ package io.millrace.verticle.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import io.millrace.bus.TypedBus;
 import io.millrace.link.Mirrors;
 import io.millrace.log.DiskFullException;
@@ -33,6 +31,8 @@ import io.millrace.partition.PartitionLogs.Progress;
 import io.millrace.partition.TestBatches;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,15 +3,19 @@ package io.millrace.verticle.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.SimulatedTime;
-import io.vertx.core.Context;
 import io.vertx.core.Handler;
-import io.vertx.core.Vertx;
+import io.vertx.core.Promise;
+import io.vertx.core.Timer;
+import io.vertx.core.internal.CloseFuture;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +25,8 @@ class ShardTickerTest {
   private final Set<Long> timers = new HashSet<>();
   private final List<Long> lateNanos = new ArrayList<>();
   private long nextTimer;
-  private final ShardTicker ticker = new ShardTicker(fake(Context.class), time, lateNanos::add);
+  private final ShardTicker ticker =
+      new ShardTicker(fake(ContextInternal.class), time, lateNanos::add);
 
   @Test
   void shouldSlowDownAfterTwoSecondsWithoutWork() {
@@ -104,7 +109,17 @@ class ShardTickerTest {
 
   private Object answer(Object proxy, Method method, Object[] arguments) {
     return switch (method.getName()) {
-      case "owner" -> fake(Vertx.class);
+      case "owner" -> fake(VertxInternal.class);
+      case "getOrCreateContext" -> fake(ContextInternal.class);
+      case "closeFuture" -> new CloseFuture();
+      case "timer" -> {
+        Promise<Void> due = Promise.promise();
+        time.after(((TimeUnit) arguments[1]).toNanos((long) arguments[0]), due::complete);
+        yield Proxy.newProxyInstance(
+            Timer.class.getClassLoader(),
+            new Class<?>[] {Timer.class},
+            (timer, called, given) -> called.invoke(due.future(), given));
+      }
       case "runOnContext" -> time.afterMs(0, () -> ((Handler<?>) arguments[0]).handle(null));
       case "cancelTimer" -> timers.remove((Long) arguments[0]);
       case "setPeriodic" -> {
