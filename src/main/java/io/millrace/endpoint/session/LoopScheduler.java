@@ -42,6 +42,7 @@ public final class LoopScheduler {
   private long owedNanos;
 
   private boolean isRunning;
+  private long deliveries;
 
   public LoopScheduler(LoopTasks loop, TimeSource time) {
     this.loop = loop;
@@ -62,6 +63,15 @@ public final class LoopScheduler {
   /** Whether the running task may continue. */
   public boolean hasTime() {
     return time.monotonicNanos() - stepEndNanos < 0;
+  }
+
+  void onDelivered() {
+    deliveries++;
+  }
+
+  /** How often the loop has sent records to a client. */
+  long deliveries() {
+    return deliveries;
   }
 
   /** Whether the caller is one of its tasks. */

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The periodic visits of an event loop's sessions or streams. With thousands of them, each tick
  * gives the scheduler an equal share, so that their pings and reports do not all leave together.
+ * While records flow, a share runs in slices. Otherwise it runs at once, and the loop can sleep.
  *
  * <p>Threading: its loop's event loop.
  */
@@ -19,6 +20,7 @@ public final class Rounds<T> {
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(SessionLoop.TICK_MS);
   private static final long SLICE_NANOS = TICK_NANOS / 50;
+  private static final int TICKS_UNTIL_QUIET = 1_000 / SessionLoop.TICK_MS;
 
   private final SessionLoop loop;
   private final Priority priority;
@@ -39,6 +41,10 @@ public final class Rounds<T> {
   private long deferred;
 
   private boolean isScheduled;
+  private long deliveries;
+
+  /** The ticks that are still sliced, unless more records are delivered. */
+  private int slicedTicks;
 
   /**
    * A member in the ring. A visit changes no reference in it, since each young collection would
@@ -96,6 +102,9 @@ public final class Rounds<T> {
   }
 
   public void tick() {
+    long delivered = loop.scheduler().deliveries();
+    slicedTicks = delivered != deliveries ? TICKS_UNTIL_QUIET : Math.max(0, slicedTicks - 1);
+    deliveries = delivered;
     int size = places.size();
     tickNanos = loop.nowNanos();
     share = Math.max(loop.services().crowdLimits().readersPerStep(), size / ticks + 1);
@@ -109,8 +118,8 @@ public final class Rounds<T> {
   /** A slice makes the visits that are due by now, so a busy loop makes as many as an idle one. */
   private void beginSlice() {
     long laterNanos = Math.max(0, tickNanos + TICK_NANOS - SLICE_NANOS - loop.nowNanos());
-    deferred =
-        places.size() < SLICED_MEMBERS ? 0 : Math.min(left - 1, share * laterNanos / TICK_NANOS);
+    boolean isSliced = slicedTicks > 0 && places.size() >= SLICED_MEMBERS;
+    deferred = isSliced ? Math.min(left - 1, share * laterNanos / TICK_NANOS) : 0;
     loop.repeat(priority, this::visitNext);
   }
 

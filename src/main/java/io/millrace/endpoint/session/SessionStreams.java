@@ -46,6 +46,7 @@ public final class SessionStreams {
   private long countedBytes;
   private boolean isCountStale;
   private boolean isCountedAlways;
+  private boolean isProbedOften = true;
   private @Nullable Future<Map<PartitionId, OffsetResult>> knownEnds;
 
   /** The id of the next stream, if the client has asked for its records by their schema. */
@@ -83,6 +84,9 @@ public final class SessionStreams {
     OpenStream stream = create.get();
     open.put(id, stream);
     isCountedAlways |= isMember;
+    if (isMember) {
+      probeOften();
+    }
     recount();
     if (decodes) {
       decoded.add(id);
@@ -183,6 +187,22 @@ public final class SessionStreams {
     if (isCountStale || isCountedAlways) {
       isCountStale = false;
       recount();
+    }
+    if (isProbedOften && !session.liveness.isPresent() && !hasMember()) {
+      isProbedOften = false;
+      session.transport().setProbedOften(false);
+    }
+  }
+
+  private boolean hasMember() {
+    return open.values().stream().anyMatch(OpenStream::isMember);
+  }
+
+  /** Notes that the client holds partitions, jobs or presence rows, so others wait for its loss. */
+  public void probeOften() {
+    if (!isProbedOften) {
+      isProbedOften = true;
+      session.transport().setProbedOften(true);
     }
   }
 

@@ -153,6 +153,9 @@ public final class SessionThrottle {
 
   /** Counts records that were sent to the client. */
   public void onDelivered(long sizeBytes) {
+    if (sizeBytes > 0) {
+      session.loop().scheduler().onDelivered();
+    }
     ClientQuotas quotas = session.quotas();
     if (quotas.isUnlimited()) {
       return;

@@ -91,6 +91,12 @@ public interface SessionTransport {
   /** Sends a ping; the answer is reported by {@link StreamSession#onSignOfLife}. */
   void ping();
 
+  /**
+   * Sets whether the kernel is to find a lost client within seconds, as it does at first. Only the
+   * transports of pages slow down.
+   */
+  default void setProbedOften(boolean isOften) {}
+
   /** The client has logged in, or need not. */
   default void setKnown() {}
 

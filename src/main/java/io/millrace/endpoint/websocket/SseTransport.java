@@ -2,12 +2,14 @@ package io.millrace.endpoint.websocket;
 
 import io.millrace.endpoint.OutboundLimit;
 import io.millrace.endpoint.SocketMemory;
+import io.millrace.endpoint.TcpKeepAlive;
 import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.SessionTransport;
 import io.millrace.endpoint.session.StreamSession;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.util.ByteProcessor;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
@@ -39,6 +41,7 @@ final class SseTransport implements SessionTransport {
       next -> next != (byte) 0xc2 && next != (byte) 0xe2;
 
   private final HttpServerResponse response;
+  private final Channel channel;
   private final Context context;
   private final int heapBytes;
   private final TrafficMeters meters;
@@ -52,12 +55,14 @@ final class SseTransport implements SessionTransport {
 
   SseTransport(
       HttpServerResponse response,
+      Channel channel,
       Context context,
       TrafficMeters meters,
       OutboundLimit outbound,
       int heapBytes) {
     this.heapBytes = heapBytes;
     this.response = response;
+    this.channel = channel;
     this.context = context;
     this.meters = meters;
     this.outbound = outbound;
@@ -69,6 +74,11 @@ final class SseTransport implements SessionTransport {
     session = carried;
     response.closeHandler(gone -> onGone());
     scheduleFlush();
+  }
+
+  @Override
+  public void setProbedOften(boolean isOften) {
+    TcpKeepAlive.setProbedOften(channel, isOften);
   }
 
   @Override

@@ -436,6 +436,7 @@ public final class StreamRoutes implements HttpRoutes {
     SseTransport transport =
         new SseTransport(
             response,
+            channel(context.request()),
             vertx.getOrCreateContext(),
             eventMeters,
             outbound(channel(context.request())),

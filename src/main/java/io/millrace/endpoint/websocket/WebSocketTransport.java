@@ -1,6 +1,7 @@
 package io.millrace.endpoint.websocket;
 
 import io.millrace.endpoint.OutboundLimit;
+import io.millrace.endpoint.TcpKeepAlive;
 import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.Pace;
 import io.millrace.endpoint.session.SessionLoop;
@@ -333,6 +334,11 @@ final class WebSocketTransport implements SessionTransport {
   @Override
   public boolean isConfidential(String peer) {
     return isConfidential;
+  }
+
+  @Override
+  public void setProbedOften(boolean isOften) {
+    TcpKeepAlive.setProbedOften(channel.channel(), isOften);
   }
 
   @Override

@@ -34,6 +34,7 @@ public final class FakeTransport implements SessionTransport {
   boolean lasting = true;
   boolean overfull;
   public boolean reading = true;
+  public boolean isProbedOften = true;
 
   public long maxInFlightBytes = Long.MAX_VALUE;
   int pings;
@@ -44,6 +45,11 @@ public final class FakeTransport implements SessionTransport {
 
   FakeTransport(WireFormat format) {
     this.format = format;
+  }
+
+  @Override
+  public void setProbedOften(boolean isOften) {
+    isProbedOften = isOften;
   }
 
   @Override

@@ -25,6 +25,25 @@ class LatePresenceTest {
   }
 
   @Test
+  void shouldProbeAClientOftenFromItsFirstRowOn() {
+    try (SessionFixture fixture = SessionFixture.greeted(WireFormat.AVRO)) {
+      // given
+      fixture.broker.topic("t", 1, Map.of("presence.enable", "true"));
+      fixture.pass(1_000);
+      assertThat(fixture.transport.isProbedOften).isFalse();
+
+      // when
+      fixture.send(set(1));
+
+      // then
+      assertThat(fixture.transport.isProbedOften).isTrue();
+      fixture.broker.answerProduces();
+      fixture.pass(1_000);
+      assertThat(fixture.transport.isProbedOften).isTrue();
+    }
+  }
+
+  @Test
   void shouldWaitForAnIndexThatIsBehindAndDoWithoutAFullOne() {
     try (SessionFixture fixture = SessionFixture.greeted(WireFormat.AVRO)) {
       // given

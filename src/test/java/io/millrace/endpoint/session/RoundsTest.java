@@ -37,6 +37,7 @@ final class RoundsTest {
   void shouldSpreadTheVisitsOfACrowdOverTheTick() {
     // given
     IntStream.range(0, 10_000).forEach(rounds::add);
+    fixture.session.throttle().onDelivered(1);
 
     // when
     rounds.tick();
@@ -49,9 +50,25 @@ final class RoundsTest {
   }
 
   @Test
+  void shouldVisitACrowdWithoutSlicesASecondAfterTheLastRecord() {
+    // given
+    fixture.session.throttle().onDelivered(1);
+    IntStream.range(0, 10).forEach(tick -> rounds.tick());
+    IntStream.range(0, 10_000).forEach(rounds::add);
+
+    // when
+    rounds.tick();
+
+    // then
+    assertThat(visited).hasSize(1_001);
+    assertThat(fixture.tasks.waiting).isEmpty();
+  }
+
+  @Test
   void shouldMakeUpForTheSlicesThatABusyLoopHasMissed() {
     // given
     IntStream.range(0, 10_000).forEach(rounds::add);
+    fixture.session.throttle().onDelivered(1);
 
     // when
     for (int tick = 0; tick < 3; tick++) {

@@ -144,6 +144,7 @@ public final class LoopPresence {
     node.reserve(row.person, row.sizeBytes());
     held.computeIfAbsent(session, first -> new HashMap<>(2)).put(name, row);
     session.liveness.setPresenceTimeout(node.get(StreamSettings.PRESENCE_TIMEOUT_MS));
+    session.streams().probeOften();
     return row;
   }
 

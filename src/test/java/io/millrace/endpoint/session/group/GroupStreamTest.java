@@ -97,6 +97,25 @@ final class GroupStreamTest {
   }
 
   @Test
+  void shouldBeProbedOftenOnlyWhileItIsAMember() {
+    // given
+    fixture.send(SessionFixture.subscribe(2, "t", "earliest"));
+    fixture.pass(1_000);
+    assertThat(fixture.transport.isProbedOften).isFalse();
+
+    // when
+    fixture.send(member(1).build());
+
+    // then
+    assertThat(fixture.transport.isProbedOften).isTrue();
+    fixture.pass(1_000);
+    assertThat(fixture.transport.isProbedOften).isTrue();
+    fixture.send(Unsubscribe.newBuilder().setStreamId(1).build());
+    fixture.pass(1_000);
+    assertThat(fixture.transport.isProbedOften).isFalse();
+  }
+
+  @Test
   void shouldReadWhatItsGroupAssigns() {
     // given
     fixture.broker.append(topic, 0, "a", "b");
