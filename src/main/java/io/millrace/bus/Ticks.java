@@ -16,7 +16,7 @@ public final class Ticks {
   private final ContextInternal context;
   private final TimeSource time;
   private final Runnable task;
-  private boolean isCancelled;
+  private volatile boolean isCancelled;
   private long periodMs;
 
   /** The number of the timer that counts; earlier ones fire without effect. */
@@ -60,6 +60,7 @@ public final class Ticks {
     }
   }
 
+  /** Ends the ticks; callable on any thread. */
   public void cancel() {
     isCancelled = true;
   }

@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.bus.BusLimits;
+import io.millrace.bus.Ticks;
 import io.millrace.cluster.ClusterJoiner;
 import io.millrace.cluster.ClusterNode;
 import io.millrace.cluster.Founding;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class JoinStep implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(JoinStep.class);
   private static final long TIMEOUT_MS = 10_000;
-  private static final long ASK_MEMBERS_MS = 250;
+  private static final long ASK_MEMBERS_MS = 200;
 
   private final SettingValues settings;
   private final Founding founding;
@@ -48,7 +49,7 @@ final class JoinStep implements StartStep {
   private volatile @Nullable ClusterIdentity identity;
   private @Nullable RegistrationRecord registration;
   private @Nullable String deployment;
-  private long askTimer;
+  private @Nullable Ticks asking;
 
   /**
    * @param origins where each given setting came from
@@ -103,7 +104,8 @@ final class JoinStep implements StartStep {
         ClusterIdentity.settle(
             decided, start, settings.get(ServerSettings.NODE_ID), client::allocate, random);
     node.clusters().joined(start.clusterId().orElseThrow());
-    askTimer = loops.vertx().setPeriodic(1, ASK_MEMBERS_MS, timer -> client.askUnknownMembers());
+    loops.vertx().runOnContext(now -> client.askUnknownMembers());
+    asking = Ticks.every(loops.vertx(), ASK_MEMBERS_MS, client::askUnknownMembers);
     if (decided instanceof JoinDecision.Resume) {
       client.awaitPeers(start::mayOpenLog);
     }
@@ -143,7 +145,9 @@ final class JoinStep implements StartStep {
   @Override
   public void stop() throws Exception {
     if (deployment != null) {
-      loops.vertx().cancelTimer(askTimer);
+      if (asking != null) {
+        asking.cancel();
+      }
       Futures.await(
           loops.vertx().undeploy(deployment), TIMEOUT_MS, "undeploying the hello verticle");
     }

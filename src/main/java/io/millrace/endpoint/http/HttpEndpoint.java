@@ -122,7 +122,7 @@ public final class HttpEndpoint extends ListenerVerticle {
         new HttpTicker(
             vertx,
             TimeSource.SYSTEM,
-            () -> book.isEmpty() && loop.openSessions() == 0 && loop.timers().size() == 0,
+            () -> book.isEmpty() && loop.openSessions() == 0 && loop.timers().isIdle(),
             () -> {
               incomingRequests.tick();
               routes.forEach(HttpRoutes::tick);

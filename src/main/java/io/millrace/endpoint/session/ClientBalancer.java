@@ -38,7 +38,7 @@ public final class ClientBalancer {
   /** Lets a loop begin rounds; called on it. */
   public void add(SessionLoop loop) {
     dueNanos.set(loop.inMs(ROUND_MS));
-    loop.after(ROUND_MS, () -> onTimer(loop));
+    loop.timers().routineAt(loop.inMs(ROUND_MS), () -> onTimer(loop));
   }
 
   public CompletionStage<ClientReport> report() {
@@ -69,7 +69,7 @@ public final class ClientBalancer {
           .await(onEachLoop(ClientBalancer::candidates))
           .onSuccess(all -> compare(loop, all));
     }
-    loop.after(ROUND_MS, () -> onTimer(loop));
+    loop.timers().routineAt(loop.inMs(ROUND_MS), () -> onTimer(loop));
   }
 
   private static Stream<Candidate> candidates(SessionLoop loop) {

@@ -25,10 +25,20 @@ public final class LoopTimers {
 
   /** Runs the action at the first tick at or after this monotonic time. */
   public Timer at(long dueNanos, Runnable action) {
-    Timer timer = new Timer(dueNanos, sequence++, action);
+    Timer timer = new Timer(dueNanos, sequence++, action, false);
     queue.add(timer);
     onSet.run();
     return timer;
+  }
+
+  /** The same for an action that nobody waits for, so that it may be late while the tick sleeps. */
+  void routineAt(long dueNanos, Runnable action) {
+    queue.add(new Timer(dueNanos, sequence++, action, true));
+  }
+
+  /** Whether it has no timer that keeps the tick from sleeping. */
+  public boolean isIdle() {
+    return queue.stream().allMatch(timer -> timer.isRoutine);
   }
 
   void tick(long nowNanos) {
@@ -51,8 +61,10 @@ public final class LoopTimers {
     private final long dueNanos;
     private final long sequence;
     private final Runnable action;
+    private final boolean isRoutine;
 
-    private Timer(long dueNanos, long sequence, Runnable action) {
+    private Timer(long dueNanos, long sequence, Runnable action, boolean isRoutine) {
+      this.isRoutine = isRoutine;
       this.dueNanos = dueNanos;
       this.sequence = sequence;
       this.action = action;
