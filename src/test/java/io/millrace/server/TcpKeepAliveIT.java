@@ -38,7 +38,8 @@ final class TcpKeepAliveIT {
   private static final String UPGRADE =
       "Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
           + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==";
-  private static final String HELLO = "{'type':'hello'}";
+  private static final String HELLO =
+      "{'type':'hello','minVersion':1,'maxVersion':1,'clientId':'','features':[]}";
 
   @TempDir Path data;
 
@@ -77,7 +78,7 @@ final class TcpKeepAliveIT {
           Socket worker = request(server, "GET /v1/stream", UPGRADE)) {
         // given
         for (Socket page : List.of(events, member, worker)) {
-          assertThat(page.getInputStream().read()).isNotNegative();
+          assertThat(page.getInputStream().readNBytes(12)).asString().matches("HTTP/1.1 (101|200)");
           if (page != events) {
             send(page, HELLO);
           }
