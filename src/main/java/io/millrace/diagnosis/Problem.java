@@ -84,6 +84,7 @@ public record Problem(
     STATE_NEAR_BUDGET("state is near its memory limit", "nodes' state is near its memory limit"),
     SOCKETS_NEAR_BUDGET(
         "sockets are near their memory limit", "nodes' sockets are near their memory limit"),
+    MEMORY_BUDGET_FULL("a memory budget is full", "memory budgets are full"),
     SUBSCRIPTIONS_WAIT("subscriptions wait for a busy node", "nodes keep subscriptions waiting"),
     ERASURE_BLOCKED("an erasure cannot read a batch", "erasures cannot read batches"),
     KEY_INDEX_FULL("a key index is out of memory", "key indexes are out of memory"),

@@ -22,6 +22,7 @@ import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.KeyIndexProblems;
 import io.millrace.diagnosis.KeyScanProblems;
 import io.millrace.diagnosis.ListenerProblems;
+import io.millrace.diagnosis.MemoryProblems;
 import io.millrace.diagnosis.MessageIdProblems;
 import io.millrace.diagnosis.MissingReplicas;
 import io.millrace.diagnosis.OlderBackups;
@@ -395,6 +396,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         new NodeLoad(
             loops.vertx(),
             shards.topicMeters(),
+            loops.memory(),
             data.directory().path(),
             metadata.latest(),
             TimeSource.SYSTEM);
@@ -492,6 +494,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));
     sources.add(new StateNearBudget(memory, metadataLog::self));
     sources.add(image -> endpoints.socketLoad().problems());
+    sources.add(new MemoryProblems(metadataLog.self(), loops.memory(), TimeSource.SYSTEM));
     sources.add(
         new ErasureProblems(metadataLog.self(), data.partitions().erasures()::unreadBatches));
     sources.add(new KeyIndexProblems(metadataLog.self(), keys::statuses, keys.limitBytes()));

@@ -2,6 +2,7 @@
 import {html, useState, useAnswer, useSubmit, Awaited, Dialog, Failed, Missing, Table, Text, Warn, say} from './ui.js';
 import {request} from './api.js';
 import {Events} from './events.js';
+import Memory from './memory.js';
 import {Moves, Plan} from './moves.js';
 import Store from './store.js';
 import {UNKNOWN, ago, bytes, count, percent, plural, short} from './format.js';
@@ -94,6 +95,7 @@ export default function Nodes() {
     <div class="title"><h1 tabindex="-1">Nodes</h1>${answer && html`<p class="soft">${isOld ? 'Last known state.' : away.length ? `${away.length} of ${nodes.length} down.` : nodes.length === 1 ? 'It is ready.' : `All ${nodes.length} are ready.`} ${answer.controller >= 0 ? `Node ${answer.controller} is the controller.` : 'There is no controller now.'} Cluster ${answer.clusterId}.</p>`}</div>
     <${Failed} error=${error} again=${again} /><${Missing} nodes=${answer?.missing} away=${nodes} />
     ${answer && html`<${Table} rows=${nodes} id=${(b) => b.nodeId} columns=${columns} />`}
+    ${nodes.some((b) => b.memory) && html`<${Memory} nodes=${nodes} />`}
     ${nodes.some((b) => b.remote) && html`<${Store} nodes=${nodes} />`}
     <div class="pair"><${Moves} nodes=${nodes} hasPlans=${hasPlans && !isOld} /><${Events} title="Recent changes" kind="node" /></div>
     ${forget && html`<${Forget} node=${forget} close=${() => { setForget(null); again(); }} />`}

@@ -2183,6 +2183,20 @@ components:
         recordsOutPerSecond: {type: number}
         bytesOutPerSecond: {type: number}
         remote: {$ref: '#/components/schemas/StoreFigures'}
+        memory:
+          type: object
+          description: The estimated use of its memory budgets.
+          properties:
+            heapBytes: {$ref: '#/components/schemas/Long'}
+            budgets:
+              type: array
+              items:
+                type: object
+                properties:
+                  name: {type: string}
+                  kind: {type: string}
+                  usedBytes: {$ref: '#/components/schemas/Long'}
+                  limitBytes: {$ref: '#/components/schemas/Long'}
     BrokerChange:
       type: object
       required: [settings]

@@ -212,6 +212,7 @@ class ConsoleIT {
     // then
     page.awaitText("The newest backup is");
     page.awaitText("Not uploaded");
+    page.awaitText("the budgets use");
     console.assertUsable("store");
     broker.send("DELETE", "/v1/topics/tiered", "");
   }

@@ -22,7 +22,8 @@ public record LoadReport(
     long diskBytes,
     long usedBytes,
     long metadataEndOffset,
-    long controllerTerm) {
+    long controllerTerm,
+    MemoryUse memory) {
   public static final String NAME = "load";
 
   /** Asks all nodes. */
@@ -39,6 +40,9 @@ public record LoadReport(
             .put("cpu", cpu)
             .put("diskBytes", diskBytes)
             .put("usedBytes", usedBytes);
+    if (!memory.budgets().isEmpty()) {
+      json.put("memory", memory.toJson());
+    }
     return metadataEndOffset < 0
         ? json
         : json.put("metadataEndOffset", metadataEndOffset).put("controllerTerm", controllerTerm);
@@ -52,6 +56,7 @@ public record LoadReport(
         json.getLong("diskBytes", 0L),
         json.getLong("usedBytes", 0L),
         json.getLong("metadataEndOffset", -1L),
-        json.getLong("controllerTerm", -1L));
+        json.getLong("controllerTerm", -1L),
+        MemoryUse.fromJson(json.getJsonObject("memory", new JsonObject())));
   }
 }

@@ -6,6 +6,7 @@ import static io.millrace.model.access.ResourceType.CLUSTER;
 
 import io.millrace.bus.report.ClientReport;
 import io.millrace.bus.report.LoadReport;
+import io.millrace.bus.report.MemoryUse;
 import io.millrace.bus.report.Reports;
 import io.millrace.bus.report.StoreReport;
 import io.millrace.bus.report.Traffic;
@@ -301,7 +302,25 @@ final class ClusterRoutes implements HttpRoutes {
         .put("outOfSync", share.outOfSync());
   }
 
+  private static JsonObject toJson(MemoryUse memory) {
+    JsonArray budgets = new JsonArray();
+    for (MemoryUse.Part part : memory.budgets()) {
+      budgets.add(
+          new JsonObject()
+              .put("name", part.name())
+              .put("kind", part.kind())
+              .put("usedBytes", JsonReply.number(part.usedBytes()))
+              .put("limitBytes", JsonReply.number(part.limitBytes())));
+    }
+    return new JsonObject()
+        .put("heapBytes", JsonReply.number(memory.heapBytes()))
+        .put("budgets", budgets);
+  }
+
   private static JsonObject withLoad(JsonObject broker, LoadReport load) {
+    if (!load.memory().budgets().isEmpty()) {
+      broker.put("memory", toJson(load.memory()));
+    }
     Traffic traffic = load.traffic();
     return broker
         .put("startedMs", JsonReply.number(load.startedMs()))

@@ -53,6 +53,7 @@ final class ConsoleFiles {
           "icon.svg",
           "links.js",
           "live.js",
+          "memory.js",
           "moves.js",
           "nodes.js",
           "overview.js",

@@ -2,10 +2,12 @@ package io.millrace.verticle.shard;
 
 import io.millrace.bus.LatestImage;
 import io.millrace.bus.report.LoadReport;
+import io.millrace.bus.report.MemoryUse;
 import io.millrace.bus.report.TopicReport;
 import io.millrace.bus.report.Traffic;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
+import io.millrace.model.memory.MemoryPlan;
 import io.millrace.verticle.NodeReportVerticle.Source;
 import io.millrace.verticle.shard.TopicMeters.Totals;
 import io.vertx.core.Vertx;
@@ -32,6 +34,7 @@ public final class NodeLoad {
 
   private final Vertx vertx;
   private final TopicMeters topics;
+  private final MemoryPlan memory;
   private final Path data;
   private final LatestImage metadata;
   private final TimeSource time;
@@ -51,9 +54,15 @@ public final class NodeLoad {
    * @param data the data directory
    */
   public NodeLoad(
-      Vertx vertx, TopicMeters topics, Path data, LatestImage metadata, TimeSource time) {
+      Vertx vertx,
+      TopicMeters topics,
+      MemoryPlan memory,
+      Path data,
+      LatestImage metadata,
+      TimeSource time) {
     this.vertx = vertx;
     this.topics = topics;
+    this.memory = memory;
     this.data = data;
     this.metadata = metadata;
     this.time = time;
@@ -109,7 +118,8 @@ public final class NodeLoad {
         disk.getTotalSpace(),
         disk.getTotalSpace() - disk.getUsableSpace(),
         metadata.get().version() + 1,
-        metadata.controllerTerm());
+        metadata.controllerTerm(),
+        MemoryUse.of(memory));
   }
 
   private static int processors() {

@@ -150,12 +150,12 @@ final class ReportSamples {
         node -> TopicReport.ask(node, ""));
     report(
         LoadReport.NAME,
-        new LoadReport(traffic, TIME_MS, 0.5, 7, 6, 11, 12),
+        new LoadReport(traffic, TIME_MS, 0.5, 7, 6, 11, 12, MemoryUse.UNKNOWN),
         LoadReport::toJson,
         LoadReport::ask);
     report(
         LoadReport.NAME + " idle",
-        new LoadReport(Traffic.NONE, 0, 0, 0, 0, -1, -1),
+        new LoadReport(Traffic.NONE, 0, 0, 0, 0, -1, -1, MemoryUse.UNKNOWN),
         LoadReport::toJson,
         LoadReport::ask);
     reply(

@@ -135,7 +135,9 @@ class ReportsTest {
                 .topics())
         .isEqualTo(Map.of("idle", Traffic.NONE, "t", new Traffic(8, 0, 2.5, 0, 0, 0, 0)));
     assertThat(read("load ", load, LoadReport::ask, LoadReport::toJson))
-        .isEqualTo(new LoadReport(new Traffic(8, 1, 2, 3, 4, 0, 0), 5, 0.5, 7, 6, -1, -1));
+        .isEqualTo(
+            new LoadReport(
+                new Traffic(8, 1, 2, 3, 4, 0, 0), 5, 0.5, 7, 6, -1, -1, MemoryUse.UNKNOWN));
   }
 
   @Test
