@@ -65,6 +65,9 @@ final class ClusterCommand extends CommandGroup {
       health.warning().ifPresent(warning -> json.put("warning", warning));
       health.backupMs().ifPresent(ms -> json.put("backupMs", ms));
       health.upgradeVersion().ifPresent(version -> json.put("upgradeVersion", version));
+      if (!health.expiring().isEmpty()) {
+        json.put("expiring", new JsonArray(health.expiring()));
+      }
       print((check ? json.put("faults", new JsonArray(faults)) : json).encode());
     } else {
       health.warning().ifPresent(this::print);
@@ -84,6 +87,7 @@ final class ClusterCommand extends CommandGroup {
         ClusterMovesCommand.status(client).forEach(this::print);
       }
       if (check) {
+        health.expiring().forEach(text -> print("warning: " + Escapes.show(text)));
         print(faults.isEmpty() ? "all is well" : "not well; 'millrace why' has causes and advice:");
         faults.forEach(fault -> print("  " + Escapes.show(fault)));
       }

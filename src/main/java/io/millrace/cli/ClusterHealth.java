@@ -17,6 +17,7 @@ record ClusterHealth(
     Optional<Long> backupMs,
     Optional<Integer> upgradeVersion) {
   private static final String NO_CONTROLLER = "no-controller:";
+  private static final String EXPIRING = "certificate-expiring:";
 
   ClusterHealth(ClusterDetails cluster, List<ProblemDetails> problems) {
     this(cluster, problems, Optional.empty(), Optional.empty());
@@ -56,6 +57,14 @@ record ClusterHealth(
         .map(problem -> problem.text() + " Other information may be stale or missing.");
   }
 
+  /** The certificates that expire soon, as sentences. They must not stall a rolling restart. */
+  List<String> expiring() {
+    return problems.stream()
+        .filter(problem -> problem.id().startsWith(EXPIRING))
+        .map(ProblemDetails::text)
+        .toList();
+  }
+
   /** The reasons why not all is well, as sentences; empty if it is. */
   List<String> faults() {
     List<String> faults = new ArrayList<>();
@@ -82,6 +91,7 @@ record ClusterHealth(
         .filter(problem -> problem.level().equals("warn"))
         .filter(problem -> !problem.subject().matches("(?s)(group|client) .*"))
         .filter(problem -> !problem.id().startsWith("open-transaction:"))
+        .filter(problem -> !problem.id().startsWith(EXPIRING))
         .forEach(problem -> faults.add(problem.text()));
     return faults;
   }

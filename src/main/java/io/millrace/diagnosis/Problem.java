@@ -66,6 +66,9 @@ public record Problem(
     TOO_FEW_REPLICAS(
         "a partition has too few replicas for acks=all",
         "partitions have too few replicas for acks=all"),
+    CERTIFICATE_INVALID("a node's certificate is not valid", "nodes' certificates are not valid"),
+    CANNOT_JOIN(
+        "a certificate keeps a node from joining", "nodes cannot join because of certificates"),
     NODE_AWAY("a node is down", "nodes are down"),
     SINGLE_LOG_ELECTION(
         "a leader was elected from a single log", "leaders were elected from a single log"),
@@ -105,6 +108,7 @@ public record Problem(
     LINK_INCOMPLETE("a link is not copying everything", "links are not copying everything"),
     MIRROR_BEHIND("a mirror is lagging", "mirrors are lagging"),
     MIRROR_MISSED_RECORDS("a mirror missed records", "mirrors missed records"),
+    CERTIFICATE_EXPIRING("a node's certificate expires soon", "nodes' certificates expire soon"),
     CLOCK_AHEAD("a node's clock is ahead or unconfirmed", "nodes' clocks are ahead or unconfirmed"),
     RETENTION_DIFFERS(
         "a retention default differs between nodes", "retention defaults differ between nodes"),

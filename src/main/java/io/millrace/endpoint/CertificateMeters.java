@@ -1,11 +1,14 @@
 package io.millrace.endpoint;
 
+import io.millrace.diagnosis.NodeCertificates;
+import io.millrace.diagnosis.NodeCertificates.Certificate;
 import io.millrace.model.Metrics;
 import io.millrace.model.Metrics.Sample;
 import io.millrace.model.TimeSource;
 import io.millrace.tls.PemCertificates;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The days until the certificates that a listener uses expire: its own, their chain and those of
- * the authorities that it trusts.
+ * the authorities that it trusts. It also tells the node's diagnosis of them.
  *
  * <p>Threading: thread-safe.
  */
@@ -24,6 +27,7 @@ public final class CertificateMeters {
   private static final double DAY_MS = (double) TimeUnit.DAYS.toMillis(1);
 
   private final String listener;
+  private final NodeCertificates ofNode;
   private final TimeSource time;
   private volatile Map<Name, Long> expiriesMs = Map.of();
 
@@ -32,7 +36,9 @@ public final class CertificateMeters {
   /**
    * @param listener its title
    */
-  public CertificateMeters(Metrics metrics, String listener, TimeSource time) {
+  public CertificateMeters(
+      Metrics metrics, String listener, NodeCertificates ofNode, TimeSource time) {
+    this.ofNode = ofNode;
     this.listener = listener;
     this.time = time;
     metrics.gauges(
@@ -49,16 +55,19 @@ public final class CertificateMeters {
    */
   public void onUse(Map<String, String> files) {
     Map<Name, Long> found = new HashMap<>();
+    List<Certificate> all = new ArrayList<>();
     files.forEach(
         (setting, pem) -> {
           for (X509Certificate each : PemCertificates.parse(pem, cause -> warn(setting, cause))) {
-            found.merge(
-                new Name(setting, each.getSubjectX500Principal().getName()),
-                each.getNotAfter().toInstant().toEpochMilli(),
-                Math::max);
+            String subject = each.getSubjectX500Principal().getName();
+            long fromMs = each.getNotBefore().toInstant().toEpochMilli();
+            long untilMs = each.getNotAfter().toInstant().toEpochMilli();
+            found.merge(new Name(setting, subject), untilMs, Math::max);
+            all.add(new Certificate(setting, subject, fromMs, untilMs));
           }
         });
     expiriesMs = found;
+    ofNode.onUse(listener, all);
   }
 
   private static void warn(String setting, CertificateException cause) {

@@ -1,5 +1,6 @@
 package io.millrace.endpoint;
 
+import io.millrace.diagnosis.NodeCertificates;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
@@ -74,8 +75,9 @@ public final class CertificateReload<T> {
       Listener listener,
       String title,
       List<? extends ListenerVerticle> addresses,
-      Metrics metrics) {
-    CertificateMeters meters = new CertificateMeters(metrics, title, TimeSource.SYSTEM);
+      Metrics metrics,
+      NodeCertificates ofNode) {
+    CertificateMeters meters = new CertificateMeters(metrics, title, ofNode, TimeSource.SYSTEM);
     String setting = ListenerSettings.TLS_CERTIFICATE_FILE.name();
     CertificateExpiry expiry = new CertificateExpiry(setting, TimeSource.SYSTEM);
     TlsEngine engine = ListenerTls.engine(settings, listener.tlsEnable());

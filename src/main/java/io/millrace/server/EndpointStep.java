@@ -139,7 +139,8 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
     if (settings.get(listener.tlsEnable())) {
       hosts.forEach(this::prepareTls);
       certificateTimer =
-          CertificateReload.of(settings, listener, name(), addresses, loops.metrics())
+          CertificateReload.of(
+                  settings, listener, name(), addresses, loops.metrics(), loops.certificates())
               .start(loops.vertx());
     }
   }

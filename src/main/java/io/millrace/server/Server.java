@@ -489,6 +489,9 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(new SingleLogProblems(metadata::singleLogElections));
     sources.add(new UnreportedDisks(metadataLog.self(), metadata::overdueDiskReports));
     sources.add(new SlowNetwork(metadataLog.self(), loops::replicationFrom));
+    sources.add(
+        image ->
+            loops.certificates().problems(metadataLog.self(), image, loops::rejectedCertificateOf));
     sources.add(new RetentionProblems());
     sources.add(new ListenerProblems(metadataLog.self()));
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));

@@ -98,6 +98,21 @@ class ClusterCommandTest {
   }
 
   @Test
+  void shouldFailACheckForAnExpiredCertificateAndWarnOfOneThatExpiresSoon() {
+    // when
+    ClusterHealth health =
+        new ClusterHealth(
+            cluster(1, new NodeDetails(1, false, false, "", Map.of(), 0, 0, 0)),
+            List.of(
+                problem("certificate-invalid:node 1", "warn"),
+                problem("certificate-expiring:node 2", "warn")));
+
+    // then
+    assertThat(health.faults()).containsExactly("certificate-invalid:node 1.");
+    assertThat(health.expiring()).containsExactly("certificate-expiring:node 2.");
+  }
+
+  @Test
   void shouldCallNoNodeAliveWithoutAController() {
     // given
     ClusterDetails cluster = cluster(-1, new NodeDetails(1, false, false, "", Map.of(), 1, 1, 0));

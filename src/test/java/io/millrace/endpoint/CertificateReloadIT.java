@@ -3,6 +3,7 @@ package io.millrace.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.millrace.diagnosis.NodeCertificates;
 import io.millrace.endpoint.http.HttpFixture;
 import io.millrace.metrics.MicrometerMetrics;
 import io.millrace.testing.LogLines;
@@ -74,7 +75,12 @@ class CertificateReloadIT {
                 put("server", "key"))) {
       CertificateReload<?> reload =
           CertificateReload.of(
-              server.settings, Listener.HTTP, "http", List.of(server.deployed), metrics);
+              server.settings,
+              Listener.HTTP,
+              "http",
+              List.of(server.deployed),
+              metrics,
+              new NodeCertificates(server.time));
       String before = owner(server);
 
       // when

@@ -83,6 +83,7 @@ public final class ProblemAdmin {
           Kind.SPLIT_WAITS,
           Kind.NO_LEASE,
           Kind.TOO_FEW_REPLICAS,
+          Kind.CERTIFICATE_INVALID,
           Kind.KEY_INDEX_FULL,
           Kind.KEY_INDEX_INCOMPLETE,
           Kind.CLIENT_REFUSED,
