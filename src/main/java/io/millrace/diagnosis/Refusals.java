@@ -51,6 +51,7 @@ public final class Refusals {
   private static final String HTTP = "send an HTTP request";
   private static final String LIMIT = "exceed a limit";
   private static final String PROTOCOL = "use another protocol";
+  private static final String HANDSHAKE = "shake hands";
   private static final String NEW_ID = "take a transactional id";
   private static final String SILENT = "write without acks";
   private static final String READ_ONLY = "write to a read-only topic";
@@ -156,6 +157,13 @@ public final class Refusals {
     addAndLog(
         new Refusal(Kind.CLIENT_REFUSED, "", address, PROTOCOL, Resource.CLUSTER),
         mistake + "; " + explanation);
+  }
+
+  /** A TLS handshake on the port of this listener has failed. The listener logs that itself. */
+  public void onHandshake(String address, String listener, String reason) {
+    add(
+        new Refusal(Kind.CLIENT_REFUSED, "", address, HANDSHAKE, Resource.CLUSTER),
+        shortened("on the %s port: %s".formatted(listener, printable(reason))));
   }
 
   /** A producer got no new transactional id for a limit, which the reason names. */
@@ -301,7 +309,7 @@ public final class Refusals {
   }
 
   private static long rememberedMs(Refusal refusal) {
-    if (refusal.what().equals(PROTOCOL)) {
+    if (refusal.what().equals(PROTOCOL) || refusal.what().equals(HANDSHAKE)) {
       // It is often a single attempt in a browser. A misconfigured client repeats it.
       return TimeUnit.MINUTES.toMillis(2);
     }
@@ -336,6 +344,7 @@ public final class Refusals {
                 case HTTP -> ofHttpRequest(name, count.reason);
                 case LIMIT -> ofLimit(name, count.reason);
                 case PROTOCOL -> ofWrongProtocol(name, count.reason);
+                case HANDSHAKE -> ofHandshake(name, count.reason);
                 case NEW_ID -> ofTransactionalId(name, count.reason);
                 default -> ofOperation(name, refusal);
               };
@@ -381,6 +390,15 @@ public final class Refusals {
         sentence(parts[1]),
         "If the client fails, correct the port or the security protocol in its settings.",
         "millrace config list --all");
+  }
+
+  private static Wording ofHandshake(String client, String reason) {
+    return new Wording(
+        "Client %s fails the TLS handshake.".formatted(client),
+        sentence(reason),
+        "Check that the client uses TLS and trusts this node's CA, and that this node's certificate"
+            + " is valid and names the host. With mTLS, check the client's certificate too.",
+        "");
   }
 
   private static Wording ofLimit(String client, String reason) {

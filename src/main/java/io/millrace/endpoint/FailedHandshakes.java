@@ -4,10 +4,12 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.tls.TlsEngine;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +29,13 @@ public final class FailedHandshakes {
   private static final Pattern BORINGSSL_CODE =
       Pattern.compile(":OPENSSL_internal:(\\w+?_ALERT_)?(\\w+)");
 
+  /**
+   * The errors of both engines for an alert without encryption. OpenSSL sends one in TLS 1.3 when
+   * it rejects a certificate.
+   */
+  private static final Pattern PLAIN_ALERT =
+      Pattern.compile("bad packet length|Insufficient buffer remaining for AEAD cipher fragment");
+
   private final Listener listener;
   private final TimeSource time;
   private long nextNanos;
@@ -40,11 +49,8 @@ public final class FailedHandshakes {
 
   /** Handles the failure of a connection before it was open. */
   public void onFailed(Throwable cause) {
-    Throwable reason = cause;
-    while (reason != null && !(reason instanceof SSLException)) {
-      reason = reason.getCause();
-    }
-    if (reason == null || isClosed(reason)) {
+    Optional<String> reason = reasonOf(cause);
+    if (reason.isEmpty()) {
       LOG.debug("connection failed before it was open", cause);
       return;
     }
@@ -57,9 +63,25 @@ public final class FailedHandshakes {
         "a TLS handshake failed: listener={} others={} cause={}",
         listener.title(),
         untold,
-        describe(reason));
+        reason.get());
     nextNanos = now + INTERVAL_NANOS;
     untold = 0;
+  }
+
+  /** The reason why a handshake has failed; empty if the client has merely closed. */
+  static Optional<String> reasonOf(@Nullable Throwable cause) {
+    Throwable reason = cause;
+    while (reason != null && !(reason instanceof SSLException)) {
+      reason = reason.getCause();
+    }
+    if (reason == null || isClosed(reason)) {
+      return Optional.empty();
+    }
+    String text = describe(reason);
+    return Optional.of(
+        PLAIN_ALERT.matcher(text).find()
+            ? "the client probably rejects this node's certificate (" + text + ")"
+            : text);
   }
 
   /** The reason in words: BoringSSL has codes, and wraps the verdict on a certificate. */

@@ -54,7 +54,7 @@ public abstract class FrameListener extends ListenerVerticle {
     this.listener = listener;
     this.services = services;
     this.unread = new UnreadRequests(services);
-    this.options = configured(listener, socket, services.limits().memory(), new NetServerOptions());
+    this.options = configured(listener, socket, services, new NetServerOptions());
     this.incomingRequests =
         new IncomingRequests(services.memory().incoming(), services.settings(), services.time());
     this.refused =

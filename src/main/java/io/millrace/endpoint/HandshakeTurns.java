@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
@@ -50,8 +51,13 @@ final class HandshakeTurns {
   private final Map<EventExecutor, Line> lines = new ConcurrentHashMap<>();
 
   private final SocketMemory memory;
+  private final BiConsumer<String, String> onFailed;
 
-  HandshakeTurns(SocketMemory memory) {
+  /**
+   * @param onFailed is told the client's address and the reason of each failed handshake
+   */
+  HandshakeTurns(SocketMemory memory, BiConsumer<String, String> onFailed) {
+    this.onFailed = onFailed;
     this.memory = memory;
   }
 
@@ -166,7 +172,7 @@ final class HandshakeTurns {
       HandshakeExecutor tasks =
           new HandshakeExecutor(
               task -> of(ThreadExecutorMap.currentExecutor(), workers).execute(task));
-      return tasks.serve(new QueuedTlsHandler(usual.engine(), startTls, tasks, memory));
+      return tasks.serve(new QueuedTlsHandler(usual.engine(), startTls, tasks, memory, onFailed));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.endpoint;
 
+import io.millrace.diagnosis.Refusals;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SettingValues;
 import io.vertx.core.Future;
@@ -31,7 +32,7 @@ public abstract class ListenerVerticle extends VerticleBase {
    *     not allow to listen
    */
   protected static <O extends NetServerOptions> O configured(
-      Listener listener, SettingValues settings, SocketMemory memory, O options) {
+      Listener listener, SettingValues settings, ListenerServices services, O options) {
     options
         .setAcceptBacklog(settings.get(ListenerSettings.SOCKET_LISTEN_BACKLOG_SIZE))
         .setTcpNoDelay(true);
@@ -47,7 +48,11 @@ public abstract class ListenerVerticle extends VerticleBase {
     BindPolicy.check(settings, listener.host(), listener.tlsEnable());
     ListenerTls.apply(settings, listener.tlsEnable(), options);
     if (options.isSsl()) {
-      new HandshakeTurns(memory).applyTo(options);
+      Refusals refusals = services.logins().journal().refusals();
+      new HandshakeTurns(
+              services.limits().memory(),
+              (address, reason) -> refusals.onHandshake(address, listener.title(), reason))
+          .applyTo(options);
     }
     return options;
   }

@@ -4,7 +4,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
@@ -23,13 +25,22 @@ final class QueuedTlsHandler extends SslHandler {
 
   private final HandshakeExecutor tasks;
   private final SocketMemory memory;
+  private final BiConsumer<String, String> onFailed;
   private long timeoutMs;
 
+  /**
+   * @param onFailed is told the client's address and the reason if the handshake fails
+   */
   QueuedTlsHandler(
-      SSLEngine engine, boolean startTls, HandshakeExecutor tasks, SocketMemory memory) {
+      SSLEngine engine,
+      boolean startTls,
+      HandshakeExecutor tasks,
+      SocketMemory memory,
+      BiConsumer<String, String> onFailed) {
     super(engine, startTls, tasks);
     this.tasks = tasks;
     this.memory = memory;
+    this.onFailed = onFailed;
     super.setHandshakeTimeoutMillis(0);
   }
 
@@ -52,6 +63,14 @@ final class QueuedTlsHandler extends SslHandler {
     memory.add(engineBytes + SocketMemory.CONNECTION_BYTES);
     handshakeFuture().addListener(done -> memory.add(-SocketMemory.CONNECTION_BYTES));
     context.channel().closeFuture().addListener(closed -> memory.add(-engineBytes));
+    if (context.channel().remoteAddress() instanceof InetSocketAddress client) {
+      handshakeFuture()
+          .addListener(
+              done ->
+                  FailedHandshakes.reasonOf(done.cause())
+                      .ifPresent(
+                          why -> onFailed.accept(client.getAddress().getHostAddress(), why)));
+    }
     checkAfter(context, TimeUnit.MILLISECONDS.toNanos(timeoutMs));
   }
 

@@ -29,7 +29,8 @@ class HandshakeTurnsTest {
     // given
     EmbeddedChannel channel = new EmbeddedChannel();
     ArrayDeque<Runnable> workers = new ArrayDeque<>();
-    Executor line = new HandshakeTurns(memory).of(channel.eventLoop(), workers::add);
+    Executor line =
+        new HandshakeTurns(memory, (address, reason) -> {}).of(channel.eventLoop(), workers::add);
     List<String> done = new ArrayList<>();
     line.execute(() -> done.add("first"));
     line.execute(() -> done.add("second"));
@@ -88,7 +89,8 @@ class HandshakeTurnsTest {
     HandshakeExecutor tasks = new HandshakeExecutor(new ArrayDeque<Runnable>()::add);
     SSLEngine engine = SSLContext.getDefault().createSSLEngine();
     engine.setUseClientMode(false);
-    SslHandler handler = tasks.serve(new QueuedTlsHandler(engine, false, tasks, memory));
+    SslHandler handler =
+        tasks.serve(new QueuedTlsHandler(engine, false, tasks, memory, (address, reason) -> {}));
     handler.setHandshakeTimeout(1, TimeUnit.MILLISECONDS);
     tasks.execute(() -> {});
     EmbeddedChannel server = new EmbeddedChannel(handler);

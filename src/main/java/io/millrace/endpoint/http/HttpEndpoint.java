@@ -79,7 +79,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     this.services = services;
     this.listener = services.listener();
     this.settings = listener.settings();
-    this.options = optionsOf(services.kind(), settings, listener.limits().memory());
+    this.options = optionsOf(services.kind(), settings, listener);
     this.proxies = new TrustedProxies(settings);
     this.policy =
         new OriginPolicy(
@@ -89,9 +89,9 @@ public final class HttpEndpoint extends ListenerVerticle {
   }
 
   private static HttpServerOptions optionsOf(
-      Listener kind, SettingValues settings, SocketMemory memory) {
+      Listener kind, SettingValues settings, ListenerServices listener) {
     int maxFrameBytes = settings.get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES);
-    HttpServerOptions options = configured(kind, settings, memory, new HttpServerOptions());
+    HttpServerOptions options = configured(kind, settings, listener, new HttpServerOptions());
     return options
         .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
         .setIdleTimeout(

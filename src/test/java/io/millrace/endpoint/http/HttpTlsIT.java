@@ -3,11 +3,14 @@ package io.millrace.endpoint.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.diagnosis.Problem.Evidence;
+import io.millrace.diagnosis.Refusals;
 import io.millrace.endpoint.FailedHandshakes;
 import io.millrace.endpoint.TestTls;
 import io.millrace.model.StreamException;
 import io.millrace.testing.LogLines;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.Tools;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -126,6 +129,36 @@ class HttpTlsIT {
       HttpFixture.until(() -> !lines.all().isEmpty());
       assertThat(lines.all().get(0))
           .startsWith("a TLS handshake failed: listener=http others=0 cause=not an SSL/TLS record");
+    }
+  }
+
+  @Test
+  void shouldReportAClientThatDoesNotTrustTheCertificate() throws Exception {
+    // given
+    Tools.require("curl");
+    try (HttpFixture server = server()) {
+      Refusals refusals = server.listener.logins().journal().refusals();
+      new RawHttp(server.port()).close(); // A probe of the port.
+
+      // when
+      Process curl =
+          new ProcessBuilder(
+                  "curl", "-s", "-m", "20", "--noproxy", "*", "https://127.0.0.1:" + server.port())
+              .start();
+
+      // then
+      assertThat(curl.waitFor()).isEqualTo(60);
+      HttpFixture.until(() -> !refusals.problems("", user -> false).isEmpty());
+      assertThat(refusals.problems("client 127.0.0.1", user -> false))
+          .singleElement()
+          .satisfies(
+              problem -> {
+                assertThat(problem.text()).isEqualTo("Client 127.0.0.1 fails the TLS handshake.");
+                assertThat(problem.cause())
+                    .startsWith("On the http port")
+                    .containsAnyOf("rejects this node's certificate", "unknown_ca");
+                assertThat(problem.evidence()).contains(new Evidence("requests", "1"));
+              });
     }
   }
 
