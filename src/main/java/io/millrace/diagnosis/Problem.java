@@ -152,6 +152,7 @@ public record Problem(
     GROUP_MISSED_RECORDS("a group missed records", "groups missed records"),
     NO_MEMBERS("a group has no members", "groups have no members"),
     NO_WORKERS("a queue has no workers", "queues have no workers"),
+    SETTINGS_DIFFER("a node's settings differ", "nodes' settings differ"),
     ADVERTISED_ADDRESS("an advertised address may be wrong", "advertised addresses may be wrong"),
     FEW_PARTITIONS("a busy topic has too few partitions", "busy topics have too few partitions"),
     KEY_SCANS("reads by key scan a topic", "topics are scanned by reads by key"),
@@ -191,6 +192,7 @@ public record Problem(
               || this == UNCONFIRMED_RECORDS
               || this == NO_BACKUP
               || this == UNRESTORED_BACKUP
+              || this == SETTINGS_DIFFER
               || this == ADVERTISED_ADDRESS
               || this == FEW_PARTITIONS
               || this == KEY_SCANS

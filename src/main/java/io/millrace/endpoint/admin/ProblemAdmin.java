@@ -12,8 +12,10 @@ import io.millrace.bus.report.JournalReport;
 import io.millrace.bus.report.ProblemReport;
 import io.millrace.bus.report.ProblemReport.Entry;
 import io.millrace.bus.report.Reports;
+import io.millrace.bus.report.StartReport;
 import io.millrace.diagnosis.ClusterEvent;
 import io.millrace.diagnosis.ClusterNotes;
+import io.millrace.diagnosis.DifferingSettings;
 import io.millrace.diagnosis.DiskBalanceNotes;
 import io.millrace.diagnosis.GroupRules;
 import io.millrace.diagnosis.LapsedLease;
@@ -239,6 +241,7 @@ public final class ProblemAdmin {
   }
 
   private Future<List<Entry>> notes(String about) {
+    Future<List<Problem>> ofSettings = settingNotes(about);
     Future<Optional<MovePlan>> plan =
         about.isEmpty() || about.startsWith("node ") || PendingMoves.exist(services.image())
             ? new MaintenanceAdmin(services, access).planIfKnown(MovePlan.Action.CURRENT)
@@ -247,16 +250,29 @@ public final class ProblemAdmin {
         plan.compose(
             known -> known.map(this::diskNotes).orElseGet(() -> Future.succeededFuture(List.of())));
     return MaintenanceAdmin.pending(services, () -> plan)
-        .compose(moves -> ofDisks.map(moves))
+        .compose(moves -> Future.all(ofDisks, ofSettings).map(moves))
         .map(
             moves ->
                 Stream.concat(
-                        ofDisks.result().stream()
+                        Stream.concat(ofDisks.result().stream(), ofSettings.result().stream())
                             .filter(note -> about.isEmpty() || note.isAbout(about)),
                         ClusterNotes.about(about, services.image(), moves).stream())
                     .filter(note -> NamedResources.areVisible(note.resources(), access))
                     .map(note -> Entry.of(note.since(services.time().wallClockMs())))
                     .toList());
+  }
+
+  private Future<List<Problem>> settingNotes(String about) {
+    if (services.image().brokers().size() < 2 || !(about.isEmpty() || about.startsWith("node "))) {
+      return Future.succeededFuture(List.of());
+    }
+    return StartReport.ask(services.clients().reports())
+        .map(
+            starts -> {
+              Map<NodeId, Map<String, String>> given = new LinkedHashMap<>();
+              starts.byNode().forEach((node, start) -> given.put(node, start.given()));
+              return DifferingSettings.of(services.image(), given);
+            });
   }
 
   private Future<List<Problem>> diskNotes(MovePlan current) {

@@ -7,6 +7,7 @@ import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
 import io.millrace.bus.client.TestClients;
 import io.millrace.bus.presence.NodePresence;
+import io.millrace.bus.report.StartReport;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.SocketMemory;
@@ -158,7 +159,10 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
                     shares,
                     new FakeKeys(broker),
                     (report, about) ->
-                        Future.succeededFuture(new NodeReports(reports, silentNodes))),
+                        Future.succeededFuture(
+                            new NodeReports(
+                                report.equals(StartReport.NAME) ? Map.of() : reports,
+                                silentNodes))),
                 new BlockingTransactionFinder(broker, null, broker, TimeSource.SYSTEM),
                 null,
                 restores,
