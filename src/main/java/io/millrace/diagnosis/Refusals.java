@@ -49,6 +49,7 @@ public final class Refusals {
   private static final String LOG_IN = "log in";
   private static final String CONNECT = "connect";
   private static final String HTTP = "send an HTTP request";
+  private static final String UPGRADE = "open a WebSocket";
   private static final String LIMIT = "exceed a limit";
   private static final String PROTOCOL = "use another protocol";
   private static final String HANDSHAKE = "shake hands";
@@ -146,6 +147,11 @@ public final class Refusals {
   public void onHttpRequest(String site, String address, String reason) {
     addAndLog(
         new Refusal(Kind.CLIENT_REFUSED, printable(site), address, HTTP, Resource.CLUSTER), reason);
+  }
+
+  /** A proxy has passed a WebSocket handshake on without a header, which the reason names. */
+  public void onLostUpgrade(String address, String reason) {
+    addAndLog(new Refusal(Kind.CLIENT_REFUSED, "", address, UPGRADE, Resource.CLUSTER), reason);
   }
 
   /**
@@ -342,6 +348,7 @@ public final class Refusals {
                 case LOG_IN -> ofLogin(name, count.reason, refusal.client(), isUser);
                 case CONNECT -> ofConnection(name, count.reason);
                 case HTTP -> ofHttpRequest(name, count.reason);
+                case UPGRADE -> ofLostUpgrade(name, count.reason);
                 case LIMIT -> ofLimit(name, count.reason);
                 case PROTOCOL -> ofWrongProtocol(name, count.reason);
                 case HANDSHAKE -> ofHandshake(name, count.reason);
@@ -381,6 +388,15 @@ public final class Refusals {
         sentence(reason),
         "If these requests are legitimate, change that setting on every node.",
         "millrace config list --all");
+  }
+
+  private static Wording ofLostUpgrade(String proxy, String reason) {
+    return new Wording(
+        "WebSockets through the proxy at %s cannot connect.".formatted(proxy),
+        sentence(reason),
+        "Let every proxy pass both headers on. In nginx, set Upgrade and Connection with"
+            + " proxy_set_header. In Apache httpd, add upgrade=websocket to ProxyPass.",
+        "");
   }
 
   private static Wording ofWrongProtocol(String client, String reason) {

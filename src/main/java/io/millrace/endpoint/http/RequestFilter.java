@@ -3,6 +3,7 @@ package io.millrace.endpoint.http;
 import io.millrace.diagnosis.Refusals;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.OutgoingMemory;
+import io.millrace.endpoint.StreamOpenings;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.vertx.core.Handler;
@@ -12,6 +13,8 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * The first handler of every request, upgrades to WebSocket included. It checks Host and Origin,
@@ -26,6 +29,9 @@ final class RequestFilter implements Handler<RoutingContext> {
 
   private static final String METHODS = "GET, HEAD, POST, PUT, PATCH, DELETE";
   private static final String PREFLIGHT_AGE_SECONDS = "600";
+
+  private static final Pattern WEBSOCKET_PATH = Pattern.compile("/v1/(stream|topics/[^/]+)/?");
+  private static final int UPGRADE_REQUIRED = 426;
 
   private final OriginPolicy policy;
   private final TrustedProxies proxies;
@@ -76,6 +82,10 @@ final class RequestFilter implements Handler<RoutingContext> {
         return;
       }
     }
+    if (hasLostUpgrade(context)) {
+      refuseLostUpgrade(context);
+      return;
+    }
     if (state.isStopping() && !health) {
       throw new StreamException(ErrorCode.SHUTTING_DOWN);
     }
@@ -97,6 +107,29 @@ final class RequestFilter implements Handler<RoutingContext> {
           String.valueOf(e.getMessage()));
       throw e;
     }
+  }
+
+  /** Whether it is a WebSocket handshake without one of the headers that proxies drop. */
+  private static boolean hasLostUpgrade(RoutingContext context) {
+    HttpServerRequest request = context.request();
+    return request.headers().contains("Sec-WebSocket-Key")
+        && request.method().equals(HttpMethod.GET)
+        && WEBSOCKET_PATH.matcher(context.normalizedPath()).matches()
+        && !(StreamOpenings.wantsWebSocket(request)
+            && request.headers().getAll(HttpHeaders.CONNECTION).stream()
+                .anyMatch(value -> value.toLowerCase(Locale.ROOT).contains("upgrade")));
+  }
+
+  private void refuseLostUpgrade(RoutingContext context) {
+    String reason =
+        "a WebSocket handshake arrived without 'Upgrade: websocket' or 'Connection: Upgrade';"
+            + " a proxy has dropped the header";
+    refusals.onLostUpgrade(context.request().remoteAddress().hostAddress(), reason);
+    context
+        .response()
+        .putHeader(HttpHeaders.UPGRADE, "websocket")
+        .putHeader(HttpHeaders.CONNECTION, HttpHeaders.UPGRADE);
+    context.fail(UPGRADE_REQUIRED, new StreamException(ErrorCode.INVALID_REQUEST, reason));
   }
 
   /** The encoding of other bytes is unknown. */

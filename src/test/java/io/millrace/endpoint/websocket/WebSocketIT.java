@@ -3,8 +3,10 @@ package io.millrace.endpoint.websocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.diagnosis.Problem;
 import io.millrace.endpoint.TestTls;
 import io.millrace.endpoint.http.HttpFixture;
+import io.millrace.endpoint.http.RawHttp;
 import io.millrace.model.TopicName;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams over WebSocket, with the JDK's client. */
@@ -233,6 +236,46 @@ class WebSocketIT {
     assertThat(answer.headers().firstValue("Connection").orElse(""))
         .isEqualToIgnoringCase("upgrade");
     assertThat(answer.body()).contains("INVALID_REQUEST");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/v1/stream, Via: proxy",
+    "/v1/topics/t, Via: proxy",
+    "/v1/topics/t, Upgrade: websocket"
+  })
+  void shouldNameAProxyThatDropsAHeaderOfTheUpgrade(String path, String header) {
+    // given
+    try (RawHttp proxy = new RawHttp(server.port())) {
+      // when
+      String answer = proxy.send(handshake(path, header)).readToEnd();
+
+      // then
+      assertThat(answer).startsWith("HTTP/1.1 426").contains("a proxy has dropped");
+      assertThat(server.listener.logins().journal().refusals().problems("", user -> false))
+          .extracting(Problem::text)
+          .containsExactly("WebSockets through the proxy at 127.0.0.1 cannot connect.");
+    }
+  }
+
+  @Test
+  void shouldAnswerAProxysOwnRequestThatCopiesTheHeadersOfAHandshake() {
+    try (RawHttp proxy = new RawHttp(server.port())) {
+      assertThat(proxy.send(handshake("/v1/topics", "Via: proxy")).readToEnd())
+          .startsWith("HTTP/1.1 200");
+    }
+  }
+
+  private static String handshake(String path, String header) {
+    return String.join(
+        "\r\n",
+        "GET " + path + " HTTP/1.1",
+        "Host: localhost",
+        "Connection: close",
+        "Sec-WebSocket-Version: 13",
+        "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==",
+        header,
+        "\r\n");
   }
 
   @Test
