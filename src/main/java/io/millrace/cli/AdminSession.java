@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /** An admin client for one command, with blocking calls: the main thread waits for each reply. */
 final class AdminSession implements AutoCloseable {
   private static final int TIMEOUT_MS = 10_000;
-  private static final int LEAST_SETUP_MS = 2_000;
+  private static final Map<String, String> PATIENCE =
+      Map.of("request.timeout.ms", String.valueOf(TIMEOUT_MS));
   private static final long CONNECT_TIMEOUT_MS = 3_000;
   private static final Pattern EVERY_ADDRESS = Pattern.compile("^(0\\.0\\.0\\.0|\\[[0:]+])(?=:)");
 
@@ -51,13 +52,13 @@ final class AdminSession implements AutoCloseable {
    * @throws StreamException CONNECTION_LOST if no broker answers within seconds
    */
   AdminSession(ClientOptions options) throws InterruptedException {
-    this(options.settings(patience(options)));
+    this(options.settings(PATIENCE));
   }
 
   /** A session for a request that the broker may work on for long. */
   static AdminSession waitingUpTo(Duration timeout, ClientOptions options)
       throws InterruptedException {
-    Map<String, String> chosen = new HashMap<>(patience(options));
+    Map<String, String> chosen = new HashMap<>(PATIENCE);
     chosen.put("request.timeout.ms", String.valueOf(timeout.toMillis()));
     return new AdminSession(options.settings(chosen));
   }
@@ -96,19 +97,6 @@ final class AdminSession implements AutoCloseable {
               + "); start one with 'millrace serve', or say where it is with --bootstrap-server",
           e);
     }
-  }
-
-  /**
-   * The client's timeouts. The time to set up a connection is divided among the bootstrap
-   * addresses, so that a node that accepts connections and does not answer cannot use up all of it.
-   */
-  private static Map<String, String> patience(ClientOptions options) {
-    int setupMs = Math.max(LEAST_SETUP_MS, TIMEOUT_MS / options.addresses());
-    return Map.of(
-        "request.timeout.ms",
-        String.valueOf(TIMEOUT_MS),
-        "socket.connection.setup.timeout.ms",
-        String.valueOf(setupMs));
   }
 
   /**

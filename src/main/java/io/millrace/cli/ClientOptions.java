@@ -283,10 +283,4 @@ final class ClientOptions {
         + (command.startsWith(PROGRAM + "log ") ? "" : options) // It reads files.
         + (end < 0 ? "" : command.substring(end));
   }
-
-  /** The number of bootstrap servers, at least 1. */
-  int addresses() {
-    return Math.max(
-        1, ClientSettings.of(settings(Map.of())).get(ClientSettings.BOOTSTRAP_SERVERS).size());
-  }
 }

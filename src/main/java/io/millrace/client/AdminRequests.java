@@ -36,6 +36,9 @@ import org.apache.avro.specific.SpecificRecord;
 final class AdminRequests {
   private static final long LOOK_MS = 100;
 
+  /** The time after which attempts no longer keep a caller who waits from the other addresses. */
+  private static final int SLOW_ATTEMPT_MS = 2_000;
+
   private final EventLoop loop;
   private final Connection connection;
   private final int requestTimeoutMs;
@@ -128,6 +131,7 @@ final class AdminRequests {
 
   /** Waits for the first connection; completes and fails as {@link Admin#connected} says. */
   Future<Void> connected(long timeoutMs) {
+    loop.schedule(SLOW_ATTEMPT_MS, () -> connection.channel().tryRemainingAddresses());
     return awaitConnection(timeoutMs).future();
   }
 

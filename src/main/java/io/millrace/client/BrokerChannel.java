@@ -96,13 +96,7 @@ final class BrokerChannel {
     this.connection = connection;
     this.addresses = new BootstrapAddresses(settings, random);
     this.nodes = new KnownNodes(settings, loop, opener, random);
-    this.search =
-        new NodeSearch(
-            loop,
-            opener,
-            addresses,
-            nodes,
-            settings.get(ClientSettings.CONNECTION_SETUP_TIMEOUT_MS));
+    this.search = new NodeSearch(loop, opener, addresses, nodes, settings);
     this.silenceSearch = new SilenceSearch(settings, loop, search);
     this.searchBackoff = new JitteredBackoff(SEARCH_MS, SEARCH_MAX_MS, random);
     this.backoff =
@@ -150,6 +144,11 @@ final class BrokerChannel {
   /** Whether each address has failed since the last complete handshake. */
   boolean hasFailedEverywhere() {
     return failures >= addresses.size();
+  }
+
+  /** Tries the addresses that still wait for slow attempts to end. */
+  void tryRemainingAddresses() {
+    search.greetRemaining();
   }
 
   /** Why the last connection, or the last attempt to connect, failed. */

@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.Hello;
 import io.vertx.core.Future;
 import java.util.HashSet;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The searches of a {@link BrokerChannel} for a node, among its configured addresses and its {@link
@@ -28,17 +30,19 @@ final class NodeSearch {
   private final Set<Integer> triedNodes = new HashSet<>(); // In this round.
   private int probedAddresses; // The configured ones, in this round.
 
+  private @Nullable ProbeRace greeting; // The newest race among the configured addresses.
+
   NodeSearch(
       EventLoop loop,
       Wire.Opener opener,
       BootstrapAddresses addresses,
       KnownNodes nodes,
-      int setupTimeoutMs) {
+      SettingValues settings) {
     this.loop = loop;
     this.opener = opener;
     this.addresses = addresses;
     this.nodes = nodes;
-    this.setupTimeoutMs = setupTimeoutMs;
+    this.setupTimeoutMs = settings.get(ClientSettings.CONNECTION_SETUP_TIMEOUT_MS);
   }
 
   void beginRound() {
@@ -104,7 +108,15 @@ final class NodeSearch {
                           keepIf(probe, probe.isServing())
                               .onFailure(isolated -> race.add(attempt))));
     }
+    greeting = race;
     return race.run();
+  }
+
+  /** Greets the remaining configured addresses too, while the earlier attempts continue. */
+  void greetRemaining() {
+    if (greeting != null) {
+      greeting.liftLimit();
+    }
   }
 
   /** Looks for a node that serves, for a client whose present one does not. */

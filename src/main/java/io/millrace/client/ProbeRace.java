@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /**
  * Overlapping attempts to reach a node, of which the first to succeed wins. An attempt starts when
- * the one before it has failed or is slow. At most two run at once.
+ * the one before it has failed or is slow. At most two run at once, until {@link #liftLimit}.
  *
  * <p>Threading: the loop.
  */
@@ -27,6 +27,7 @@ final class ProbeRace {
   private Throwable lastFailure =
       new StreamException(ErrorCode.CONNECTION_LOST, "no node was tried");
   private int running;
+  private int limit = AT_ONCE;
 
   /**
    * @param isWanted once it is false, no attempt starts or wins
@@ -47,13 +48,19 @@ final class ProbeRace {
     return winner.future();
   }
 
+  /** Lets the waiting attempts of a running race start without waiting for others to end. */
+  void liftLimit() {
+    limit = Integer.MAX_VALUE;
+    startNext();
+  }
+
   private boolean isOpen() {
     return !winner.future().isComplete() && isWanted.getAsBoolean();
   }
 
   private void startNext() {
     stagger.cancel();
-    if (isOpen() && !waiting.isEmpty() && running < AT_ONCE) {
+    if (isOpen() && !waiting.isEmpty() && running < limit) {
       running++;
       stagger = loop.schedule(STAGGER_MS, this::startNext);
       waiting.remove().get().onComplete(this::onDone);

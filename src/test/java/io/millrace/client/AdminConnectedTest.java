@@ -12,6 +12,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long the admin client waits for its first connection. */
 final class AdminConnectedTest {
@@ -116,6 +118,25 @@ final class AdminConnectedTest {
 
     // when
     Future<Void> connected = connected(settings, byPort(Map.of(1, silent, 2, silent, 3, up)));
+
+    // then
+    assertThat(loop.runUntil(connected::isComplete, 20_000)).isTrue();
+    assertThat(connected.succeeded()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void shouldReachTheOneSlowNodeAmongSilentOnes(int slow) {
+    // given
+    Map<Integer, Network> networks = new HashMap<>();
+    for (int port = 1; port <= 5; port++) {
+      networks.put(port, new Network(loop, broker, port == slow ? 2_500 : 60_000, false));
+    }
+    Map<String, String> settings = new HashMap<>(SETTINGS);
+    settings.put("bootstrap.servers", "node:1,node:2,node:3,node:4,node:5");
+
+    // when
+    Future<Void> connected = connected(settings, byPort(networks));
 
     // then
     assertThat(loop.runUntil(connected::isComplete, 20_000)).isTrue();
