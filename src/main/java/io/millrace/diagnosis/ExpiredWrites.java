@@ -168,7 +168,8 @@ public final class ExpiredWrites {
             new Evidence("last", duration(nowMs - writes.lastMs) + " ago")),
         (isInSeconds
                 ? "The timestamp seems to be in seconds: send milliseconds."
-                : "To keep old records, raise retention.ms before you write them.")
+                : "To keep old records, raise retention.ms before you write them. If they are new, the producer's clock or the broker's is wrong: the broker's shows %s."
+                    .formatted(Instant.ofEpochMilli(nowMs)))
             + " 'millrace topic restore' brings deleted records back while they are in the trash.",
         ShellCommand.of("millrace topic describe", topic),
         List.of(Resource.topic(topic)));

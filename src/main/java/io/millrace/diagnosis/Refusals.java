@@ -55,6 +55,7 @@ public final class Refusals {
   private static final String HANDSHAKE = "shake hands";
   private static final String NEW_ID = "take a transactional id";
   private static final String SILENT = "write without acks";
+  private static final String MISTIMED = "write a timestamp";
   private static final String READ_ONLY = "write to a read-only topic";
 
   /** Clients can name themselves as they like. */
@@ -197,7 +198,8 @@ public final class Refusals {
       String clientId, String address, String topic, ErrorCode error, PublicReason reason) {
     boolean isReadOnly = error == ErrorCode.POLICY_VIOLATION;
     if (isReadOnly || OF_RECORDS.contains(error)) {
-      String what = isReadOnly ? READ_ONLY : "write";
+      String what =
+          isReadOnly ? READ_ONLY : error == ErrorCode.INVALID_TIMESTAMP ? MISTIMED : "write";
       addAndLog(
           new Refusal(Kind.RECORDS_REFUSED, clientId, address, what, Resource.topic(topic)),
           shortened(reason.text()));
@@ -446,9 +448,14 @@ public final class Refusals {
     return new Wording(
         "Topic %s rejects records from client %s.".formatted(topic, client),
         sentence(reason),
-        refusal.what().equals(READ_ONLY)
-            ? "Send the records to another topic while this one is read-only."
-            : "Fix the producer's records, or change the topic's settings to accept them.",
+        switch (refusal.what()) {
+          case READ_ONLY -> "Send the records to another topic while this one is read-only.";
+          case MISTIMED ->
+              "Compare the producer's clock and the broker's with the real time, and correct the"
+                  + " wrong one. If both are right, fix the producer's timestamps, or change the"
+                  + " topic's settings to accept them.";
+          default -> "Fix the producer's records, or change the topic's settings to accept them.";
+        },
         ShellCommand.of("millrace topic describe", topic));
   }
 

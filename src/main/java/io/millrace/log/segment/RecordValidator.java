@@ -10,6 +10,7 @@ import io.millrace.record.CompressedFrame;
 import io.millrace.record.ForwardedMarkers;
 import io.millrace.record.RecordReader;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -146,10 +147,11 @@ final class RecordValidator {
       return "has timestamp " + timestampMs + ", expected 0 or later (ms since 1970), or -1";
     }
     long ahead = timestampMs - nowMs;
-    return "has timestamp %s, %s the broker's clock; the topic allows %s ms ahead and %s ms before"
+    return "has timestamp %s, %s the broker's clock, which shows %s; the topic allows %s ms ahead and %s ms before; the producer's clock or the broker's may be wrong"
         .formatted(
             timestampMs,
             ahead > 0 ? ahead + " ms ahead of" : -ahead + " ms before",
+            Instant.ofEpochMilli(nowMs),
             config.timestampAfterMaxMs(),
             config.timestampBeforeMaxMs());
   }

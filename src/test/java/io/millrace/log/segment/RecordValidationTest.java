@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -123,7 +124,12 @@ class RecordValidationTest {
             Refused.class,
             refused -> {
               assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_TIMESTAMP);
-              assertThat(refused.reason()).startsWith("record 1 ").contains("60001 ms before");
+              assertThat(refused.reason())
+                  .startsWith("record 1 ")
+                  .contains(
+                      "60001 ms before",
+                      "shows " + Instant.ofEpochMilli(now),
+                      "or the broker's may be wrong");
             });
   }
 
