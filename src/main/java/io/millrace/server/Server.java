@@ -559,6 +559,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
       return;
     }
     LOG.info("stopping");
+    FatalErrors.nameOverwrittenJar();
     stop(0);
     Runtime.getRuntime().halt(exitCode.join());
   }
