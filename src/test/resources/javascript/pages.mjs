@@ -218,6 +218,33 @@ await shouldReusing('end if the new ticket is refused too', async ({ client, bro
   assert.deepEqual([client.connectionState, backend.calls], ['closed', 2]);
 });
 
+for (const reuseTicket of [true, false]) {
+  await shouldReusing(`replace a ticket that is revoked on an open connection: ${reuseTicket}`, async ({ client, broker, backend }) => {
+    const told = watch(client);
+    await turn();
+    broker.socket.onclose({ code: 4013 });
+    await pass(100);
+    assert.deepEqual([client.connectionState, broker.count('hello'), backend.calls, told], ['connected', 2, 2, []]);
+  }, { reuseTicket });
+}
+
+await shouldReusing('stay out after a revocation while the backend gives no ticket, and end if its ticket is refused', async ({ client, broker, backend }) => {
+  const { ticket } = backend;
+  backend.ticket = () => assert.fail('banned');
+  broker.socket.onclose({ code: 4013 });
+  for (let i = 0; i < 3; i++) await pass(10_000);
+  assert.deepEqual([client.connectionState, broker.count('hello')], ['reconnecting', 1]);
+  backend.ticket = ticket;
+  broker.refused = { code: 4013, ticket: ticketOf('ann') };
+  await pass(10_000);
+  assert.deepEqual([client.connectionState, broker.count('hello')], ['closed', 2]);
+});
+
+await runWith([], 'end when a ticket that it cannot replace is revoked', ({ client, broker }) => {
+  broker.socket.onclose({ code: 4013 });
+  assert.equal(client.connectionState, 'closed');
+}, { ticket: ticketOf('ann') });
+
 await shouldReusing('not reuse a ticket after a disconnect of its subject', async ({ client, broker, backend }) => {
   backend.ticket = () => assert.fail('logged out');
   broker.socket.onclose({ code: 4014 });

@@ -388,8 +388,10 @@ export class Connection {
    * @param {number} code the close code, if there is one
    */
   #disconnected(error, code = 0) {
+    // A ticket that was accepted has ended with its issuer's password or its key. Only the refusal of the next one is final.
+    const isRevoked = code === LOGIN_REFUSED && this.#socket && this.#tickets;
     // A token that cannot replace the last one may still open a connection of its own.
-    const isFinal = (FINAL_CODES.includes(code) && !this.#renewal) || (code === EXPIRED && !this.#tickets);
+    const isFinal = (FINAL_CODES.includes(code) && !this.#renewal && !isRevoked) || (code === EXPIRED && !this.#tickets);
     if (this.#socket) {
       this.#addresses.putLast(this.#socket.url);
       this.#dismissals = code === NODE_FULL || error.name === 'THROTTLED' ? this.#dismissals + 1 : 0;
@@ -399,7 +401,7 @@ export class Connection {
     this.#socket = this.#search = this.#drop = this.#welcomed = this.#renewal = null;
     if (this.closed) return;
     if (isFinal) return void this.end(error);
-    if (code === EXPIRED) this.#tickets?.onRefused();
+    if (code === EXPIRED || isRevoked) this.#tickets?.onRefused();
     this.#tickets?.onDisconnected();
     for (const stream of this.#streams.values()) stream.disconnected();
     this.requests.onDisconnected(error);
