@@ -97,9 +97,10 @@ async function should(name, body, options = {}) {
   for (const features of [[], ['produceBatches']]) await runWith(features, `${name} ${features}`, body, options);
 }
 
-async function runWith(features, name, body, options) {
+async function runWith(features, name, body, { prepare, ...options }) {
   const broker = new Broker();
   broker.features.push(...features);
+  prepare?.(broker);
   class WebSocket {
     readyState = 1;
     logins = 0;
@@ -176,9 +177,9 @@ for (const broken of [() => new Promise(() => {}), () => '<html>', () => undefin
 }
 
 /** Runs a case with reuseTicket. Each call of the ticket function gives another ticket, and is counted in backend.calls. */
-function shouldReusing(name, body, { features = ['storedDisconnects'], reuseTicket = true } = {}) {
+function shouldReusing(name, body, { features = ['storedDisconnects'], reuseTicket = true, prepare = undefined } = {}) {
   const backend = { calls: 0, ticket: (number) => `${ticketOf('ann')}${number}` };
-  return runWith(features, name, (parts) => body({ ...parts, backend }), { reuseTicket, ticket: () => backend.ticket(++backend.calls) });
+  return runWith(features, name, (parts) => body({ ...parts, backend }), { reuseTicket, prepare, ticket: () => backend.ticket(++backend.calls) });
 }
 
 for (const [name, options, calls] of [['with reuseTicket', {}, 1], ['without it', { reuseTicket: false }, 3], ['on an older cluster', { features: [] }, 3]]) {
@@ -189,6 +190,17 @@ for (const [name, options, calls] of [['with reuseTicket', {}, 1], ['without it'
     }
     assert.deepEqual([client.connectionState, broker.count('hello'), backend.calls], ['connected', 3, calls]);
   }, options);
+}
+
+for (const [name, options, refused, calls] of [['is accepted', {}, false, 1], ['has expired', {}, true, 2], ['meets an older cluster', { features: [] }, false, 2]]) {
+  await shouldReusing(`keep its first ticket while no node answers, until it ${name}`, async ({ client, broker, backend }) => {
+    for (let i = 0; i < 5; i++) await pass(10_000);
+    assert.deepEqual([client.connectionState, backend.calls], ['reconnecting', 1]);
+    Object.assign(broker, { fault: () => null, refused: refused && { code: 4014, ticket: backend.ticket(1) } });
+    await pass(10_000);
+    assert.deepEqual([client.connectionState, backend.calls], ['connected', calls]);
+    assert.ok(broker.sent.at(-1).data.includes(backend.ticket(calls)));
+  }, { ...options, prepare: (broker) => (broker.fault = () => 'before') });
 }
 
 await shouldReusing('reuse a ticket while its renewal hangs, but not after its expiry', async ({ client, broker, backend }) => {

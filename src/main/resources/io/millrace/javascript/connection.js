@@ -14,6 +14,9 @@ const RETRY_MAX_MS = 10_000;
 /** The clients of a lost node come as a crowd, whose handshakes are slow. So a reconnect waits up to this long before it starts a second one. */
 const CROWD_STAGGER_MS = 6_000;
 
+/** @type {(welcome: Message | null) => boolean} */
+const storesDisconnects = (welcome) => welcome?.features.includes('storedDisconnects');
+
 /**
  * @typedef {Record<string, any>} Message
  * @typedef {Message & import('./requests.js').Welcome} Welcome
@@ -87,8 +90,8 @@ export class Connection {
   /** @type {string | null} The latest ticket or token. */
   #ticket = null;
 
-  /** True if a reconnect may use that ticket. The cluster must store its disconnects, or a restarted node would let a banned user in. */
-  #reusesTicket = false;
+  /** False if the last welcome came from a cluster that does not store its disconnects. A restarted node would let a banned user in with that ticket. */
+  #mayReuseTicket = true;
 
   /** @type {{welcome?: Welcome} | null} A renewal that is under way. If it changes the permissions, it keeps the welcome, so that nothing is sent meanwhile. */
   #renewal = null;
@@ -245,7 +248,7 @@ export class Connection {
     if (!this.#WebSocket) {
       return void this.end(new MillraceError('NO_WEBSOCKET', 'there is no WebSocket here: use Node 22, or start Node 20 with --experimental-websocket'));
     }
-    const isReused = this.#reusesTicket && this.#tickets?.isValid;
+    const isReused = this.#options.reuseTicket && this.#mayReuseTicket && this.#tickets?.isValid;
     try {
       if (this.#tickets && !isReused) this.#useTicket(await this.#tickets.fetch());
     } catch (error) {
@@ -259,13 +262,17 @@ export class Connection {
       takesIsolated: true,
       isSparing: this.#failures > 1,
       endsAtRefusal: !this.#wasConnected,
-      onFound: (socket) => this.#use(socket),
+      onFound: (socket) => {
+        if (!isReused || storesDisconnects(socket.welcome)) return void this.#use(socket);
+        socket.close();
+        this.#connectWithNewTicket();
+      },
       onFailed: (error, code) => (isReused && (code === EXPIRED || code === LOGIN_REFUSED) ? this.#connectWithNewTicket() : this.#disconnected(error, code)),
     });
     this.#search.advance();
   }
 
-  /** Continues an attempt whose reused ticket was refused. The application is not told, since its function may give a valid one. */
+  /** Continues an attempt whose reused ticket was refused, or cannot be checked. The application is not told, since its function may give a valid one. */
   #connectWithNewTicket() {
     this.#search = this.#drop = null;
     this.#tickets?.onRefused();
@@ -372,7 +379,7 @@ export class Connection {
    */
   #onWelcome(socket, welcome) {
     this.#welcomed = welcome;
-    this.#reusesTicket = this.#options.reuseTicket && welcome.features.includes('storedDisconnects');
+    this.#mayReuseTicket = storesDisconnects(welcome);
     this.#failures = 0;
     for (const stream of this.#streams.values()) stream.open();
     this.requests.onWelcome(welcome);

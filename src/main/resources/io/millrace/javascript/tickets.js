@@ -47,8 +47,8 @@ export class Tickets {
   #renew;
   #expiresAtMs = Infinity;
 
-  /** True from the broker's acceptance of a ticket until it refuses it, or a newer one is fetched. */
-  #isAccepted = false;
+  /** True from the fetch of a ticket until the broker refuses it. */
+  #hasTicket = false;
   #cancelFetch = () => {};
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
@@ -69,7 +69,7 @@ export class Tickets {
 
   /** True if the last ticket is still valid as far as the client knows, and the application has not asked for a new one. */
   get isValid() {
-    return this.#isAccepted && !this.#waiting.length && performance.now() < this.#expiresAtMs;
+    return this.#hasTicket && !this.#waiting.length && performance.now() < this.#expiresAtMs;
   }
 
   /** Resolves when the broker has accepted a ticket that was fetched after this call. */
@@ -108,7 +108,8 @@ export class Tickets {
           if (typeof ticket !== 'string') return fail(`returned ${typeof ticket}, expected a string`);
           if (!/^[\w=-]+(\.[\w=-]*){2,}$/.test(ticket.trim())) return fail('returned a text that is not a ticket or token');
           if (isOver) return;
-          this.#isAccepted = false;
+          this.#hasTicket = true;
+          this.#expiresAtMs = Infinity; // Only the broker can tell, since the page's clock may be wrong.
           resolve(ticket.trim());
           finish();
         },
@@ -119,14 +120,13 @@ export class Tickets {
 
   /** @param {number} expiresInMs 0 for never */
   onAccepted(expiresInMs) {
-    this.#isAccepted = true;
     this.#expiresAtMs = performance.now() + (expiresInMs || Infinity);
     for (const caller of this.#served.splice(0)) caller.resolve();
     this.schedule();
   }
 
   onRefused() {
-    this.#isAccepted = false;
+    this.#hasTicket = false;
   }
 
   /** Sets the next attempt. It leaves time for further ones, and spreads those of pages that connected together. */
