@@ -3,6 +3,7 @@ package io.millrace.model.image;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -13,6 +14,10 @@ import java.util.concurrent.TimeUnit;
  * is immutable, and depends on no clock: a disconnect is dropped when one is added that is so much
  * newer that all those tickets have expired. A change copies no map, so a backend can disconnect at
  * every logout.
+ *
+ * <p>Invariant: a ticket that has ended stays so until it expires. A full list therefore drops
+ * nothing: it merges its oldest disconnects into one of every subject. Pages whose tickets end
+ * needlessly by that get new ones.
  */
 public final class Disconnects {
   public static final Disconnects NONE =
@@ -20,6 +25,9 @@ public final class Disconnects {
 
   /** The issuer of an administrator's disconnect, which ends the tickets of every issuer. */
   public static final String ANY_ISSUER = "";
+
+  /** The subject of merged disconnects, which end the tickets of every subject. */
+  private static final String ANY_SUBJECT = "";
 
   /** The longest that a ticket can be valid. */
   public static final int TICKET_MAX_SECONDS = 3_600;
@@ -38,6 +46,7 @@ public final class Disconnects {
    * One disconnect.
    *
    * @param issuer the user whose tickets it ends, or {@link #ANY_ISSUER}
+   * @param subject empty for every subject
    * @param timeMs wall-clock time
    */
   public record Disconnect(String issuer, String subject, long timeMs) {}
@@ -78,7 +87,12 @@ public final class Disconnects {
 
   /** True if a ticket that was issued at this wall-clock time has ended. */
   public boolean ends(String issuer, String subject, long issuedMs) {
-    return isAtOrAfter(issuer, subject, issuedMs) || isAtOrAfter(ANY_ISSUER, subject, issuedMs);
+    return !subject.isEmpty()
+        && (covers(issuer, subject, issuedMs) || covers(ANY_ISSUER, subject, issuedMs));
+  }
+
+  private boolean covers(String issuer, String subject, long issuedMs) {
+    return isAtOrAfter(issuer, subject, issuedMs) || isAtOrAfter(issuer, ANY_SUBJECT, issuedMs);
   }
 
   private boolean isAtOrAfter(String issuer, String subject, long timeMs) {
@@ -106,7 +120,7 @@ public final class Disconnects {
       next = next.with(each);
     }
     while (next.size() > MAX_SUBJECTS) {
-      next = next.without(next.firstToDrop());
+      next = next.withOldestMerged();
     }
     return next;
   }
@@ -148,12 +162,23 @@ public final class Disconnects {
     return byIssuer.values().stream().mapToInt(own -> own.byAge.size()).sum();
   }
 
-  /** The oldest of the issuer that has the most, so that none can push out those of the others. */
-  private Disconnect firstToDrop() {
-    return Collections.min(
+  /**
+   * Merges the two oldest disconnects of the issuer that has the most, so that one issuer cannot
+   * end the tickets of the others. If each has only one, it merges the two oldest of all.
+   */
+  private Disconnects withOldestMerged() {
+    OfIssuer largest =
+        Collections.min(
             byIssuer.values(),
             Comparator.comparingInt((OfIssuer own) -> -own.byAge.size())
-                .thenComparing(OfIssuer::oldest, OLDEST_FIRST))
-        .oldest();
+                .thenComparing(OfIssuer::oldest, OLDEST_FIRST));
+    Iterator<Disconnect> oldestFirst =
+        (largest.byAge.size() > 1 ? largest.byAge.values() : all()).iterator();
+    Disconnect first = oldestFirst.next();
+    Disconnect second = oldestFirst.next();
+    String issuer = first.issuer().equals(second.issuer()) ? first.issuer() : ANY_ISSUER;
+    return without(first)
+        .without(second)
+        .with(new Disconnect(issuer, ANY_SUBJECT, second.timeMs()));
   }
 }

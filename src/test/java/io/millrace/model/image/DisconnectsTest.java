@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.image.Disconnects.Disconnect;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DisconnectsTest {
   private static final Disconnect ANN = new Disconnect("shop", "ann", 100);
@@ -59,6 +62,45 @@ class DisconnectsTest {
     Disconnects full = withAnn.with(flood);
 
     // then
-    assertThat(full.all()).hasSize(Disconnects.MAX_SUBJECTS).startsWith(ANN, flood.get(1));
+    assertThat(full.all()).hasSize(Disconnects.MAX_SUBJECTS).startsWith(ANN);
+    assertThat(full.ends("shop", "bob", 0)).isFalse();
+  }
+
+  @Test
+  void shouldEndTheOldestTicketsOfAnIssuerInsteadOfLiftingItsBan() {
+    // when
+    Disconnects full = withAnn.with(logouts(i -> "shop", Disconnects.MAX_SUBJECTS));
+
+    // then
+    assertThat(full.ends("shop", "ann", ANN.timeMs())).isTrue();
+    assertThat(full.ends("shop", "ann", 201)).as("a later ticket").isFalse();
+    assertThat(full.ends("shop", "", 0)).as("a ticket without a subject").isFalse();
+    assertThat(full.ends("blog", "ann", 0)).as("a ticket of another issuer").isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 20_000})
+  void shouldLiftNoBanWhenFullAlsoAfterASnapshot(int issuers) {
+    // given
+    List<Disconnect> added =
+        logouts(i -> i % issuers == 0 ? Disconnects.ANY_ISSUER : "app" + i % issuers, 10_005);
+
+    // when
+    List<Disconnect> snapshot = Disconnects.NONE.with(added).all();
+    Disconnects restored = Disconnects.NONE.with(snapshot);
+
+    // then
+    assertThat(snapshot).hasSizeLessThanOrEqualTo(Disconnects.MAX_SUBJECTS);
+    assertThat(restored.all()).isEqualTo(snapshot);
+    assertThat(
+            added.stream().filter(ban -> !restored.ends(ban.issuer(), ban.subject(), ban.timeMs())))
+        .isEmpty();
+    assertThat(restored.ends("app1", "bob", 300)).isFalse();
+  }
+
+  private static List<Disconnect> logouts(IntFunction<String> issuer, int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> new Disconnect(issuer.apply(i), "user" + i, 200 + i))
+        .toList();
   }
 }
