@@ -76,12 +76,12 @@ final class AccessRules {
     return granted(isDone ? 0 : 1, newKey(KeyPurpose.TICKETS, previousUntilMs));
   }
 
-  RuleResult<Integer> storeDisconnect(ClusterImage cluster, Disconnect disconnect) {
+  RuleResult<Integer> storeDisconnects(ClusterImage cluster, List<Disconnect> disconnects) {
     StreamException failure =
         cluster.refusal(Feature.STORED_DISCONNECTS, "store a disconnect").orElse(null);
     return failure != null
         ? new Deny<>(failure.code(), String.valueOf(failure.getMessage()))
-        : granted(1, new MetadataRecord.SubjectsDisconnected(List.of(disconnect)));
+        : granted(disconnects.size(), new MetadataRecord.SubjectsDisconnected(disconnects));
   }
 
   RuleResult<Integer> change(ClusterImage cluster, AccessChange change) {

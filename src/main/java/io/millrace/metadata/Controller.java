@@ -264,10 +264,10 @@ public final class Controller {
    * Stores a disconnect. A full state budget must not prevent a ban, so they have a limit of their
    * own.
    *
-   * @return 1; refused with UNSUPPORTED_VERSION while some broker does not know them
+   * @return their number; refused with UNSUPPORTED_VERSION while some broker does not know them
    */
-  public Decision<Integer> storeDisconnect(Disconnect disconnect) {
-    return decide(access.storeDisconnect(latest.cluster(), disconnect));
+  public Decision<Integer> storeDisconnects(List<Disconnect> disconnects) {
+    return decide(access.storeDisconnects(latest.cluster(), disconnects));
   }
 
   /**

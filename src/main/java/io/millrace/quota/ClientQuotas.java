@@ -37,6 +37,8 @@ public final class ClientQuotas {
 
   private static final int LOW_BYTES_PER_SECOND = 1 << 20;
 
+  private static final int DISCONNECTS_PER_SECOND = 100;
+
   private final NodeQuotas node;
   private final String user;
   private final Map<QuotaKey, Optional<LimitUse>> limits = new EnumMap<>(QuotaKey.class);
@@ -261,6 +263,21 @@ public final class ClientQuotas {
       require(QuotaKey.CONTROLLER_MUTATION_RATE);
     }
     use(QuotaKey.CONTROLLER_MUTATION_RATE, partitions);
+  }
+
+  /**
+   * Counts a disconnect of a subject. Each one changes the metadata and needs no permission, so
+   * every user has this limit.
+   *
+   * @return how long the disconnect must wait, in milliseconds
+   */
+  public int countDisconnect() {
+    RateLimit rate =
+        new RateLimit(
+            QuotaKey.CONTROLLER_MUTATION_RATE, QuotaEntity.ofUser(user), DISCONNECTS_PER_SECOND);
+    LimitUse own = node.use(rate, "disconnects");
+    own.add(1, node.nowNanos());
+    return own.pauseMs(node.nowNanos());
   }
 
   /** How long the client must pause because it has changed too many topics since the last call. */

@@ -146,8 +146,8 @@ class MetadataPropertyTest {
     Decision<Integer> keysOrDisconnect() {
       return chance()
           ? controller.makeKeys()
-          : controller.storeDisconnect(
-              new Disconnect("", "s" + random.nextInt(3), random.nextInt(10_000_000)));
+          : controller.storeDisconnects(
+              List.of(new Disconnect("", "s" + random.nextInt(3), random.nextInt(10_000_000))));
     }
 
     AccessChange accessChange() {

@@ -91,6 +91,11 @@ public final class ControllerAccess implements CommandClient {
         .map(report);
   }
 
+  /** Counts a disconnect for the client's rate, and returns how many milliseconds it must wait. */
+  public int countDisconnect() {
+    return access.quotas().countDisconnect();
+  }
+
   /**
    * Stores that a subject was disconnected now.
    *

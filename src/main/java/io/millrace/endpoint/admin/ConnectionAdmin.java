@@ -67,7 +67,7 @@ public final class ConnectionAdmin {
 
   /**
    * Closes a subject's connections on each node that is not reported as missing, and ends its
-   * tickets. Only storing that needs a controller.
+   * tickets. Only storing that needs a controller. Beyond the user's rate, it waits first.
    */
   public Future<Disconnected> disconnect(String subject) {
     String issuer = onlyIssuer(Operation.ALTER);
@@ -75,6 +75,13 @@ public final class ConnectionAdmin {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "expected the subject of a ticket");
     }
     access.auditChange(issuer == null ? new Disconnect(subject) : new DisconnectOwn(subject), true);
+    int waitMs = access.controller().countDisconnect();
+    return waitMs == 0
+        ? disconnect(issuer, subject)
+        : services.later(waitMs).compose(due -> disconnect(issuer, subject));
+  }
+
+  private Future<Disconnected> disconnect(@Nullable String issuer, String subject) {
     Future<Boolean> stored = store(subject, issuer != null);
     return ask(
             issuer == null

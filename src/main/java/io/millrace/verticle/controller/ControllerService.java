@@ -70,6 +70,8 @@ final class ControllerService {
       new HashMap<>();
   private final Function<AlterTopic, Future<?>> replicaCheck;
   private Function<String, Optional<BrokerEndpoint>> busOfDirectory = any -> Optional.empty();
+  private final DisconnectBatches disconnects =
+      new DisconnectBatches(batch -> done(c -> c.storeDisconnects(batch)));
   private MovePlanning planning;
 
   /** Creates a service that refuses all commands until this node is the controller. */
@@ -160,9 +162,7 @@ final class ControllerService {
         ask -> decide(c -> c.changeAccess(ask.change())).compose(this::onceApplied));
     on(
         ControllerCommand.StoreDisconnect.class,
-        ask ->
-            counted(
-                c -> c.storeDisconnect(new Disconnect(ask.issuer(), ask.subject(), ask.timeMs()))));
+        ask -> disconnects.store(new Disconnect(ask.issuer(), ask.subject(), ask.timeMs())));
     on(CommitTier.class, ask -> partitions(c -> c.commitTier(ask.commits())));
     on(ChangeTier.class, ask -> counted(c -> c.changeTier(ask.change())));
     on(AwaitStore.class, ask -> counted(Controller::awaitStore));
