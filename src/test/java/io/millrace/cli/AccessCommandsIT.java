@@ -76,6 +76,28 @@ class AccessCommandsIT {
   }
 
   @Test
+  void shouldConfirmAChangeThatEndsItsOwnLogin() throws Exception {
+    // given
+    String first = Files.writeString(data.resolve("first"), "first").toString();
+    String second = Files.writeString(data.resolve("second"), "second").toString();
+    run("user", "create", "ann", "--password-file", first);
+
+    // when, then
+    assertThat(runAsAnn("first", "user", "set-password", "ann", "--password-file", second))
+        .isEqualTo("changed: ann");
+    assertThat(runAsAnn("first", "user", "list")).contains("wrong user name or password");
+    assertThat(runAsAnn("second", "user", "delete", "ann")).isEqualTo("deleted: ann");
+  }
+
+  private String runAsAnn(String password, String... words) throws Exception {
+    Path login =
+        Files.writeString(data.resolve("login"), "sasl.username=ann\nsasl.password=" + password);
+    return run(
+        Stream.concat(Stream.of(words), Stream.of("--login", login.toString()))
+            .toArray(String[]::new));
+  }
+
+  @Test
   void shouldSayWhichAclDecides() {
     // given
     assertThat(run("acl", "add", "ann", "read", "flights.*")).isEqualTo("added");

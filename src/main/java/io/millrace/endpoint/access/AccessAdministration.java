@@ -216,9 +216,10 @@ public final class AccessAdministration {
   }
 
   private Future<Integer> change(AccessChange change) {
-    return control
-        .metadata()
-        .changeAccess(change)
+    Runnable end = access.beginChange(change);
+    return Future.succeededFuture(change)
+        .compose(control.metadata()::changeAccess)
+        .andThen(done -> end.run())
         .onSuccess(changed -> access.auditChange(change, true));
   }
 

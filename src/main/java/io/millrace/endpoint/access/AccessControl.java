@@ -210,13 +210,16 @@ public final class AccessControl {
   }
 
   private boolean changesAdmin(AccessChange change) {
-    Optional<String> name =
-        change instanceof AccessChange.StoreUser store
-            ? Optional.of(store.user().name())
-            : change instanceof AccessChange.DeleteVerifiers delete
-                ? Optional.of(delete.name())
-                : Optional.empty();
-    return name.flatMap(image::user).filter(User::admin).isPresent();
+    return userOf(change).flatMap(image::user).filter(User::admin).isPresent();
+  }
+
+  /** The user that a change stores or deletes. */
+  static Optional<String> userOf(AccessChange change) {
+    return change instanceof AccessChange.StoreUser store
+        ? Optional.of(store.user().name())
+        : change instanceof AccessChange.DeleteVerifiers delete
+            ? Optional.of(delete.name())
+            : Optional.empty();
   }
 
   /** An object that stays the same while users and permissions do. */

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.access;
 
 import io.millrace.model.TimeSource;
+import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.Identity;
@@ -26,6 +27,7 @@ final class Client {
   private @Nullable AccessImage checked;
   private long ticketKeyEndMs = Identity.NEVER;
   private boolean isRevoked;
+  private int ownChanges;
   private boolean isReplaced;
   private @Nullable AccessImage versioned;
   private Object version = new Object();
@@ -96,9 +98,33 @@ final class Client {
 
   /**
    * Whether the user has been deleted or got another password since the log-in, or the key of its
-   * ticket has ended.
+   * ticket has ended. False while the client waits for the reply to a change that causes this.
    */
   boolean isRevoked(AccessImage now, TimeSource time) {
+    return hasEnded(now, time) && ownChanges == 0;
+  }
+
+  /**
+   * Notes a change that may end this log-in. Without its reply, the client would repeat it with the
+   * old password, and report a failure. A log-in that has ended cannot be prolonged in this way.
+   *
+   * @return to be run when the change has its result
+   */
+  Runnable beginChange(AccessChange change, AccessImage now, TimeSource time) {
+    if (!isEndedBy(change) || hasEnded(now, time)) {
+      return () -> {};
+    }
+    ownChanges++;
+    return () -> ownChanges--;
+  }
+
+  private boolean isEndedBy(AccessChange change) {
+    return change instanceof AccessChange.RenewTicketKey
+        ? identity.ticketKey() != null
+        : AccessControl.userOf(change).filter(principal().name()::equals).isPresent();
+  }
+
+  private boolean hasEnded(AccessImage now, TimeSource time) {
     if (now != checked) {
       checked = now;
       isRevoked |= user.isPresent() && !now.user(principal().name()).equals(user);

@@ -15,6 +15,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TicketProducerIds;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.GeneratedNames;
 import io.millrace.model.access.Identity;
@@ -227,6 +228,11 @@ public final class ClientAccess {
    */
   public boolean isRevoked() {
     return client.isRevoked(control.image().access(), control.time());
+  }
+
+  /** See {@link Client#beginChange}. */
+  Runnable beginChange(AccessChange change) {
+    return client.beginChange(change, control.image().access(), control.time());
   }
 
   /**

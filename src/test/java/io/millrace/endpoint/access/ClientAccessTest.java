@@ -208,6 +208,26 @@ class ClientAccessTest {
   }
 
   @Test
+  void shouldPostponeARevocationOnlyUntilTheClientsOwnChangeHasItsResult() {
+    // given
+    metadata.changeAccess(rules -> rules.withKey(KeyPurpose.TICKETS, key(1)));
+    Identity ticket = new Identity(ALICE, Identity.NEVER, null, null, key(1), Set.of());
+    ClientAccess own = control().of(ticket, "10.0.0.1", READING);
+    ClientAccess other = control().of(ticket, "10.0.0.1", READING);
+    Runnable end = own.beginChange(new AccessChange.RenewTicketKey(0));
+    var unused = other.beginChange(new AccessChange.DeleteVerifiers("bob", List.of()));
+
+    // when
+    metadata.changeAccess(rules -> rules.withKey(KeyPurpose.TICKETS, key(2)));
+    unused = own.beginChange(new AccessChange.RenewTicketKey(0));
+
+    // then
+    assertThat(List.of(own, other)).map(ClientAccess::isRevoked).containsExactly(false, true);
+    end.run();
+    assertThat(own.isRevoked()).isTrue();
+  }
+
+  @Test
   void shouldHoldTicketsToTheirKeys() {
     // given
     metadata.changeAccess(rules -> rules.withKey(KeyPurpose.TICKETS, key(1)));

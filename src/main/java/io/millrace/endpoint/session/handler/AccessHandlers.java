@@ -215,7 +215,12 @@ final class AccessHandlers {
     Request.begin(session, message, frame.readableBytes())
         .answer(
             access.administration().changeUsers(change),
-            count -> new AccessChanged(requestId, count));
+            count -> new AccessChanged(requestId, count),
+            () -> {
+              if (access.isRevoked() && !session.isClosed()) {
+                session.login().refuse(ErrorCode.AUTHENTICATION_FAILED, ClientAccess.REVOKED);
+              }
+            });
   }
 
   static void renewTicketKey(
