@@ -276,8 +276,11 @@
 # Resets the password of the user admin at startup, for operators who are locked out. [boolean, true or false]
 #security.admin.reset: false
 
-# File with the admin password, applied at every startup; if empty, a random password is generated once. [string, any text]
+# File with the admin password, applied at startup; if empty, a random password is generated once. [string, any text]
 #security.admin.password.file: ""
+
+# always: the admin password file is applied at every startup. changed: only after an edit, or if admin is missing. [choice, one of always, changed]
+#security.admin.password.apply: always
 
 # Users with all permissions, in addition to the admins: User:alice;Group:ops. [string, any text]
 #super.users: ""

@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.client.Admin;
 import io.millrace.client.UserDetails;
 import io.millrace.model.access.ScramMechanism;
+import io.millrace.model.access.User;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -59,7 +60,8 @@ final class UserCommand extends CommandGroup {
       @Mixin PasswordOption password,
       @Parameters(paramLabel = "USER", description = "The user's name.") String user)
       throws InterruptedException {
-    store(client, user, password, true);
+    String secret = password.read();
+    AdminSession.ask(client, admin -> admin.storeUser(user, secret, true));
     print("created: " + user);
   }
 
@@ -69,15 +71,15 @@ final class UserCommand extends CommandGroup {
       @Mixin PasswordOption password,
       @Parameters(paramLabel = "USER", description = "The user's name.") String user)
       throws InterruptedException {
-    store(client, user, password, false);
-    print("changed: " + user);
-  }
-
-  private static void store(
-      ClientOptions client, String user, PasswordOption password, boolean onlyNew)
-      throws InterruptedException {
     String secret = password.read();
-    AdminSession.ask(client, admin -> admin.storeUser(user, secret, onlyNew));
+    try (AdminSession session = new AdminSession(client)) {
+      // Before the change, which can end this log-in.
+      List<String> warnings =
+          user.equals(User.ADMIN) ? AdminPasswordFiles.warnings(session.admin()) : List.of();
+      AdminSession.await(session.admin().storeUser(user, secret, false));
+      print("changed: " + user);
+      warnings.forEach(warning -> err().println("warning: " + warning));
+    }
   }
 
   @Command(name = "delete", description = "Delete a user. Its ACLs are kept.", sortOptions = false)

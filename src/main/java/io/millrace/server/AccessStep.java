@@ -13,6 +13,7 @@ import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.User;
 import io.millrace.model.config.SecuritySettings;
+import io.millrace.model.config.SecuritySettings.PasswordApply;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.SettingValues;
 import io.millrace.quota.NodeQuotas;
@@ -81,13 +82,16 @@ final class AccessStep implements StartStep {
           "the cluster requires clients to authenticate: start this node with"
               + " security.mode=enforce, or run 'millrace cluster require-login --cancel'");
     }
-    storeListedUsers();
+    boolean isAdminAsListed = storeListedUsers(reset);
     boolean lacksAdmin = !isOpen && !users().hasAdmin();
     Optional<String> password = listed.administratorsPassword();
     if (password.isPresent()) {
-      FirstAdministrator administrator = new FirstAdministrator(data.directory().path(), settings);
-      administrator.write(password.get());
-      administrator.keep();
+      if (isAdminAsListed) {
+        FirstAdministrator administrator =
+            new FirstAdministrator(data.directory().path(), settings);
+        administrator.write(password.get());
+        administrator.keep();
+      }
     } else if (lacksAdmin && !reset && users().user(User.ADMIN).isPresent()) {
       LOG.warn(
           "the cluster has no administrator: the user admin was created as an ordinary user; start one node once with security.admin.reset=true, which makes it one and replaces its password");
@@ -113,18 +117,87 @@ final class AccessStep implements StartStep {
         new NodeQuotas(() -> metadata.latest().get().quotas(), TimeSource.SYSTEM, loops.metrics());
   }
 
-  private void storeListedUsers() throws Exception {
+  /**
+   * Stores the listed users.
+   *
+   * @return false if admin keeps a password that is not the listed one
+   */
+  private boolean storeListedUsers(boolean reset) throws Exception {
     String directoryId = data.directory().identity().orElseThrow().directoryId();
+    LastAdminPassword last = new LastAdminPassword(data.disk(), data.directory().path());
+    Optional<String> ofFile =
+        listed
+            .administratorsPassword()
+            .filter(any -> !settings.get(SecuritySettings.SECURITY_ADMIN_PASSWORD_FILE).isEmpty());
+    boolean isOnlyIfMissing =
+        settings.get(SecuritySettings.SECURITY_ADMIN_PASSWORD_APPLY) == PasswordApply.CHANGED
+            && !reset
+            && ofFile.filter(password -> !last.differsFrom(password)).isPresent();
+    boolean isAdminAsListed = true;
     for (AccessChange change : listed.changes(users().users(), directoryId)) {
-      int unused =
-          loops
-              .startWait()
-              .await(
-                  loops.call(context -> store(change)),
-                  () ->
-                      Activity.ofOtherNodes(
-                          "waiting for the controller to store the listed users"));
+      if (change instanceof AccessChange.StoreUser store) {
+        boolean isOfFile = ofFile.isPresent() && store.user().name().equals(User.ADMIN);
+        if (isOfFile && isOnlyIfMissing) {
+          isAdminAsListed = createAdministrator(store.user());
+        } else {
+          storeListed(store, isOfFile);
+        }
+      } else {
+        awaitStored(change);
+      }
     }
+    if (ofFile.isPresent()) {
+      last.keep(ofFile.get());
+    }
+    return isAdminAsListed;
+  }
+
+  private void storeListed(AccessChange.StoreUser store, boolean isOfFile) throws Exception {
+    String name = store.user().name();
+    boolean existed = users().user(name).isPresent();
+    awaitStored(store);
+    if (existed) {
+      LOG.warn(
+          "replaced the password of the user {} with the one in {}",
+          name,
+          isOfFile
+              ? settings.get(SecuritySettings.SECURITY_ADMIN_PASSWORD_FILE)
+              : "this node's list of users");
+    }
+  }
+
+  /** Creates admin unless it exists, and returns false if it is known to keep another password. */
+  private boolean createAdministrator(User admin) throws Exception {
+    Optional<User> present = users().user(User.ADMIN);
+    if (present.isPresent() && present.get().admin()) {
+      LOG.info(
+          "admin keeps its password, which is not the one in {}; security.admin.reset=true applies that file",
+          settings.get(SecuritySettings.SECURITY_ADMIN_PASSWORD_FILE));
+      return false;
+    } else if (present.isPresent()) {
+      storeListed(new AccessChange.StoreUser(admin, false), true);
+      return true;
+    }
+    try {
+      // This node's image may be behind, so the controller decides whether admin is missing.
+      awaitStored(new AccessChange.StoreUser(admin, true));
+    } catch (StreamException e) {
+      if (e.code() != ErrorCode.POLICY_VIOLATION) {
+        throw e;
+      }
+      LOG.info("this node does not make the user admin: {}", e.getMessage());
+    }
+    return true;
+  }
+
+  private void awaitStored(AccessChange change) throws Exception {
+    int unused =
+        loops
+            .startWait()
+            .await(
+                loops.call(context -> store(change)),
+                () ->
+                    Activity.ofOtherNodes("waiting for the controller to store the listed users"));
   }
 
   private void warnOfRules(AccessWarnings warnings) {

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands for users, ACLs and quotas, with a broker. */
 @Timeout(120)
@@ -87,6 +89,27 @@ class AccessCommandsIT {
         .isEqualTo("changed: ann");
     assertThat(runAsAnn("first", "user", "list")).contains("wrong user name or password");
     assertThat(runAsAnn("second", "user", "delete", "ann")).isEqualTo("deleted: ann");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"always", "changed"})
+  void shouldNameAFileThatWouldBringTheOldPasswordOfAdminBack(String apply) throws Exception {
+    // given
+    String file = Files.writeString(data.resolve("password"), "secret").toString();
+    broker.close();
+    broker =
+        new CommandBroker(
+            data, "security.admin.password.file", file, "security.admin.password.apply", apply);
+
+    // when
+    String said = run("user", "set-password", "admin", "--password-file", file);
+
+    // then
+    assertThat(said).startsWith("changed: admin").hasLineCount(apply.equals("always") ? 2 : 1);
+    assertThat(said.contains("gives admin the password in " + file))
+        .isEqualTo(apply.equals("always"));
+    assertThat(run("user", "set-password", "ann", "--password-file", file))
+        .isEqualTo("changed: ann");
   }
 
   private String runAsAnn(String password, String... words) throws Exception {

@@ -46,7 +46,9 @@ public final class BrokerSettings {
 
   /** Whether a setting of this name holds a secret, whose value is never shown. */
   public static boolean isSecret(String name) {
-    return name.contains("password") || name.contains("secret");
+    return (name.contains("password") || name.contains("secret"))
+        && !name.equals(SecuritySettings.SECURITY_ADMIN_PASSWORD_FILE.name())
+        && !name.equals(SecuritySettings.SECURITY_ADMIN_PASSWORD_APPLY.name());
   }
 
   /** A value as clients may see it: without the user, password and query of a URL. */

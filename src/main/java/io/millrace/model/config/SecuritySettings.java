@@ -17,8 +17,13 @@ public final class SecuritySettings {
   public static final Setting<String> SECURITY_ADMIN_PASSWORD_FILE =
       Setting.text("security.admin.password.file", "")
           .doc(
-              "File with the admin password, applied at every startup; if empty, a random"
-                  + " password is generated once.");
+              "File with the admin password, applied at startup; if empty, a random password is"
+                  + " generated once.");
+  public static final Setting<PasswordApply> SECURITY_ADMIN_PASSWORD_APPLY =
+      Setting.choice("security.admin.password.apply", PasswordApply.ALWAYS)
+          .doc(
+              "always: the admin password file is applied at every startup. changed: only after"
+                  + " an edit, or if admin is missing.");
   public static final Setting<String> SUPER_USERS =
       Setting.text("super.users", "")
           .doc("Users with all permissions, in addition to the admins: User:alice;Group:ops.");
@@ -138,5 +143,11 @@ public final class SecuritySettings {
     OPEN,
     REPORT,
     ENFORCE
+  }
+
+  /** The startups at which admin gets the password of its file. */
+  public enum PasswordApply {
+    ALWAYS,
+    CHANGED
   }
 }
