@@ -6,6 +6,7 @@ import io.millrace.cli.apply.Plan;
 import io.millrace.cli.apply.Surroundings;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -7,6 +7,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.UserText;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;

@@ -2,10 +2,14 @@ package io.millrace.cli;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 
@@ -39,12 +43,14 @@ final class LoginFile {
           file
               + " has no sasl.mechanism and sasl.jaas.config, nor sasl.username and sasl.password");
     }
-    if (given.getProperty("security.protocol", "").endsWith("SSL")) {
+    if (word(given, "security.protocol").endsWith("ssl")) {
       settings.put("tls.enabled", "true");
     }
-    copy(given, "tls.enabled", settings, "tls.enabled");
+    if (given.containsKey("tls.enabled")) {
+      settings.put("tls.enabled", word(given, "tls.enabled"));
+    }
     if ("true".equals(settings.get("tls.enabled"))) {
-      settings.putAll(trust(given));
+      settings.putAll(trust(file, given));
     }
     return settings;
   }
@@ -57,16 +63,48 @@ final class LoginFile {
 
   /** The setting of the file's trusted certificates, whether or not the TCP port has TLS. */
   static Map<String, String> trust(Path file) {
-    return trust(properties(file));
+    return trust(file, properties(file));
   }
 
-  private static Map<String, String> trust(Properties given) {
+  private static Map<String, String> trust(Path file, Properties given) {
     Map<String, String> settings = new HashMap<>();
-    if ("PEM".equals(given.getProperty("ssl.truststore.type"))) {
+    if (word(given, "ssl.truststore.type").equals("pem")) {
       copy(given, "ssl.truststore.location", settings, "tls.trust.pem");
     }
     copy(given, "tls.trust.pem", settings, "tls.trust.pem");
+    settings.replaceAll((name, path) -> located(path, file));
     return settings;
+  }
+
+  /**
+   * The path of the CA file. If nothing is there, the log-in may have been copied with it: to the
+   * same folder, or with the folder that has it, as in a setup's directory.
+   */
+  private static String located(String path, Path file) {
+    try {
+      if (path.isEmpty() || Files.exists(Path.of(path))) {
+        return path;
+      }
+      // The file may have been written on another operating system.
+      List<String> names = List.of(path.split("[/\\\\]", -1));
+      for (int count = Math.min(2, names.size()); count > 0; count--) {
+        Path copy =
+            file.resolveSibling(
+                String.join("/", names.subList(names.size() - count, names.size())));
+        if (Files.isRegularFile(copy)) {
+          return copy.toString();
+        }
+      }
+      return path;
+    } catch (InvalidPathException e) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG, file + " has an invalid path: " + e.getMessage(), e);
+    }
+  }
+
+  /** A value that Kafka's clients compare without case and surrounding spaces. */
+  private static String word(Properties given, String name) {
+    return given.getProperty(name, "").strip().toLowerCase(Locale.ROOT);
   }
 
   private static Properties properties(Path file) {
@@ -80,7 +118,7 @@ final class LoginFile {
   private static void copy(Properties from, String name, Map<String, String> to, String newName) {
     String value = from.getProperty(name);
     if (value != null) {
-      to.put(newName, value);
+      to.put(newName, name.equals("sasl.password") ? value : value.strip());
     }
   }
 }

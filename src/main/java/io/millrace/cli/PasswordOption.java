@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,9 +30,9 @@ final class PasswordOption {
   String read() {
     if (file != null) {
       try {
-        return UserText.read(file).lines().findFirst().orElse("");
+        return UserText.password(file);
       } catch (IOException e) {
-        throw new StreamException(ErrorCode.NOT_FOUND, "cannot read " + file, e);
+        throw new StreamException(ErrorCode.NOT_FOUND, "cannot read " + file + ": " + e, e);
       }
     }
     String given = System.getenv(VARIABLE);

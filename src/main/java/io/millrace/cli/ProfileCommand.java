@@ -5,6 +5,7 @@ import io.millrace.model.config.SettingValues;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,16 @@ final class ProfileCommand extends CommandGroup {
       settings.put(Profiles.REGISTRY, registry);
     }
     print("created: " + name + " in " + profiles().create(name, settings));
+    for (String setting : RegistryTls.FILES) {
+      String file = settings.getOrDefault(setting, "");
+      if (!file.isEmpty() && !Files.isReadable(Path.of(file))) {
+        err()
+            .println(
+                Escapes.show(
+                    "millrace: %s is '%s', which is not a file that can be read"
+                        .formatted(setting, file)));
+      }
+    }
   }
 
   @Command(name = "list", aliases = "ls", description = "List all profiles.", sortOptions = false)

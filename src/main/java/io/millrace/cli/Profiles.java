@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.client.ClientSettings;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;

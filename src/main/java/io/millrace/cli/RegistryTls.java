@@ -3,9 +3,14 @@ package io.millrace.cli;
 import io.millrace.client.ClientSettings;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
@@ -67,10 +72,14 @@ final class RegistryTls {
           ErrorCode.INVALID_CONFIG,
           "%s and %s belong together: give both or none".formatted(CERTIFICATE, KEY));
     }
-    PemKeyCertOptions pem = new PemKeyCertOptions().addCertPath(certificate).addKeyPath(key);
     return read(
         "%s '%s' with %s '%s'".formatted(CERTIFICATE, certificate, KEY, key),
-        () -> pem.getKeyManagerFactory(vertx).getKeyManagers());
+        () ->
+            new PemKeyCertOptions()
+                .addCertValue(pem(certificate, "CERTIFICATE"))
+                .addKeyValue(pem(key, "PRIVATE KEY"))
+                .getKeyManagerFactory(vertx)
+                .getKeyManagers());
   }
 
   private static TrustManager[] authorities(@Nullable String file, Vertx vertx)
@@ -81,7 +90,7 @@ final class RegistryTls {
     KeyStore store =
         read(
             "%s '%s'".formatted(TRUST, file),
-            () -> new PemTrustOptions().addCertPath(file).loadKeyStore(vertx));
+            () -> new PemTrustOptions().addCertValue(pem(file, "CERTIFICATE")).loadKeyStore(vertx));
     for (X509Certificate usual : ((X509TrustManager) trusting(null)[0]).getAcceptedIssuers()) {
       store.setCertificateEntry("jdk-" + store.size(), usual);
     }
@@ -95,12 +104,18 @@ final class RegistryTls {
     return factory.getTrustManagers();
   }
 
+  private static Buffer pem(String file, String kind) throws IOException {
+    return Buffer.buffer(UserText.pem(Path.of(file), kind));
+  }
+
   private static <T> T read(String what, Callable<T> reader) {
     try {
       return reader.call();
     } catch (Exception e) {
       throw new StreamException(
-          ErrorCode.INVALID_CONFIG, what + " cannot be read: " + e.getMessage(), e);
+          ErrorCode.INVALID_CONFIG,
+          what + " cannot be read: " + (e instanceof FileSystemException ? e : e.getMessage()),
+          e);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import io.millrace.schema.format.SchemaFormat;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -167,7 +167,7 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
 
     TcpOpener(Vertx vertx, SettingValues settings) {
       NetClientOptions options = new NetClientOptions();
-      TransportOptions.apply(settings, options);
+      TransportOptions.apply(vertx, settings, options);
       boolean verify = settings.get(ClientSettings.TLS_VERIFY_HOSTNAME);
       options.setHostnameVerificationAlgorithm(verify ? HTTPS : "");
       this.client = vertx.createNetClient(options);

@@ -128,7 +128,7 @@ final class WebSocketWire implements Wire {
               .setMaxFrameSize(maxFrameBytes)
               .setMaxMessageSize(maxFrameBytes)
               .setVerifyHost(settings.get(ClientSettings.TLS_VERIFY_HOSTNAME));
-      TransportOptions.apply(settings, options);
+      TransportOptions.apply(vertx, settings, options);
       this.closeTimeoutMs = settings.get(ClientSettings.REQUEST_TIMEOUT_MS);
       this.tls = options.isSsl();
       this.client = vertx.createWebSocketClient(options);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PemKeyPair;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
@@ -16,7 +17,6 @@ import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Map;
@@ -98,7 +98,7 @@ public final class ClusterTls {
   private static String read(SettingValues settings, Setting<String> file, String content) {
     String path = settings.get(file);
     try {
-      String pem = Files.readString(Path.of(path), ISO_8859_1);
+      String pem = UserText.pem(Path.of(path));
       if (pem.contains(content + "-----")) {
         return pem;
       }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PemKeyPair;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.ListenerSettings.TlsClientAuth;
 import io.millrace.model.config.Setting;
@@ -16,7 +17,6 @@ import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -139,7 +139,7 @@ public final class ListenerTls {
     }
     String text;
     try {
-      text = Files.readString(Path.of(path), ISO_8859_1);
+      text = UserText.pem(Path.of(path));
     } catch (IOException | IllegalArgumentException e) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG, file + " is '" + path + "', which cannot be read", e);

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.model.UserText;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.User;
 import io.millrace.model.config.ListenerSettings;
@@ -7,7 +8,6 @@ import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.Setting;
 import io.millrace.server.GivenSettings.Given;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,7 +157,7 @@ final class KafkaLogins {
     if (options != null && file.find()) {
       kafka.remove("opts");
       try {
-        readJaas(Files.readString(root.resolve(file.group(1))), ALL_LISTENERS, options);
+        readJaas(UserText.readOrLatin1(root.resolve(file.group(1))), ALL_LISTENERS, options);
       } catch (IOException e) {
         own.refuse(options, "its JAAS file cannot be read: " + e);
       }

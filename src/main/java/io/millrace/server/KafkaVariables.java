@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.endpoint.ConnectionMemory;
+import io.millrace.model.UserText;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ListenerSettings;
@@ -10,7 +11,6 @@ import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.server.GivenSettings.Given;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -128,8 +128,8 @@ final class KafkaVariables {
 
   private static void read(Path file, Map<String, Given> kafka, GivenSettings own) {
     Properties properties = new Properties();
-    try (InputStream in = Files.newInputStream(file)) {
-      properties.load(in);
+    try {
+      properties = UserText.properties(file);
     } catch (IOException | IllegalArgumentException e) {
       own.problems().add(file + " cannot be read: " + e);
     }

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.model.UserText;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.ScramVerifier;
@@ -9,7 +10,6 @@ import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -50,13 +50,13 @@ final class ListedUsers {
       return new ListedUsers(passwords, superUsers.matches("(.*;)? *User:admin *(;.*)?"));
     }
     try {
-      String password = Files.readString(Path.of(file)).lines().findFirst().orElse("");
+      String password = UserText.password(Path.of(file));
       if (password.isEmpty()) {
         problems.add(setting + " is '" + file + "', expected a password in its first line");
       }
       passwords.put(User.ADMIN, password);
     } catch (IOException | InvalidPathException e) {
-      problems.add(setting + " cannot be read: " + e);
+      problems.add(setting + " cannot be read: " + file + ": " + e);
     }
     return new ListedUsers(passwords, true);
   }

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ final class SettingsFile {
       if (Files.size(file) > MAX_SIZE_BYTES) {
         throw refused(file + " is larger than 1 MiB; this is not a file of settings", null);
       }
-      return Files.readString(file);
+      return UserText.read(file);
     } catch (NoSuchFileException e) {
       throw refused(
           "there is no settings file "
@@ -70,7 +71,7 @@ final class SettingsFile {
               + "; give --config another path, or leave it out to use the defaults",
           e);
     } catch (CharacterCodingException e) {
-      throw refused(file + " is not UTF-8 text", e);
+      throw refused(file + " is not UTF-8 text: " + e.getMessage(), e);
     } catch (IOException e) {
       throw refused("cannot read the settings file " + file + ": " + e, e);
     }

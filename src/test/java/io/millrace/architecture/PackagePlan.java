@@ -106,7 +106,9 @@ final class PackagePlan {
           row("tier", "tiered storage: the object store port, objects, uploads, reads")
               .importing("log", "log.retention", "record", "model.*"),
           row("tier.directory", "the object store in a directory").importing("tier", "log"),
-          row("tier.s3", "the object store on S3").importing("tier", "model.config").using(AWS_SDK),
+          row("tier.s3", "the object store on S3")
+              .importing("tier", "model", "model.config")
+              .using(AWS_SDK),
           row("replication", "leader and follower roles, in-sync replicas, high watermark")
               .importing("record", "model.*"),
           row("partition", "one partition: its log, its role, its waiting acks and fetches")

@@ -13,6 +13,9 @@ import io.millrace.model.TopicPartition;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -194,6 +198,54 @@ class ClientIT {
       assertThatThrownBy(() -> refused.get(DEADLINE_S, TimeUnit.SECONDS))
           .isInstanceOf(ExecutionException.class);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Via.class)
+  void shouldNameAnUnusableAuthorityFileAndTakeAChangedOne(Via via, @TempDir Path folder)
+      throws Exception {
+    // given
+    String address = via == Via.TCP ? encrypted.tcpAddress() : encrypted.httpAddress();
+    Path file = folder.resolve("ca.pem");
+    Map<String, String> tls =
+        settings(
+            via,
+            "bootstrap.servers",
+            address,
+            "tls.enabled",
+            "true",
+            "tls.trust.pem",
+            file.toString());
+    for (String text : List.of("", "0\u0082", "-----BEGIN CERTIFICATE-----\nAAAA")) {
+      Files.writeString(file, text, StandardCharsets.ISO_8859_1);
+      assertThatThrownBy(() -> BlockingProducer.open(tls).close())
+          .hasMessageContaining("tls.trust.pem is '" + file + "', which cannot be used");
+    }
+    Files.writeString(file, Files.readString(Path.of(TestTls.pem("cluster-ca", "cert"))));
+
+    Map<String, String> impatient =
+        SettingPairs.over(
+            tls, "request.timeout.ms", "500", "delivery.timeout.ms", "1000", "max.block.ms", "500");
+
+    try (BlockingProducer producer = BlockingProducer.open(impatient)) {
+      assertThat(isSent(producer)).isFalse();
+
+      // when
+      Files.writeString(
+          file, Files.readString(Path.of(TestTls.pem("ca", "cert"))), StandardCharsets.UTF_16);
+
+      // then
+      for (int attempt = 0; !isSent(producer); attempt++) {
+        assertThat(attempt).as("failed sends").isLessThan(40);
+      }
+    }
+  }
+
+  private static boolean isSent(BlockingProducer producer) throws Exception {
+    return producer
+        .send(ProducerRecord.ofText(TOPIC, null, "a"))
+        .handle((sent, failure) -> failure == null)
+        .get(DEADLINE_S, TimeUnit.SECONDS);
   }
 
   @ParameterizedTest

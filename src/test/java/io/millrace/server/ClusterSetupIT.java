@@ -15,6 +15,7 @@ import io.millrace.testing.KafkaClients;
 import io.millrace.testing.SettingPairs;
 import java.io.IOException;
 import java.io.Reader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -161,6 +162,7 @@ final class ClusterSetupIT {
   @Test
   void shouldRenewOnlyItsOwnCertificates() throws IOException {
     // given
+    assertThat(setup(HOST).out()).as("the copy's own paths").contains("updated");
     Files.copy(
         Path.of("src/test/resources/tls/server-test-only.cert.pem"),
         out.resolve("node-1/server.pem"),
@@ -307,6 +309,70 @@ final class ClusterSetupIT {
 
     // then
     assertThat(configuration.settings().get(ServerSettings.NODE_ID)).isEqualTo(1);
+  }
+
+  @Test
+  void shouldReadItsFilesAsEditorsSaveThem() throws IOException {
+    // given
+    String password = "Grü\"ße\\€";
+    Files.writeString(out.resolve("admin.password"), "\uFEFF" + password + "\r\n");
+    Files.delete(out.resolve("admin.properties"));
+    for (String name :
+        List.of(
+            "setup.json",
+            "authorities/ca.pem",
+            "clients/millrace.properties",
+            "node-1/server.yaml",
+            "node-1/node.pem",
+            "node-1/server.key",
+            "node-1/admin.password")) {
+      String text = Files.readString(out.resolve(name)).replace("servers=", "servers : ");
+      Files.writeString(out.resolve(name), text, StandardCharsets.UTF_16);
+    }
+    Path kafka = out.resolve("clients/kafka.properties");
+    Files.writeString(
+        kafka,
+        "# Köln\r\n  bootstrap.servers = a:1,\\\r\n b:2\r\nx=y",
+        StandardCharsets.ISO_8859_1);
+    Files.writeString(out.resolve("clients/librdkafka.properties"), "metadata.broker.list=a:1");
+
+    // when
+    CommandResult result = setup("192.0.2.2");
+
+    // then
+    assertThat(result.out())
+        .contains(
+            "kafka.properties had the addresses a:1,b:2",
+            "librdkafka.properties has no bootstrap.servers")
+        .doesNotContain("millrace.properties had");
+    assertThat(out.resolve("node-2/admin.password"))
+        .usingCharset(StandardCharsets.UTF_8)
+        .hasContent(password);
+    assertThat(properties(out.resolve("admin.properties")).getProperty("sasl.jaas.config"))
+        .endsWith("password=\"Grü\\\"ße\\\\€\";");
+    assertThat(properties(out.resolve("clients/millrace.properties")))
+        .containsEntry("bootstrap.servers", "192.0.2.1:7070,192.0.2.2:7070");
+    assertThat(Files.readString(kafka, StandardCharsets.ISO_8859_1))
+        .isEqualTo("# Köln\r\nbootstrap.servers=192.0.2.1:9092,192.0.2.2:9092\r\nx=y");
+    assertThat(load("node-1", Map.of()).users().administratorsPassword())
+        .contains(Files.readString(original.resolve("admin.password")).strip());
+  }
+
+  @Test
+  void shouldCorrectThePathsOfAMovedSetupAndNameItsPublicSecrets() throws IOException {
+    // given
+    Path key = out.resolve("authorities/ca.key");
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
+
+    // when
+    CommandResult result = setup(HOST);
+
+    // then
+    assertThat(result.out()).contains("chmod 600 " + key + "\n");
+    assertThat(firstOutput).doesNotContain("chmod");
+    assertThat(contents().values()).noneMatch(text -> text.contains(original.toString()));
+    assertThat(properties(out.resolve("clients/librdkafka.properties")))
+        .containsEntry("ssl.ca.location", out.resolve("clients/ca.pem").toString());
   }
 
   private CommandResult setup(String... arguments) {

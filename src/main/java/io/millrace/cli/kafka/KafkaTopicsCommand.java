@@ -2,9 +2,8 @@ package io.millrace.cli.kafka;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -107,12 +106,7 @@ public final class KafkaTopicsCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "give one of --list, --describe, and --create with --topic");
     }
-    Properties client = new Properties();
-    if (properties != null) {
-      try (InputStream in = Files.newInputStream(properties)) {
-        client.load(in);
-      }
-    }
+    Properties client = properties == null ? new Properties() : UserText.properties(properties);
     client.setProperty("bootstrap.servers", servers);
     client.setProperty("enable.metrics.push", "false"); // The jar lacks the classes for that.
     try (Admin admin = Admin.create(client)) {

@@ -1,10 +1,9 @@
 package io.millrace.cli.setup;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PemKeyPair;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +43,11 @@ final class Authority {
       this.certificateFile = issued + ".pem";
       this.keyFile = issued + ".key";
     }
+
+    /** The authority's own key. */
+    String ownKeyFile() {
+      return name + ".key";
+    }
   }
 
   private final Kind kind;
@@ -54,7 +58,7 @@ final class Authority {
 
   private Authority(Kind kind, Path folder, Instant now) throws IOException {
     Path certificateFile = folder.resolve(kind.name + ".pem");
-    Path keyFile = folder.resolve(kind.name + ".key");
+    Path keyFile = folder.resolve(kind.ownKeyFile());
     this.kind = kind;
     this.keytool = new Keytool(folder);
     this.own =
@@ -81,7 +85,7 @@ final class Authority {
   static Authority open(Kind kind, Path folder, boolean mayCreate, Instant now)
       throws IOException, InterruptedException {
     Path certificateFile = folder.resolve(kind.name + ".pem");
-    Path keyFile = folder.resolve(kind.name + ".key");
+    Path keyFile = folder.resolve(kind.ownKeyFile());
     if (mayCreate && Files.notExists(certificateFile) && Files.notExists(keyFile)) {
       // Trust stores find an authority by its name, so those of two setups must differ.
       String suffix = SetupFiles.newPassword().substring(0, NAME_SUFFIX_LENGTH);
@@ -100,8 +104,12 @@ final class Authority {
     return new Authority(kind, folder, now);
   }
 
-  /** Reads a file that a setup writes only once. */
-  static String read(Path file) throws IOException {
+  private static String read(Path file) throws IOException {
+    return SetupFiles.read(existing(file), UserText::pem);
+  }
+
+  /** A file that a setup writes only once. */
+  static Path existing(Path file) {
     if (Files.notExists(file)) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
@@ -109,7 +117,7 @@ final class Authority {
               + " is missing, and a new one would not fit the existing files; restore it from your"
               + " backup, or set up a new directory");
     }
-    return Files.readString(file, ISO_8859_1);
+    return file;
   }
 
   Kind kind() {

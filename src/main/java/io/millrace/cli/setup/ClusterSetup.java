@@ -7,6 +7,7 @@ import io.millrace.cli.setup.Authority.Kind;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.ShellCommand;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ public final class ClusterSetup {
     Authority nodes = Authority.open(Kind.NODES, root.resolve(AUTHORITIES), isNew, now);
     String password = password(isNew);
     SetupFiles.writeSecret(root.resolve(PLAN), plan.toJson());
-    ClientFiles.write(root, plan, listeners.pem(), password);
+    new ClientFiles(root, before, plan, report).write(listeners.pem(), password);
     List<PlannedNode> created = new ArrayList<>();
     for (PlannedNode node : plan.nodes()) {
       if (Files.notExists(folder(node).resolve(NodeSettings.FILE))) {
@@ -74,6 +75,7 @@ public final class ClusterSetup {
       }
     }
     reportUntrusted(plan, listeners);
+    reportPublicSecrets(plan);
     if (created.size() < plan.nodes().size() && !plan.settings().equals(before.settings())) {
       report.accept("The new settings apply only to folders that are created from now on.");
     }
@@ -104,7 +106,7 @@ public final class ClusterSetup {
   private SetupPlan readPlan() throws IOException {
     Path file = root.resolve(PLAN);
     if (Files.exists(file)) {
-      String text = Files.readString(file);
+      String text = SetupFiles.read(file, UserText::read);
       try {
         return SetupPlan.fromJson(text);
       } catch (RuntimeException e) {
@@ -133,7 +135,7 @@ public final class ClusterSetup {
     if (isNew && Files.notExists(file)) {
       SetupFiles.writeSecret(file, SetupFiles.newPassword() + "\n");
     }
-    return Authority.read(file).lines().findFirst().orElse("");
+    return SetupFiles.read(Authority.existing(file), UserText::password);
   }
 
   private Path folder(PlannedNode node) {
@@ -182,6 +184,27 @@ public final class ClusterSetup {
             "not trusted: %s is from the setup's CA, which %s lacks; replace it and its key with your own"
                 .formatted(file, trusted));
       }
+    }
+  }
+
+  /** The modes are left as they are, since a node that runs as another user may need them. */
+  private void reportPublicSecrets(SetupPlan plan) throws IOException {
+    List<Path> secrets = new ArrayList<>(List.of(root.resolve(NodeSettings.PASSWORD)));
+    for (Kind kind : Kind.values()) {
+      secrets.add(root.resolve(AUTHORITIES).resolve(kind.ownKeyFile()));
+      plan.nodes().forEach(node -> secrets.add(folder(node).resolve(kind.keyFile)));
+    }
+    plan.nodes().forEach(node -> secrets.add(folder(node).resolve(NodeSettings.PASSWORD)));
+    List<String> exposed = new ArrayList<>();
+    for (Path secret : secrets) {
+      if (SetupFiles.isPublic(secret)) {
+        exposed.add(quoted(secret));
+      }
+    }
+    if (!exposed.isEmpty()) {
+      report.accept(
+          "Other users can read keys or passwords. Make them private, also in their copies:");
+      report.accept("  chmod 600 " + String.join(" ", exposed));
     }
   }
 

@@ -2,17 +2,18 @@ package io.millrace.endpoint.access;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import io.millrace.model.access.BearerToken;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SettingValues;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -79,7 +80,11 @@ final class KeySource {
   }
 
   private SSLSocketFactory trustingOnlyTheFile() {
-    try (InputStream pem = Files.newInputStream(Path.of(caFile))) {
+    try {
+      // A file in DER passes through Latin-1 unchanged.
+      InputStream pem =
+          new ByteArrayInputStream(
+              UserText.pem(Path.of(caFile)).getBytes(StandardCharsets.ISO_8859_1));
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
       for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {

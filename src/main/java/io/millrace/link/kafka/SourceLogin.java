@@ -1,14 +1,11 @@
 package io.millrace.link.kafka;
 
 import io.millrace.link.SourceException;
+import io.millrace.model.UserText;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.link.LagCause;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -37,7 +34,6 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * <p>Threading: the link's thread.
  */
 final class SourceLogin {
-  private static final int MAX_BYTES = 1 << 20;
 
   private static final String SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
 
@@ -134,9 +130,9 @@ final class SourceLogin {
     if (link.get(LinkSettings.CLIENT_CONFIG).isEmpty()) {
       return new HashMap<>();
     }
-    Properties all = new Properties();
-    try (InputStream in = Files.newInputStream(file)) {
-      all.load(new StringReader(text(in.readNBytes(MAX_BYTES))));
+    Properties all;
+    try {
+      all = UserText.properties(file);
     } catch (NoSuchFileException e) {
       throw refused("there is no file " + file + "; every node needs it in its link.config.dir");
     } catch (IOException | IllegalArgumentException e) {
@@ -152,13 +148,6 @@ final class SourceLogin {
       throw refused(file + " has no security.protocol; expected the properties of a Kafka client");
     }
     return given;
-  }
-
-  /** The text of a file in UTF-8, or with a byte order mark in UTF-16. */
-  private static String text(byte[] bytes) {
-    boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
-    return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-        .replaceFirst("^\uFEFF", "");
   }
 
   /** Credentials go to whatever addresses the source names, so those must prove who they are. */

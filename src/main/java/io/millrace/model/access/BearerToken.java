@@ -2,10 +2,9 @@ package io.millrace.model.access;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -57,18 +56,20 @@ public final class BearerToken {
    * @throws StreamException INVALID_CONFIG if it cannot be read or has something else
    */
   public static String read(String file) {
-    byte[] bytes;
-    try (InputStream in = Files.newInputStream(Path.of(file))) {
-      bytes = in.readNBytes(MAX_BYTES);
+    String text;
+    try {
+      text = UserText.read(Path.of(file), MAX_BYTES);
     } catch (IOException | InvalidPathException e) {
       // The name may be a token in the wrong place.
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
           "the token file %s cannot be read: %s"
-              .formatted(hiddenIn(file), e.getClass().getSimpleName()));
+              .formatted(
+                  hiddenIn(file),
+                  e instanceof FileSystemException || e instanceof InvalidPathException
+                      ? e.getClass().getSimpleName()
+                      : e.getMessage()));
     }
-    boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xFE) == 0xFE;
-    String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-    return parse(text.replaceFirst("^\\uFEFF", ""), "the file " + file);
+    return parse(text, "the file " + file);
   }
 }

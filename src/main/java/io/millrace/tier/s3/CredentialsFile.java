@@ -1,9 +1,10 @@
 package io.millrace.tier.s3;
 
+import io.millrace.model.UserText;
 import io.millrace.model.config.RemoteSettings;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -21,7 +22,6 @@ import software.amazon.awssdk.profiles.ProfileProperty;
  * would also follow a profile to a program, a role or the instance's metadata.
  */
 final class CredentialsFile implements AwsCredentialsProvider {
-  private static final int MAX_BYTES = 64 << 10;
 
   private final Path file;
 
@@ -44,10 +44,11 @@ final class CredentialsFile implements AwsCredentialsProvider {
   }
 
   private Map<String, String> read() {
-    try (InputStream in = Files.newInputStream(file)) {
+    try {
+      byte[] text = UserText.readOrLatin1(file).getBytes(StandardCharsets.UTF_8);
       return ProfileFile.builder()
           .type(ProfileFile.Type.CREDENTIALS)
-          .content(new ByteArrayInputStream(in.readNBytes(MAX_BYTES)))
+          .content(new ByteArrayInputStream(text))
           .build()
           .profile("default")
           .map(Profile::properties)
