@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.cli.setup.ClusterSetup;
 import io.millrace.cli.setup.NodeSettings;
+import io.millrace.cli.setup.SetupChange;
 import io.millrace.cli.setup.SetupRequest;
 import io.millrace.cli.setup.SetupRequest.Adopted;
 import io.millrace.log.directory.DirectoryIdentity;
@@ -9,6 +10,7 @@ import io.millrace.log.directory.UnusableDirectory;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.BrokerSettings;
 import io.millrace.node.NodeDisk;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -30,7 +32,7 @@ import picocli.CommandLine.Parameters;
     name = "setup",
     description = {
       "Write the settings, keys and certificates of a cluster with TLS and authentication.",
-      "Run it again to add a node, or to renew the certificates. It connects to no host."
+      "Run it again to add or remove a node, to change a setting, or to renew the certificates. It connects to no host."
     },
     footer = {"", "Example:  millrace cluster setup --out secure 10.0.0.1 10.0.0.2 10.0.0.3"},
     sortOptions = false)
@@ -54,14 +56,29 @@ final class ClusterSetupCommand extends Subcommand implements Callable<Integer> 
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
-      description = "A YAML file with settings for new folders, such as that of the adopted node.")
+      description =
+          "A YAML file with settings, such as that of the adopted node. They apply as with --set.")
   private @Nullable Path config;
 
   @Option(
       names = "--set",
       paramLabel = "NAME=VALUE",
-      description = "A setting for new folders; may be repeated.")
+      description =
+          "A setting for all folders; with a host or --renew, only for new ones. May be repeated.")
   private List<String> settings = new ArrayList<>();
+
+  @Option(
+      names = "--unset",
+      paramLabel = "NAME",
+      description = "A setting to take out of all folders; may be repeated.")
+  private List<String> unset = new ArrayList<>();
+
+  @Option(
+      names = "--remove",
+      paramLabel = "ID",
+      description =
+          "A drained node to take out of the setup, the seeds and the clients' addresses.")
+  private List<Integer> removed = new ArrayList<>();
 
   @Option(
       names = "--renew",
@@ -81,8 +98,13 @@ final class ClusterSetupCommand extends Subcommand implements Callable<Integer> 
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (hosts.isEmpty() && (!renew || adopted != null)) {
+    boolean changesFolders = hosts.isEmpty() && !renew;
+    boolean takesOut = !unset.isEmpty() || !removed.isEmpty();
+    if ((hosts.isEmpty() && adopted != null)
+        || (changesFolders && !takesOut && settings.isEmpty() && config == null)) {
       throw usageError("name the host of each node");
+    } else if (takesOut && !changesFolders) {
+      throw usageError("--unset and --remove take no host and no --renew; run the setup twice");
     }
     String refused = decided(reader.read(Optional.empty(), settings));
     if (!refused.isEmpty()) {
@@ -90,7 +112,15 @@ final class ClusterSetupCommand extends Subcommand implements Callable<Integer> 
     }
     Map<String, String> given = reader.read(Optional.ofNullable(config), settings);
     Optional<Adopted> old = Optional.ofNullable(adopted).map(ClusterSetupCommand::identify);
-    run(new SetupRequest(hosts, given, old, renew));
+    unset.forEach(name -> requireUnsettable(name, given));
+    run(
+        setup -> {
+          if (changesFolders) {
+            setup.change(new SetupChange(given, unset, removed));
+          } else {
+            setup.run(new SetupRequest(hosts, given, old, renew));
+          }
+        });
     if (!decided(given).isEmpty()) {
       warn(
           "the setup decides these settings, and took none of them from "
@@ -106,10 +136,29 @@ final class ClusterSetupCommand extends Subcommand implements Callable<Integer> 
     return ExitCode.OK;
   }
 
-  private void run(SetupRequest request) throws IOException, InterruptedException {
+  private void requireUnsettable(String name, Map<String, String> given) {
+    if (NodeSettings.isDecided(name)) {
+      throw usageError("--unset cannot change what the setup decides: " + name);
+    } else if (given.containsKey(name)) {
+      throw usageError(name + " is both set and unset");
+    } else if (BrokerSettings.named(name).isEmpty()) {
+      throw usageError("there is no setting '" + name + "'; give --unset its name in server.yaml");
+    }
+  }
+
+  @FunctionalInterface
+  private interface Step {
+    void run(ClusterSetup setup) throws IOException, InterruptedException;
+  }
+
+  private void run(Step step) throws IOException, InterruptedException {
     try {
-      new ClusterSetup(directory, Instant.ofEpochMilli(TimeSource.SYSTEM.wallClockMs()), this::show)
-          .run(request);
+      step.run(
+          new ClusterSetup(
+              directory,
+              Instant.ofEpochMilli(TimeSource.SYSTEM.wallClockMs()),
+              file -> reader.read(Optional.of(file), List.of()),
+              this::show));
     } catch (FileSystemException e) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,

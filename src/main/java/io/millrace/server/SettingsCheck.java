@@ -122,6 +122,7 @@ final class SettingsCheck {
               + " use");
     }
     sizes(settings, warnings);
+    warnings.addAll(PublicSecrets.warnings(settings));
     return warnings;
   }
 

@@ -243,7 +243,8 @@ final class ClusterSetupIT {
   void shouldNotRenewWithAnExpiredAuthority() throws IOException {
     // given
     Map<String, String> before = contents();
-    ClusterSetup late = new ClusterSetup(out, Instant.parse("2200-01-01T00:00:00Z"), line -> {});
+    ClusterSetup late =
+        new ClusterSetup(out, Instant.parse("2200-01-01T00:00:00Z"), file -> Map.of(), line -> {});
 
     // when // then
     assertThatThrownBy(
@@ -373,6 +374,98 @@ final class ClusterSetupIT {
     assertThat(contents().values()).noneMatch(text -> text.contains(original.toString()));
     assertThat(properties(out.resolve("clients/librdkafka.properties")))
         .containsEntry("ssl.ca.location", out.resolve("clients/ca.pem").toString());
+  }
+
+  @Test
+  void shouldChangeASettingInAllFoldersAndKeepOtherEdits() throws IOException {
+    // given
+    Path first = out.resolve("node-1/server.yaml");
+    String edits = "# mine\nbroker.rack: a\nhttp.allowed.origins:\n  - https://old.example.org\n";
+    Files.writeString(first, edits + Files.readString(first));
+    assertThat(setup("192.0.2.2").out())
+        .contains(first + " has its own broker.rack, http.allowed.origins;");
+    String[] change = {
+      "--set=http.allowed.origins=https://new.example.org", "--set=http.allowed.hosts=proxy"
+    };
+
+    // when
+    CommandResult result = setup(change);
+
+    // then
+    assertThat(result.out())
+        .contains(
+            "had its own http.allowed.origins: https://old.example.org",
+            "  node 1 on " + HOST,
+            "  node 2 on 192.0.2.2")
+        .containsOnlyOnce("replaced");
+    assertThat(Files.readString(first))
+        .startsWith("# mine\nbroker.rack: a\nhttp.allowed.origins: \"https://new.example.org\"\n#");
+    assertThat(load("node-2", Map.of()).settings().given())
+        .containsEntry("http.allowed.origins", "https://new.example.org")
+        .containsEntry("http.allowed.hosts", "192.0.2.2,proxy");
+    assertThat(setup(change).out()).doesNotContain("restart");
+    assertThat(contents().get("setup.json")).contains("new.example.org");
+    assertThat(setup("--unset=http.allowed.origins", "--unset=http.allowed.hosts").out())
+        .contains("restart");
+    assertThat(contents().values())
+        .noneMatch(text -> text.contains("new.example.org") || text.contains("proxy"));
+  }
+
+  @Test
+  void shouldChangeNoFolderIfTheChangeIsWrong() throws IOException {
+    // given
+    Files.writeString(
+        out.resolve("node-1/server.yaml"), "num:\n  partitions: 2\n", StandardOpenOption.APPEND);
+    Map<String, String> before = contents();
+
+    // when // then
+    setup("--set=broker.rack=a", "--set=num.partitions=3")
+        .assertFailed(1, "num.partitions cannot be changed in");
+    setup("--unset=num.partitions").assertFailed(1, "it is nested");
+    setup("--set=tcp.port=1").assertFailed(1, "each node has its own tcp.port");
+    setup("--remove=2").assertFailed(1, "has no node 2");
+    setup("--remove=1").assertFailed(1, "no node would remain");
+    assertThat(setup("--unset=num.partition").err()).contains("there is no setting");
+    assertThat(setup("--unset=security.mode").err()).contains("decides");
+    assertThat(contents()).isEqualTo(before);
+  }
+
+  @Test
+  void shouldRemoveANodeFromTheSeedsAndTheClients() throws IOException {
+    // given
+    assertThat(setup("192.0.2.2").out()).contains("created");
+    assertThat(setup("192.0.2.3").out()).contains("created");
+
+    // when
+    CommandResult result = setup("--remove=1");
+
+    // then
+    assertThat(result.out()).contains("removed: node 1 on " + HOST).doesNotContain("replaced");
+    Map<String, String> files = contents();
+    assertThat(files.keySet())
+        .filteredOn(name -> files.get(name).contains(HOST))
+        .containsExactly("node-1/server.yaml");
+    assertThat(files.get("node-2/server.yaml")).contains("cluster.seeds: \"192.0.2.3:7800\"");
+    setup("1=192.0.2.4").assertFailed(1, "belongs to a removed node");
+  }
+
+  @Test
+  void shouldWarnOfAKeyThatOtherUsersCanRead() throws IOException {
+    // given
+    Path key = out.resolve("node-1/node.key");
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
+    assertThat(load("node-1", Map.of()).warnings()).isEmpty();
+
+    // when
+    for (Path each : List.of(folder, out, key.getParent())) {
+      Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    // then
+    assertThat(load("node-1", Map.of()).warnings())
+        .singleElement()
+        .asString()
+        .contains("cluster.tls.key", "chmod o-r " + key);
   }
 
   private CommandResult setup(String... arguments) {

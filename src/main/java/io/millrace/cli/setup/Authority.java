@@ -104,6 +104,11 @@ final class Authority {
     return new Authority(kind, folder, now);
   }
 
+  /** The certificate of an authority, whose key is not needed. */
+  static String pem(Kind kind, Path folder) throws IOException {
+    return read(folder.resolve(kind.name + ".pem"));
+  }
+
   private static String read(Path file) throws IOException {
     return SetupFiles.read(existing(file), UserText::pem);
   }

@@ -16,7 +16,9 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -30,14 +32,73 @@ public final class ClusterSetup {
   private final Path root;
   private final Instant now;
   private final Consumer<String> report;
+  private final FolderChanges folders;
 
   /**
+   * @param reader returns the settings in a file, as a node reads them
    * @param report gets the lines for the user
    */
-  public ClusterSetup(Path root, Instant now, Consumer<String> report) {
+  public ClusterSetup(
+      Path root, Instant now, Function<Path, Map<String, String>> reader, Consumer<String> report) {
     this.root = root;
     this.now = now;
     this.report = report;
+    this.folders = new FolderChanges(root, reader, report);
+  }
+
+  /**
+   * Changes settings in all folders, and removes nodes. The plan is written last, so a run that is
+   * repeated completes one that was interrupted.
+   *
+   * @throws StreamException INVALID_CONFIG if the change or the directory is wrong
+   */
+  public void change(SetupChange change) throws IOException {
+    SetupPlan before = readPlan();
+    if (before.nodes().isEmpty()) {
+      throw noSetup();
+    }
+    SetupPlan plan = before.with(change);
+    List<PlannedNode> gone = new ArrayList<>(before.nodes());
+    gone.removeAll(plan.nodes());
+    List<PlannedNode> restarted = folders.apply(before, plan, change.names());
+    if (!gone.isEmpty()) {
+      new ClientFiles(root, before, plan, report)
+          .write(Authority.pem(Kind.LISTENERS, root.resolve(AUTHORITIES)), password(false));
+    }
+    SetupFiles.writeSecret(root.resolve(PLAN), plan.toJson());
+    reportPublicSecrets(plan);
+    for (PlannedNode node : gone) {
+      report.accept(
+          "removed: node %s on %s. Delete %s and its copies once the node is drained and stopped."
+              .formatted(node.id(), node.host().name(), folder(node)));
+    }
+    if (!gone.isEmpty()) {
+      report.accept("Copy each changed file to its node. The new seeds need no restart.");
+      report.accept(
+          "Give applications the new addresses in " + root.resolve(ClientFiles.FOLDER) + ".");
+    }
+    if (!restarted.isEmpty()) {
+      report.accept("Copy each changed file to its node, and restart these nodes one at a time:");
+      restarted.forEach(
+          node -> report.accept("  node %s on %s".formatted(node.id(), node.host().name())));
+    }
+  }
+
+  private StreamException noSetup() {
+    return invalid(root + " has no setup; name an existing one, or the hosts of a new one");
+  }
+
+  /** The folder of a removed node has the certificates and settings of its former host. */
+  private void requireNoFormerFolder(SetupPlan before, SetupPlan plan) {
+    for (PlannedNode node : plan.nodes()) {
+      if (before.removed().contains(node.id())
+          && !before.nodes().contains(node)
+          && Files.exists(folder(node))) {
+        throw invalid(
+            folder(node)
+                + " belongs to a removed node; delete it, or give the new node another id");
+      }
+    }
   }
 
   /**
@@ -49,8 +110,9 @@ public final class ClusterSetup {
     SetupPlan before = readPlan();
     SetupPlan plan = before.with(request);
     if (plan.nodes().isEmpty()) {
-      throw invalid(root + " has no setup; name an existing one, or the hosts of a new one");
+      throw noSetup();
     }
+    requireNoFormerFolder(before, plan);
     boolean isNew =
         Files.notExists(root.resolve(ClientFiles.FOLDER))
             && plan.nodes().stream().allMatch(node -> Files.notExists(folder(node)));
@@ -78,6 +140,10 @@ public final class ClusterSetup {
     reportPublicSecrets(plan);
     if (created.size() < plan.nodes().size() && !plan.settings().equals(before.settings())) {
       report.accept("The new settings apply only to folders that are created from now on.");
+      report.accept("To change all folders, repeat --set or --config without a host and --renew.");
+    } else if (!created.isEmpty()) {
+      folders.reportEdits(
+          plan, plan.nodes().stream().filter(node -> !created.contains(node)).toList());
     }
     if (isNew) {
       report.accept("This is a new setup. Its nodes cannot join those of another directory.");
@@ -86,7 +152,7 @@ public final class ClusterSetup {
       }
     } else if (plan.nodes().size() > before.nodes().size()) {
       report.accept(
-          "The setup now has %s nodes, since a run removes none. If a host is misspelled and no node has started, set up a new directory."
+          "The setup now has %s nodes. If a host is misspelled, take its node out with --remove ID."
               .formatted(plan.nodes().size()));
     }
     if (request.renews() && !isNew) {

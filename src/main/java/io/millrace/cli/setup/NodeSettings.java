@@ -41,21 +41,25 @@ public final class NodeSettings {
     return BrokerSettings.CONFIG_DIR + "/" + file;
   }
 
-  static String yaml(SetupPlan plan, PlannedNode node) {
+  /** The settings that the plan gives to a node, in the order of its file. */
+  static Map<String, String> values(SetupPlan plan, PlannedNode node) {
     Map<String, String> settings = identity(plan, node);
     Map<String, String> given = new TreeMap<>(plan.settings());
     given.putAll(node.own());
     given.forEach(settings::putIfAbsent);
+    return settings;
+  }
+
+  static String yaml(SetupPlan plan, PlannedNode node) {
     StringBuilder text =
         new StringBuilder("# Start this node with: millrace serve --config " + FILE + "\n");
-    // A JSON string is a YAML string too.
-    settings.forEach(
-        (name, value) ->
-            text.append(name)
-                .append(": ")
-                .append(value.matches("-?\\d+|true|false") ? value : Json.encode(value))
-                .append('\n'));
+    values(plan, node).forEach((name, value) -> text.append(line(name, value)).append('\n'));
     return text.toString();
+  }
+
+  static String line(String name, String value) {
+    // A JSON string is a YAML string too.
+    return name + ": " + (value.matches("-?\\d+|true|false") ? value : Json.encode(value));
   }
 
   private static Map<String, String> identity(SetupPlan plan, PlannedNode node) {

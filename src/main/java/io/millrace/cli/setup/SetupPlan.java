@@ -25,13 +25,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * The nodes of a setup and their common settings, which are kept between runs as JSON. A run only
- * adds nodes, so that the same command can be repeated.
+ * The nodes of a setup and their common settings, which are kept between runs as JSON. Naming hosts
+ * only adds nodes, so that the same command can be repeated.
+ *
+ * @param removed the ids of former nodes, which a new node gets only on request
  */
-record SetupPlan(List<PlannedNode> nodes, Map<String, String> settings) {
-  static final SetupPlan EMPTY = new SetupPlan(List.of(), Map.of());
+record SetupPlan(List<PlannedNode> nodes, Map<String, String> settings, List<Integer> removed) {
+  static final SetupPlan EMPTY = new SetupPlan(List.of(), Map.of(), List.of());
 
   /** The distance between the ports of nodes that share a machine. */
   private static final int PORT_STEP = 10;
@@ -59,6 +62,7 @@ record SetupPlan(List<PlannedNode> nodes, Map<String, String> settings) {
   SetupPlan {
     nodes = List.copyOf(nodes);
     settings = Map.copyOf(settings);
+    removed = List.copyOf(removed);
   }
 
   /**
@@ -88,7 +92,39 @@ record SetupPlan(List<PlannedNode> nodes, Map<String, String> settings) {
       }
       all.add(checked(new PlannedNode(id, each.host(), nodes.isEmpty(), own), all));
     }
-    return new SetupPlan(all, common);
+    return new SetupPlan(all, common, removed);
+  }
+
+  /**
+   * Returns this plan with the change.
+   *
+   * @throws StreamException INVALID_CONFIG if it names an unknown node, all nodes, or a setting in
+   *     which nodes differ
+   */
+  SetupPlan with(SetupChange change) {
+    for (String name : change.names()) {
+      if (nodes.stream().anyMatch(node -> node.own().containsKey(name))) {
+        throw invalid(
+            "each node has its own %s; edit it in that node's %s and in setup.json"
+                .formatted(name, NodeSettings.FILE));
+      }
+    }
+    List<Integer> ids = nodes.stream().map(PlannedNode::id).toList();
+    for (int id : change.removed()) {
+      if (!ids.contains(id) && !removed.contains(id)) {
+        throw invalid("the setup has no node %s; its nodes are %s".formatted(id, ids));
+      }
+    }
+    if (change.removed().containsAll(ids)) {
+      throw invalid("no node would remain; add the new nodes first");
+    }
+    Map<String, String> common = new HashMap<>(settings);
+    common.putAll(change.settings());
+    common.keySet().removeIf(name -> NodeSettings.isDecided(name) || change.unset().contains(name));
+    return new SetupPlan(
+        nodes.stream().filter(node -> !change.removed().contains(node.id())).toList(),
+        common,
+        Stream.concat(removed.stream(), change.removed().stream()).distinct().toList());
   }
 
   private Named adopt(Named first, Adopted old) {
@@ -108,10 +144,10 @@ record SetupPlan(List<PlannedNode> nodes, Map<String, String> settings) {
     return adopted;
   }
 
-  private static int nextId(List<PlannedNode> all, List<Named> named) {
+  private int nextId(List<PlannedNode> all, List<Named> named) {
     int planned = all.stream().mapToInt(PlannedNode::id).max().orElse(0);
     int given = named.stream().mapToInt(each -> each.id().orElse(0)).max().orElse(0);
-    return Math.max(planned, given) + 1;
+    return Math.max(Math.max(planned, given), removed.stream().reduce(0, Math::max)) + 1;
   }
 
   private static PlannedNode checked(PlannedNode node, List<PlannedNode> others) {
@@ -203,8 +239,11 @@ record SetupPlan(List<PlannedNode> nodes, Map<String, String> settings) {
               .put("founder", node.isFounder())
               .put("settings", sorted(node.own())));
     }
-    return new JsonObject().put("settings", sorted(settings)).put("nodes", list).encodePrettily()
-        + "\n";
+    JsonObject json = new JsonObject().put("settings", sorted(settings)).put("nodes", list);
+    if (!removed.isEmpty()) {
+      json.put("removed", new JsonArray(removed));
+    }
+    return json.encodePrettily() + "\n";
   }
 
   private static JsonObject sorted(Map<String, String> values) {
@@ -227,7 +266,9 @@ record SetupPlan(List<PlannedNode> nodes, Map<String, String> settings) {
                   settingsIn(node)),
               nodes));
     }
-    return new SetupPlan(nodes, settingsIn(json));
+    List<Integer> removed =
+        json.getJsonArray("removed", new JsonArray()).stream().map(Integer.class::cast).toList();
+    return new SetupPlan(nodes, settingsIn(json), removed);
   }
 
   private static Map<String, String> settingsIn(JsonObject json) {

@@ -123,6 +123,18 @@ final class SetupPlanTest {
     assertThatThrownBy(() -> plan(hosts, "tcp.port", port)).hasMessageContaining(reason);
   }
 
+  @Test
+  void shouldNotGiveTheIdOfARemovedNodeToANewOne() {
+    // given
+    SetupPlan plan = plan("a b").with(new SetupChange(Map.of(), List.of(), List.of(2)));
+
+    // when
+    SetupPlan after = SetupPlan.fromJson(plan.toJson()).with(request("c"));
+
+    // then
+    assertThat(after.nodes()).map(PlannedNode::id).containsExactly(1, 3);
+  }
+
   private static SetupPlan plan(String hosts, String... settings) {
     return SetupPlan.EMPTY.with(request(hosts, settings));
   }

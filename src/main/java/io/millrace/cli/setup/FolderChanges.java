@@ -1,0 +1,119 @@
+package io.millrace.cli.setup;
+
+import static io.millrace.model.config.ClusterSettings.CLUSTER_PORT;
+import static io.millrace.model.config.ClusterSettings.CLUSTER_SEEDS;
+
+import io.millrace.model.StreamException;
+import io.millrace.model.config.BrokerSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The changes of the settings in the folders that a setup has already. */
+final class FolderChanges {
+  private final Path root;
+  private final Function<Path, Map<String, String>> reader;
+  private final Consumer<String> report;
+
+  FolderChanges(Path root, Function<Path, Map<String, String>> reader, Consumer<String> report) {
+    this.root = root;
+    this.reader = reader;
+    this.report = report;
+  }
+
+  /**
+   * Changes these settings and the seeds in all folders, or in none if one of them cannot take it.
+   *
+   * @return the nodes that need a restart
+   */
+  List<PlannedNode> apply(SetupPlan before, SetupPlan plan, List<String> names) throws IOException {
+    List<SettingsEdit> edits = new ArrayList<>();
+    List<String> notes = new ArrayList<>();
+    List<PlannedNode> restarted = new ArrayList<>();
+    for (PlannedNode node : plan.nodes()) {
+      if (Files.notExists(file(node))) {
+        notes.add(
+            "missing: %s; change the copy on %s by hand".formatted(file(node), node.host().name()));
+        continue;
+      }
+      SettingsEdit edit = new SettingsEdit(file(node), reader);
+      Map<String, String> former = NodeSettings.values(before, node);
+      Map<String, String> wanted = NodeSettings.values(plan, node);
+      for (String name : names) {
+        Optional<String> value = Optional.ofNullable(wanted.get(name));
+        if (edit.has(name, value)) {
+          continue;
+        }
+        String found = edit.values().get(name);
+        if (found != null && !edit.has(name, Optional.ofNullable(former.get(name)))) {
+          notes.add(
+              "replaced: %s had its own %s%s"
+                  .formatted(
+                      edit.file(),
+                      name,
+                      BrokerSettings.isSecret(name)
+                          ? ""
+                          : ": " + BrokerSettings.withoutCredentials(found)));
+        }
+        edit.put(name, value);
+        restarted.add(node);
+      }
+      removeSeeds(edit, before, plan, node);
+      edits.add(edit);
+    }
+    for (SettingsEdit edit : edits) {
+      report.accept((edit.save() ? "changed: " : "unchanged: ") + edit.file());
+    }
+    notes.forEach(report);
+    return restarted.stream().distinct().toList();
+  }
+
+  /** The seeds of the plan replace the removed ones, so that a node never runs out of seeds. */
+  private static void removeSeeds(
+      SettingsEdit edit, SetupPlan before, SetupPlan plan, PlannedNode node) throws IOException {
+    List<String> gone = new ArrayList<>(before.addresses(CLUSTER_PORT));
+    gone.removeAll(plan.addresses(CLUSTER_PORT));
+    Set<String> seeds =
+        new LinkedHashSet<>(
+            CLUSTER_SEEDS.parse(edit.values().getOrDefault(CLUSTER_SEEDS.name(), "")));
+    if (seeds.removeAll(gone)) {
+      plan.seedsOf(node).forEach(seed -> seeds.add(seed.address(CLUSTER_PORT)));
+      edit.put(CLUSTER_SEEDS.name(), Optional.of(String.join(",", seeds)));
+    }
+  }
+
+  /** Names the settings that were edited in these folders, since a new folder lacks those edits. */
+  void reportEdits(SetupPlan plan, List<PlannedNode> nodes) throws IOException {
+    for (PlannedNode node : nodes) {
+      try {
+        SettingsEdit edit = new SettingsEdit(file(node), reader);
+        Map<String, String> planned = NodeSettings.values(plan, node);
+        List<String> edited =
+            edit.values().keySet().stream()
+                .filter(name -> !NodeSettings.isDecided(name) && !node.own().containsKey(name))
+                .filter(name -> !edit.has(name, Optional.ofNullable(planned.get(name))))
+                .sorted()
+                .toList();
+        if (!edited.isEmpty()) {
+          report.accept(
+              "not copied: %s has its own %s; --set without a host gives a setting to all nodes"
+                  .formatted(file(node), String.join(", ", edited)));
+        }
+      } catch (StreamException e) {
+        report.accept("not compared with the new folders: " + e.getMessage());
+      }
+    }
+  }
+
+  private Path file(PlannedNode node) {
+    return root.resolve(node.folder()).resolve(NodeSettings.FILE);
+  }
+}
