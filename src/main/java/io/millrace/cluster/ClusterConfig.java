@@ -7,14 +7,17 @@ import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * The checked cluster settings of this node.
  *
  * @param seeds the addresses where members are looked for
+ * @param configured the seeds as the setting spells them, by their addresses in {@code seeds}
  * @param discovery this node's address for discovery; the port is never 0
  * @param bus this node's address for messages on the bus; the port is never 0
  * @param tls TLS of the bus, if it is configured
@@ -22,6 +25,7 @@ import java.util.Optional;
  */
 public record ClusterConfig(
     List<HostPort> seeds,
+    Map<HostPort, HostPort> configured,
     HostPort discovery,
     HostPort bus,
     Optional<ClusterTls> tls,
@@ -29,6 +33,15 @@ public record ClusterConfig(
 
   public ClusterConfig {
     seeds = List.copyOf(seeds);
+    configured = Map.copyOf(configured);
+  }
+
+  /**
+   * An address as {@code cluster.seeds} spells it. The lowest seed founds the cluster, so all nodes
+   * must compare the same spellings.
+   */
+  HostPort asConfigured(HostPort address) {
+    return configured.getOrDefault(address, address);
   }
 
   /** Whether the settings make this node part of a cluster. */
@@ -42,10 +55,15 @@ public record ClusterConfig(
    * @throws StreamException INVALID_CONFIG or POLICY_VIOLATION with what to change
    */
   public static ClusterConfig of(SettingValues settings) {
+    return of(settings, LoopbackName.SYSTEM);
+  }
+
+  static ClusterConfig of(SettingValues settings, LoopbackName.Network network) {
     String host = settings.get(ClusterSettings.CLUSTER_HOST);
     boolean isPrivate = settings.get(ClusterSettings.CLUSTER_PRIVATE_NETWORK);
     // In a private network the name may resolve only later; the start waits for that.
-    Optional<InetAddress> address = isPrivate ? lookUp(host) : Optional.of(resolve(host));
+    Optional<InetAddress> address =
+        isPrivate ? network.find(host) : Optional.of(resolve(host, network));
     if (address.filter(InetAddress::isAnyLocalAddress).isPresent()) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
@@ -65,32 +83,40 @@ public record ClusterConfig(
               ClusterSettings.CLUSTER_BUS_PORT,
               ClusterSettings.CLUSTER_PRIVATE_NETWORK));
     }
-    HostPort discovery = new HostPort(host, port(settings, ClusterSettings.CLUSTER_PORT, host));
-    return new ClusterConfig(
+    List<HostPort> seeds =
         settings.get(ClusterSettings.CLUSTER_SEEDS).stream()
             .map(seed -> HostPort.parse(ClusterSettings.CLUSTER_SEEDS.name(), seed))
-            .map(
-                seed ->
-                    address.filter(own -> seed.isAt(own, discovery.port())).isPresent()
-                        ? discovery
-                        : seed)
-            .toList(),
+            .toList();
+    HostPort named = new HostPort(host, settings.get(ClusterSettings.CLUSTER_PORT));
+    // Only a private network allows an address that other machines reach.
+    Optional<String> real =
+        isPrivate
+            ? LoopbackName.of(network, named, seeds).flatMap(LoopbackName::realAddress)
+            : Optional.empty();
+    String bound = real.orElse(host);
+    HostPort discovery = new HostPort(bound, port(settings, ClusterSettings.CLUSTER_PORT, bound));
+    Optional<InetAddress> own = real.isPresent() ? network.find(bound) : address;
+    List<HostPort> reached = new ArrayList<>();
+    Map<HostPort, HostPort> configured = new HashMap<>();
+    for (HostPort seed : seeds) {
+      boolean isMoved = real.isPresent() && network.find(seed.host()).equals(address);
+      HostPort moved = isMoved ? new HostPort(bound, seed.port()) : seed;
+      reached.add(
+          own.filter(at -> moved.isAt(at, discovery.port())).isPresent() ? discovery : moved);
+      configured.putIfAbsent(reached.get(reached.size() - 1), seed);
+    }
+    return new ClusterConfig(
+        reached,
+        configured,
         discovery,
-        new HostPort(host, port(settings, ClusterSettings.CLUSTER_BUS_PORT, host)),
+        new HostPort(bound, port(settings, ClusterSettings.CLUSTER_BUS_PORT, bound)),
         ClusterTls.of(settings),
         settings.get(ClusterSettings.CLUSTER_FRAME_MAX_BYTES));
   }
 
-  private static Optional<InetAddress> lookUp(String host) {
-    try {
-      return Optional.of(InetAddress.getByName(host));
-    } catch (UnknownHostException e) {
-      return Optional.empty();
-    }
-  }
-
-  private static InetAddress resolve(String host) {
-    return lookUp(host)
+  private static InetAddress resolve(String host, LoopbackName.Network network) {
+    return network
+        .find(host)
         .orElseThrow(
             () ->
                 new StreamException(
@@ -108,7 +134,7 @@ public record ClusterConfig(
     if (given != 0) {
       return given;
     }
-    InetAddress address = resolve(host);
+    InetAddress address = resolve(host, LoopbackName.SYSTEM);
     try {
       return PortReservation.reserve(address);
     } catch (IOException e) {

@@ -58,13 +58,16 @@ public final class ClusterJoiner {
     long beganNanos = TimeSource.SYSTEM.monotonicNanos();
     for (int round = 0; ; round++) {
       Map<HostPort, NodeIdentity> answers = answers();
+      ClusterConfig config = node.config();
+      Map<HostPort, NodeIdentity> bySeed = new HashMap<>();
+      answers.forEach((address, answer) -> bySeed.put(config.asConfigured(address), answer));
       JoinDecision decision =
           JoinDecision.decide(
               node.self().clusterId(),
               founding.bootstrap(),
-              node.config().discovery(),
-              node.config().seeds(),
-              answers);
+              config.asConfigured(config.discovery()),
+              config.seeds().stream().map(config::asConfigured).toList(),
+              bySeed);
       if (rejoins) {
         decision = decision.toRejoin();
       } else if (decision instanceof JoinDecision.Found) {

@@ -5,6 +5,7 @@ import io.millrace.cluster.HostPort;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.KafkaListener;
 import io.millrace.model.config.KafkaListeners;
 import io.millrace.model.config.Setting;
@@ -38,14 +39,16 @@ final class AdvertisedEndpoints {
     List<BrokerEndpoint> endpoints = new ArrayList<>();
     HostPort bus = config.bus();
     endpoints.add(new BrokerEndpoint(BrokerListener.BUS, bus.host(), bus.port()));
+    // The bus may be at an address instead, which the certificate for clients lacks.
+    HostPort named = new HostPort(settings.get(ClusterSettings.CLUSTER_HOST), bus.port());
     for (KafkaListener listener : KafkaListeners.of(settings)) {
       KafkaListener.Address bound = listener.address();
       if (bound.port() != NO_LISTENER || listener.advertised().isPresent()) {
-        endpoints.add(kafka(listener, reachable(bound.host(), bus), bound.port()));
+        endpoints.add(kafka(listener, reachable(bound.host(), named), bound.port()));
       }
     }
-    add(endpoints, BrokerListener.TCP, Listener.TCP, settings, bus);
-    add(endpoints, BrokerListener.HTTP, Listener.HTTP, settings, bus);
+    add(endpoints, BrokerListener.TCP, Listener.TCP, settings, named);
+    add(endpoints, BrokerListener.HTTP, Listener.HTTP, settings, named);
     return endpoints;
   }
 
