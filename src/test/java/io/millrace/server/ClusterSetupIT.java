@@ -115,6 +115,8 @@ final class ClusterSetupIT {
     // given
     Map<String, String> files = contents();
     String password = files.get("admin.password").strip();
+    assertThat(files.get("node-1/server.yaml"))
+        .contains("security.admin.password.apply: \"changed\"");
 
     // when // then
     for (Map.Entry<String, String> file : files.entrySet()) {

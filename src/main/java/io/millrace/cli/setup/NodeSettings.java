@@ -78,6 +78,7 @@ public final class NodeSettings {
     settings.put("cluster.tls.ca", inFolder(NODES_AUTHORITY));
     settings.put("security.mode", "enforce");
     settings.put("security.admin.password.file", inFolder(PASSWORD));
+    settings.put("security.admin.password.apply", "changed");
     settings.put("tls.certificate.file", inFolder(Authority.Kind.LISTENERS.certificateFile));
     settings.put("tls.key.file", inFolder(Authority.Kind.LISTENERS.keyFile));
     for (String listener : List.of("tcp", "http", "kafka")) {
