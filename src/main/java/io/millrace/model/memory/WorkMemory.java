@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each {@link Use} has a queue, and small computations have one of their own. The first of a
  * queue passes if the pool has room, or else within an eighth of the pool that its queue always
  * has. At the latest it passes alone, when the earlier ones of its queue have released.
+ *
+ * <p>Within a queue, JSON and other work take turns. A conversion is short, and a write would
+ * otherwise wait for the scans of all readers.
  *
  * <p>So no queue waits for another. There is no deadlock as long as a holder waits only for a later
  * {@link Use} than its own, and never for a client.
@@ -52,15 +56,34 @@ public final class WorkMemory {
 
   private static final class Queue {
     private final int partOfPool;
-    private final Set<Reservation> waiting = new LinkedHashSet<>();
+    private final Set<Reservation> json = new LinkedHashSet<>();
+    private final Set<Reservation> others = new LinkedHashSet<>();
+    private boolean isTurnOfJson = true;
     private long heldBytes;
 
     Queue(int partOfPool) {
       this.partOfPool = partOfPool;
     }
 
+    int waiting() {
+      return json.size() + others.size();
+    }
+
     Reservation first() {
-      return waiting.iterator().next();
+      boolean isJson = others.isEmpty() || (isTurnOfJson && !json.isEmpty());
+      return (isJson ? json : others).iterator().next();
+    }
+
+    Reservation takeFirst() {
+      Reservation first = first();
+      isTurnOfJson = others.contains(first);
+      remove(first);
+      return first;
+    }
+
+    void remove(Reservation reservation) {
+      json.remove(reservation);
+      others.remove(reservation);
     }
   }
 
@@ -86,19 +109,23 @@ public final class WorkMemory {
 
   /** Reserves memory, now or in its turn. The caller releases it, also if it stops waiting. */
   public Reservation reserve(Use use, long sizeBytes) {
+    return reserve(use, sizeBytes, queue -> queue.others);
+  }
+
+  private Reservation reserve(Use use, long sizeBytes, Function<Queue, Set<Reservation>> line) {
     Reservation granted = tryReserve(use, sizeBytes);
     if (granted != null) {
       return granted;
     }
     Queue queue = queueOf(use, sizeBytes);
     Reservation reservation = new Reservation(queue, sizeBytes, State.WAITING);
-    change(() -> queue.waiting.add(reservation));
+    change(() -> line.apply(queue).add(reservation));
     return reservation;
   }
 
   /** Reserves the memory to decode or write JSON of this size. */
   public Reservation reserveForJson(long sizeBytes) {
-    return reserve(Use.COMPUTING, JSON_EXPANSION * sizeBytes);
+    return reserve(Use.COMPUTING, JSON_EXPANSION * sizeBytes, queue -> queue.json);
   }
 
   /** Whether JSON of this size needs a reservation. */
@@ -113,7 +140,7 @@ public final class WorkMemory {
     }
     Queue queue = queueOf(use, sizeBytes);
     synchronized (this) {
-      if (!queue.waiting.isEmpty() || !fits(queue, sizeBytes)) {
+      if (queue.waiting() > 0 || !fits(queue, sizeBytes)) {
         return null;
       }
       count(queue, sizeBytes);
@@ -132,7 +159,7 @@ public final class WorkMemory {
 
   /** The number of reservations that wait. */
   public synchronized int waiting() {
-    return queues.stream().mapToInt(queue -> queue.waiting.size()).sum();
+    return queues.stream().mapToInt(Queue::waiting).sum();
   }
 
   private static long freeBytes(Use use) {
@@ -171,9 +198,8 @@ public final class WorkMemory {
     synchronized (this) {
       change.run();
       for (Queue queue : queues) {
-        while (!queue.waiting.isEmpty() && fits(queue, queue.first().sizeBytes)) {
-          Reservation next = queue.first();
-          queue.waiting.remove(next);
+        while (queue.waiting() > 0 && fits(queue, queue.first().sizeBytes)) {
+          Reservation next = queue.takeFirst();
           count(queue, next.sizeBytes);
           next.state = State.GRANTED;
           notices.add(next.notice);
@@ -257,7 +283,7 @@ public final class WorkMemory {
             if (isGranted()) {
               count(own, -sizeBytes);
             }
-            own.waiting.remove(this);
+            own.remove(this);
             state = State.RELEASED;
           });
     }

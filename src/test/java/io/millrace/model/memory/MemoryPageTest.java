@@ -55,6 +55,7 @@ final class MemoryPageTest {
       - Work that finds no room waits, and passes in the order of arrival. `millrace_memory_waiting` counts it.
       - A connection is not read while its message waits.
       - Small scans and messages do not wait behind large ones.
+      - JSON messages and scans take turns, so a write does not wait for all scans before it.
       - A compressed record counts with its decompressed size, up to `decompression.max.bytes`.
       - Work that is larger than the pool runs without other large work.
       - Records that wait for other nodes or for a scan use half of the pool at most.

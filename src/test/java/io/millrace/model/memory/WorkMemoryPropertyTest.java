@@ -48,6 +48,27 @@ final class WorkMemoryPropertyTest {
     assertThat(large.isWaiting()).isTrue();
   }
 
+  @Test
+  void shouldLetJsonAndScansTakeTurns() {
+    // given
+    WorkMemory pool = new WorkMemory(() -> POOL_BYTES);
+    Reservation running = pool.reserve(Use.COMPUTING, POOL_BYTES);
+    List<String> order = new ArrayList<>();
+    for (String name : List.of("scan 1", "scan 2", "scan 3")) {
+      pool.reserve(Use.COMPUTING, POOL_BYTES).useOnce(Runnable::run, () -> order.add(name));
+    }
+    for (String name : List.of("write 1", "write 2")) {
+      pool.reserveForJson(2 << 20).useOnce(Runnable::run, () -> order.add(name));
+    }
+
+    // when
+    running.release();
+
+    // then
+    assertThat(order).containsExactly("write 1", "scan 1", "write 2", "scan 2", "scan 3");
+    assertThat(pool.usedBytes()).isZero();
+  }
+
   private static final class World {
     private final int seed;
     private final Random random;
