@@ -49,6 +49,7 @@ public final class MemoryProblems implements ProblemSource {
       if (!isFull(usage)) {
         fullSinceNanos.remove(budget);
       } else if (budget.kind() == Budget.Kind.LASTING
+          || budget == Budget.WORK // The pool measures the time itself.
           || nowNanos - fullSinceNanos.computeIfAbsent(budget, first -> nowNanos)
               >= LASTING_NANOS) {
         problems.add(problem(usage, usages));
@@ -64,7 +65,7 @@ public final class MemoryProblems implements ProblemSource {
       case PRODUCERS, SIEVES, WRITES, REQUESTS, RESPONSES -> percent >= 90;
       // The last quarter is only for small tables.
       case TABLES -> percent >= 70;
-      case WORK -> plan.work().waiting() > 0;
+      case WORK -> plan.work().waitedNanos() >= LASTING_NANOS;
       // These fill their memory in ordinary use.
       case SCHEMAS, KEY_INDEXES, COMPACTION -> false;
     };

@@ -8,13 +8,14 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.memory.Budget;
 import io.millrace.model.memory.MemoryPlan;
+import io.millrace.model.memory.WorkMemory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 final class MemoryProblemsTest implements TimeSource {
-  private final MemoryPlan plan = new MemoryPlan(BrokerSettings.of(Map.of()), 256 << 20, 0);
+  private final MemoryPlan plan = new MemoryPlan(BrokerSettings.of(Map.of()), 256 << 20, 0, this);
   private final MemoryProblems rule = new MemoryProblems(new NodeId(1), plan, this);
   private long nowNanos;
 
@@ -55,6 +56,27 @@ final class MemoryProblemsTest implements TimeSource {
 
     // then
     assertThat(subjects()).containsExactly("node 1", "budget writes");
+  }
+
+  @Test
+  void shouldNameWaitingWorkAtTheFirstLookButNotTwoBursts() {
+    // given
+    plan.work().reserve(WorkMemory.Use.COMPUTING, 64 << 20);
+    WorkMemory.Reservation first = plan.work().reserve(WorkMemory.Use.COMPUTING, 64 << 20);
+
+    // when
+    nowNanos += TimeUnit.SECONDS.toNanos(20);
+
+    // then
+    assertThat(subjects()).containsExactly("node 1", "budget work");
+
+    // when
+    first.release();
+    nowNanos += TimeUnit.SECONDS.toNanos(60);
+    plan.work().reserve(WorkMemory.Use.COMPUTING, 64 << 20);
+
+    // then
+    assertThat(subjects()).isEmpty();
   }
 
   private List<String> subjects() {

@@ -2,6 +2,7 @@ package io.millrace.model.memory;
 
 import io.millrace.model.Metrics;
 import io.millrace.model.StateMemory;
+import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -43,7 +44,7 @@ public final class MemoryPlan {
   private final long allMinimumsBytes;
   private final long totalBytes;
 
-  private final WorkMemory work = new WorkMemory(this::workLimitBytes);
+  private final WorkMemory work;
   private volatile Runnable shrinkCache = () -> {};
 
   /** The figures of one budget at one moment. */
@@ -63,6 +64,11 @@ public final class MemoryPlan {
   }
 
   public MemoryPlan(SettingValues settings, long heapBytes, long directBytes) {
+    this(settings, heapBytes, directBytes, TimeSource.SYSTEM);
+  }
+
+  public MemoryPlan(SettingValues settings, long heapBytes, long directBytes, TimeSource time) {
+    this.work = new WorkMemory(this::workLimitBytes, time);
     this.heapBytes = heapBytes;
     this.directBytes = directBytes;
     for (Budget budget : ALL) {

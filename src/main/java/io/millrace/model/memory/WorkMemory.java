@@ -1,5 +1,6 @@
 package io.millrace.model.memory;
 
+import io.millrace.model.TimeSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -93,13 +94,20 @@ public final class WorkMemory {
   private final Queue small = new Queue(2);
   private final Queue large = new Queue(1);
   private final List<Queue> queues = List.of(arrived, small, kept, large);
+  private final TimeSource time;
   private volatile long usedBytes;
+  private long waitingSinceNanos;
 
   /**
    * @param limitBytes returns the present size of the pool, and takes no lock
    */
   public WorkMemory(LongSupplier limitBytes) {
+    this(limitBytes, TimeSource.SYSTEM);
+  }
+
+  WorkMemory(LongSupplier limitBytes, TimeSource time) {
     this.limitBytes = limitBytes;
+    this.time = time;
   }
 
   /** A pool in which nothing waits, for a part that runs without a node. */
@@ -119,7 +127,13 @@ public final class WorkMemory {
     }
     Queue queue = queueOf(use, sizeBytes);
     Reservation reservation = new Reservation(queue, sizeBytes, State.WAITING);
-    change(() -> line.apply(queue).add(reservation));
+    change(
+        () -> {
+          if (waiting() == 0) {
+            waitingSinceNanos = time.monotonicNanos();
+          }
+          line.apply(queue).add(reservation);
+        });
     return reservation;
   }
 
@@ -160,6 +174,11 @@ public final class WorkMemory {
   /** The number of reservations that wait. */
   public synchronized int waiting() {
     return queues.stream().mapToInt(Queue::waiting).sum();
+  }
+
+  /** The time for which work has been waiting without a break; 0 if none waits. */
+  public synchronized long waitedNanos() {
+    return waiting() == 0 ? 0 : time.monotonicNanos() - waitingSinceNanos;
   }
 
   private static long freeBytes(Use use) {
