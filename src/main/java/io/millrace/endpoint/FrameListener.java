@@ -101,8 +101,9 @@ public abstract class FrameListener extends ListenerVerticle {
             vertx,
             tickMs(),
             () -> {
-              tick();
+              // First, so that a connection whose pause ends now is not charged for that time.
               incomingRequests.tick();
+              tick();
             });
     NetServer bound = vertx.createNetServer(options);
     server = bound;

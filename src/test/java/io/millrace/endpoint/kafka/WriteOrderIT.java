@@ -9,9 +9,11 @@ import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.testing.Await;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -46,6 +48,30 @@ final class WriteOrderIT {
       // then
       assertThat(receive(client).throttleTimeMs()).isBetween(200_000, 231_000);
       node.time.skip(Duration.ofSeconds(231));
+      assertThat(outcome(client)).isEqualTo("NONE 1");
+    }
+  }
+
+  @Test
+  void shouldNotCountAPauseAgainstTheRequestThatItHasInterrupted() throws Exception {
+    // given two requests, of which one read ends within the second
+    limitTo(2);
+    ByteBuffer bytes = ByteBuffer.allocate(2_000);
+    for (int size : List.of(1_000, 1)) {
+      byte[] frame = RawKafkaClient.frame(ApiMessageType.PRODUCE, VERSION, 0, request("t", size));
+      bytes.putInt(frame.length).put(frame);
+    }
+    int cut = bytes.position() - 10;
+    try (RawKafkaClient client = node.connect()) {
+      client.sendRaw(Arrays.copyOf(bytes.array(), cut));
+      int pauseMs = receive(client).throttleTimeMs();
+      assertThat(pauseMs).isGreaterThan(60_000);
+
+      // when
+      client.sendRaw(Arrays.copyOfRange(bytes.array(), cut, bytes.position()));
+      node.time.skip(Duration.ofMillis(pauseMs));
+
+      // then
       assertThat(outcome(client)).isEqualTo("NONE 1");
     }
   }
@@ -124,16 +150,19 @@ final class WriteOrderIT {
   private static void send(RawKafkaClient client, String topic, int... valueBytes)
       throws IOException {
     for (int size : valueBytes) {
-      var data =
-          new PartitionProduceData()
-              .setRecords(
-                  MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[size])));
-      var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
-      request
-          .topicData()
-          .add(new TopicProduceData().setName(topic).setPartitionData(List.of(data)));
-      client.send(ApiMessageType.PRODUCE, VERSION, 0, request);
+      client.send(ApiMessageType.PRODUCE, VERSION, 0, request(topic, size));
     }
+  }
+
+  private static ProduceRequestData request(String topic, int valueBytes) {
+    var data =
+        new PartitionProduceData()
+            .setRecords(
+                MemoryRecords.withRecords(
+                    Compression.NONE, new SimpleRecord(new byte[valueBytes])));
+    var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
+    request.topicData().add(new TopicProduceData().setName(topic).setPartitionData(List.of(data)));
+    return request;
   }
 
   private static ProduceResponseData receive(RawKafkaClient client) throws IOException {
