@@ -29,7 +29,7 @@ stage() {
   mkdir "$to"
   tar -cf - --exclude=target --exclude=node_modules --exclude=millrace-data --exclude=dist "${FILES[@]}" | tar -xf - -C "$to"
   readme "packaging/readme/$1.md" | sed "s|scripts/millrace|$2|g; s|target/millrace.jar|$3/millrace.jar|g" >"$to/README.md"
-  sed "s|scripts/millrace|$2|g" docs/tour.md >"$to/docs/tour.md"
+  sed "s|scripts/millrace|$2|g" docs/start/command-line-tour.md >"$to/docs/start/command-line-tour.md"
   sed "s|^COPY target/|COPY |; /^COPY /s|scripts/|bin/|g; /podman build/s| \.\$| $3|" packaging/Containerfile >"$to/packaging/Containerfile"
 }
 

@@ -9,7 +9,7 @@
 #   scripts/faults.sh --list          their names, and what each does
 #   scripts/faults.sh --pauses [FAULT[:controller|:other] ...]
 #                                     the longest pause of each kind of Java and JavaScript client, on one cluster with default settings;
-#                                     see docs/development/fault-tests.md
+#                                     see docs/internals/fault-tests.md
 #
 # A fault counts only if it demonstrably bit; else its row says "not run". The exit code is 0 if every row is clean and within its goal,
 # 1 if one is not, and 3 if all that were run are, and some were not run.

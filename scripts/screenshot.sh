@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Retakes docs/console.png, with a broker of its own on free ports. It needs Chromium, the jar and the tests' classes (mvn package -DskipTests).
+# Retakes docs/images/console.png, with a broker of its own on free ports. It needs Chromium, the jar and the tests' classes (mvn package -DskipTests).
 #   scripts/screenshot.sh
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
@@ -23,4 +23,4 @@ http=${BASH_REMATCH[2]}
 scripts/millrace topic create flights --partitions 3 -b "$tcp"
 scripts/millrace produce flights --key-field origin data/flights.ndjson.gz -b "$tcp"
 "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -cp target/millrace.jar:target/test-classes \
-  io.millrace.process.ConsolePicture "http://$http" "$work/browser" docs/console.png
+  io.millrace.process.ConsolePicture "http://$http" "$work/browser" docs/images/console.png

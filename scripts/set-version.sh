@@ -24,6 +24,6 @@ set_after() {
 set_after '<artifactId>millrace[a-z-]*</artifactId>\s*<version>' pom.xml docs
 set_after '^  "version": "' package.json src/main/resources/io/millrace/javascript/package.json
 set_after '^(version|appVersion): ' packaging/helm/millrace/Chart.yaml
-set_after '\bmillrace:' packaging/kubernetes.yaml docs/testcontainers.md
+set_after '\bmillrace:' packaging/kubernetes.yaml docs/build/testing.md
 # A released section keeps its heading.
 set_after '^## (?=\S+-SNAPSHOT$)' CHANGELOG.md

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Bank accounts by event sourcing. Each event is an amount, and its key is the account. The guide
- * docs/event-sourcing.md creates the topic and runs this.
+ * docs/build/event-sourcing.md creates the topic and runs this.
  */
 public record Accounts(BlockingConsumer consumer, BlockingProducer producer) {
   private static final String TOPIC = "accounts";

@@ -8,7 +8,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 source scripts/lib/changes.sh
 
-readonly TABLE=docs/development/long-runs.md
+readonly TABLE=docs/internals/long-runs.md
 
 # step NAME LIMIT-IN-MINUTES COMMAND...
 step() { echo "$1 $(($2 * 60)) scripts/check/maven.sh build && ${*:3}"; }

@@ -9,7 +9,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/prerequisites.sh
 source scripts/lib/prerequisites.sh
 
-[[ $# -gt 0 ]] || set -- README.md docs/tutorials/*.md
+[[ $# -gt 0 ]] || set -- README.md docs/start/{live-page,java-service,three-node-cluster,secure-cluster}.md
 [[ -f target/millrace.jar ]] || fail 'target/millrace.jar is missing; build it with: mvn -q -Pquick package'
 can_run 'the README and the tutorials' chromium npm curl certutil:libnss3-tools || exit 0
 for port in 3000 707{0,1,2} 808{0,1,2} 909{2,3,4} 70{8,9}0 7100 8090 81{0,1}0 91{0,1,2}2 78{0,1,2,3}{0,1}; do

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the example chat behind nginx, with the configuration of docs/reverse-proxy.md. Screenshots and logs go to target/chat.
+# Runs the example chat behind nginx, with the configuration of docs/operate/reverse-proxy.md. Screenshots and logs go to target/chat.
 #
 #   scripts/full.d/48-chat.sh [build] [users] [crowd] [url]
 #

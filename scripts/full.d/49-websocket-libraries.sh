@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Eight WebSocket libraries with their default options read a backlog by URL, lose their node, and resume through another. Then the examples
-# of docs/websocket.md run, with those for Python and OkHttp.
+# of docs/build/websocket.md run, with those for Python and OkHttp.
 #
 # It needs the jar and the tests' classes: mvn package -DskipTests.
 set -euo pipefail

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The Debezium recipe of docs/recipes.md, with Debian's PostgreSQL and Kafka Connect. Its lookup must follow a row through the snapshot,
+# The Debezium recipe of docs/build/integrations.md, with Debian's PostgreSQL and Kafka Connect. Its lookup must follow a row through the snapshot,
 # an update and a deletion. All runs in namespaces that end with the script, so the recipe keeps its ports. It needs root.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -27,7 +27,7 @@ source scripts/lib/local-run.sh
 trap end_run EXIT
 trap 'exit 130' INT TERM HUP
 PATH=$PWD/scripts:$postgres:$PATH
-recipe=$(sed -n '/^## Change data capture/,/^## Exactly/p' docs/recipes.md)
+recipe=$(sed -n '/^## Change data capture/,/^## Exactly/p' docs/build/integrations.md)
 cd "$NODES_DIR"
 ip link set lo up
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The configurations of docs/collecting.md with Debian's rsyslog, syslog-ng and collectd, against a broker that demands authentication.
+# The configurations of docs/build/collecting-logs-and-metrics.md with Debian's rsyslog, syslog-ng and collectd, against a broker that demands authentication.
 # Both shippers must deliver every line of a log, also those that are written while the broker restarts.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Real Java and JavaScript workers on three nodes crash, hang, pause and are redeployed, while a node stops and one is killed. The verdict is
-# by what the handlers saw. See "Queue worker tests" in docs/development/testing.md.
+# by what the handlers saw. See "Queue worker tests" in docs/internals/testing.md.
 #
 # It needs Node, the jar and the tests' classes: mvn package -DskipTests.
 # Environment: WORKERS_SEED (ten times the day of the year), the first seed; WORKERS_SEEDS (3), how many.

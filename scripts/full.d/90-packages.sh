@@ -57,7 +57,7 @@ cd "/$1"
 $2 serve --data "$(mktemp -d)" >/tmp/tour.log 2>&1 &
 broker=$!
 until grep -q 'is ready: ' /tmp/tour.log; do kill -0 "$broker" || { cat /tmp/tour.log; exit 1; }; sleep 0.1; done
-sed -n 's/^\$ //p' docs/tour.md >/tmp/tour
+sed -n 's/^\$ //p' docs/start/command-line-tour.md >/tmp/tour
 while IFS= read -r -u 3 command; do
   echo "\$ $command"
   eval "$command"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Packages the clients as docs/clients.md says, and lets a program that depends on each write and read a record: the Java client from a Maven
+# Packages the clients as docs/build/http-api.md says, and lets a program that depends on each write and read a record: the Java client from a Maven
 # repository of its own, the JavaScript client from the file of "npm pack", with TypeScript's check of its types.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -20,7 +20,7 @@ maven -Pquick,client install
 find "$work/repository/io/millrace" -name '*.jar' -printf '%f, %s bytes\n' | sort
 
 # first_block LANGUAGE   of the guide to the Java client
-first_block() { awk -v fence='```' -v language="$1" 'inside && $0 == fence { exit } inside; $0 == fence language { inside = 1 }' docs/java.md; }
+first_block() { awk -v fence='```' -v language="$1" 'inside && $0 == fence { exit } inside; $0 == fence language { inside = 1 }' docs/build/java-client.md; }
 
 # With the plain artifact: 91-spring-boot.sh runs the shaded one.
 mkdir -p "$work/app/src/main/java"
@@ -41,7 +41,7 @@ in_javascript() {
   mkdir "$work/js" && cd "$work/js"
   npm install --silent --no-fund --no-audit "$work"/millrace-*.tgz typescript@5
   # shellcheck disable=SC2154
-  sed -n '/^```js$/,/^```$/{/^```/!p}' "$root/docs/clients.md" | sed "s|'http://.*/millrace.js'|'millrace'|; s|127.0.0.1:8080|$http|; \$aexport {};" >app.mts
+  sed -n '/^```js$/,/^```$/{/^```/!p}' "$root/docs/build/http-api.md" | sed "s|'http://.*/millrace.js'|'millrace'|; s|127.0.0.1:8080|$http|; \$aexport {};" >app.mts
   npx tsc --strict --module nodenext --target es2022 app.mts
   timeout 20 node --experimental-websocket app.mjs >said || [[ $? -eq 124 ]] # It would go on.
   grep '^JFK boarding$' said

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the JavaScript client from the file of "npm pack" and from a git URL. Each time an application in strict TypeScript runs in Node, and
-# as a page that Vite has built in Chromium. The programs of docs/javascript.md run too. The git URL gives the last commit.
+# as a page that Vite has built in Chromium. The programs of docs/build/javascript-client.md run too. The git URL gives the last commit.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 export CLIENT=javascript-package
@@ -12,7 +12,7 @@ if ! node --experimental-websocket -e WebSocket 2>/dev/null; then
   exit 0
 fi
 
-readonly GUIDE=$root/docs/javascript.md
+readonly GUIDE=$root/docs/build/javascript-client.md
 readonly BOOKED='3 seats, then APPEND_CONDITION_FAILED'
 export npm_config_audit=false npm_config_fund=false npm_config_loglevel=error npm_config_update_notifier=false
 

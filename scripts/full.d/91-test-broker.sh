@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs millrace-test as docs/reference/test-broker.md says, in a Maven repository of its own, and runs the tests of the projects in src/it
+# Installs millrace-test as docs/build/testing.md says, in a Maven repository of its own, and runs the tests of the projects in src/it
 # outside the clone, with the dependency of that page. Then, with nothing but the artifact: measures starts, starts four at once, starts without
 # a cache, and kills a test's JVM.
 #
@@ -49,7 +49,7 @@ project() {
   copy=$(mktemp -d -p "$work")
   cp -r "src/it/$1/." "$copy"
   # shellcheck disable=SC2016  # the fence of a block
-  sed -n '/^```xml$/,/^```$/{/^```/!p}' docs/reference/test-broker.md | sed -i '/<!-- millrace-test -->/r /dev/stdin' "$copy/pom.xml"
+  sed -n '/^```xml$/,/^```$/{/^```/!p}' docs/build/testing.md | sed -i '/<!-- millrace-test -->/r /dev/stdin' "$copy/pom.xml"
   maven -f "$copy/pom.xml" -DargLine="-Djava.io.tmpdir=$work/tmp" "${@:3}" test org.apache.maven.plugins:maven-dependency-plugin:3.11.0:tree |
     tee "$copy/log"
   has "Tests run: $2, Failures: 0, Errors: 0, Skipped: 0\$" "$copy/log"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows docs/java-vertx.md: builds and tests docs/examples/shop, sends it an order, and runs the guide's bridge in Vert.x 4.
+# Follows docs/build/vertx.md: builds and tests docs/examples/shop, sends it an order, and runs the guide's bridge in Vert.x 4.
 # It needs the compiled classes, target/millrace.jar and Chromium.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -48,7 +48,7 @@ page() {
       '1: lamp, STANDARD' '2: desk, STANDARD' '3: chair, STANDARD'
 }
 
-# The steps of docs/schemas.md, once the page is open.
+# The steps of docs/build/schema-registry.md, once the page is open.
 change_schema() {
   export MILLRACE_REGISTRY=http://$http/registry
   read -r &&
@@ -80,8 +80,8 @@ maven -f "$work/shop/pom.xml" -Dmillrace.test.cache.dir= package
 grep 'Tests run: [1-9]' "$work"/shop/target/surefire-reports/*.txt
 
 mkdir -p "$work/bridge/src/main/java"
-block java docs/java-vertx.md >"$work/bridge/src/main/java/Bridged.java"
-block xml docs/java.md |
+block java docs/build/vertx.md >"$work/bridge/src/main/java/Bridged.java"
+block xml docs/build/java-client.md |
   sed "s|<dependencies>|&<dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>$VERTX_4</version></dependency>|" >"$work/bridge/pom.xml"
 maven -f "$work/bridge/pom.xml" compile dependency:copy-dependencies
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A cluster grows old: three nodes with four loops, TLS and log-ins carry transactions, compaction, queues, tiers, a link and WebSocket
 # readers, while clients, groups, topics and two of the nodes come and go. Applications must miss nothing, nothing may grow by more than a
-# tenth in the last two thirds of the run, and each warning must have a cause. See "Soak test" in docs/development/testing.md.
+# tenth in the last two thirds of the run, and each warning must have a cause. See "Soak test" in docs/internals/testing.md.
 #
 #   98-aging.sh             runs, and gives the verdict
 #   98-aging.sh --verdict   only judges the files of a run, also of one that goes on

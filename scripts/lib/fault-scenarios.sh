@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The faults of docs/reliability.md, to be sourced by scripts/faults.sh: prepare_X changes what the cluster is started with,
+# The faults of docs/operate/durability.md, to be sourced by scripts/faults.sh: prepare_X changes what the cluster is started with,
 # fault_X injects, sets EVIDENCE to what shows that it bit, and heals. Nodes are named by number, ended by pid.
 
 scenario_names() { declare -F | sed -n 's/^declare -f fault_//p' | grep -vx quick; }

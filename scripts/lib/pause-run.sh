@@ -69,7 +69,7 @@ start_program() {
 
 # The manual's configuration, without TLS.
 start_proxy() {
-  sed -n '/^defaults/,/node3/p' docs/reverse-proxy.md |
+  sed -n '/^defaults/,/node3/p' docs/operate/reverse-proxy.md |
     sed "s/bind .*/bind $PROXY_ADDRESS/; s/10\.0\.2\./$LAB_NET./; /X-Forwarded-Proto/d" >"$NODES_DIR/haproxy.cfg"
   start_program haproxy haproxy -n 2000 -db -f "$NODES_DIR/haproxy.cfg"
 }

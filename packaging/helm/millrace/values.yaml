@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains these values.
+# docs/operate/kubernetes.md explains these values.
 image:
   repository: millrace
   # Defaults to the chart's version.
@@ -17,7 +17,7 @@ fullnameOverride: ""
 nodes: 3
 clusterDomain: cluster.local
 
-# The persistent volume of each node. To change it later, follow docs/kubernetes.md.
+# The persistent volume of each node. To change it later, follow docs/operate/kubernetes.md.
 storage:
   size: 20Gi
   className: ""

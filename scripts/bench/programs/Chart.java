@@ -7,13 +7,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The chart of docs/benchmarks.md, drawn from the table of measures on that page.
+ * The chart of docs/reference/benchmarks.md, drawn from the table of measures on that page.
  *
  * <pre>java scripts/bench/programs/Chart.java</pre>
  */
 final class Chart {
-  private static final Path PAGE = Path.of("docs/benchmarks.md");
-  private static final Path CHART = Path.of("docs/benchmarks.svg");
+  private static final Path PAGE = Path.of("docs/reference/benchmarks.md");
+  private static final Path CHART = Path.of("docs/images/benchmarks.svg");
   private static final Pattern ROW =
       Pattern.compile("\\| (.+?) \\| (.+?) \\| .*\\| ([\\d.]+) \\(([\\d.]+)-([\\d.]+)\\) \\|");
   private static final int WIDTH = 820;

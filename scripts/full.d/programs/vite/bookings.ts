@@ -1,4 +1,4 @@
-// An application of the installed package, for Node and for a page. It needs the topic and the schemas of docs/javascript.md.
+// An application of the installed package, for Node and for a page. It needs the topic and the schemas of docs/build/javascript-client.md.
 import { Millrace, MillraceError, type Condition, type Reader } from 'millrace';
 
 interface Booking {

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DesignDocumentTest {
 
   private static final Path DESIGN = Path.of("DESIGN.md");
-  private static final Path PACKAGES = Path.of("docs/development/packages.md");
+  private static final Path PACKAGES = Path.of("docs/internals/packages.md");
   private static final Path AS_IT_SHOULD_BE = Path.of("target/package-table.md");
   private static final Path MAIN = Path.of("src/main/java/io/millrace");
   private static final Path TESTS = Path.of("src/test/java/io/millrace");
@@ -109,13 +109,13 @@ class DesignDocumentTest {
       strings = {
         "DESIGN.md",
         "CONTRIBUTING.md",
-        "docs/development/checks.md",
-        "docs/development/design-notes.md",
-        "docs/development/fault-tests.md",
-        "docs/development/raft-library.md",
-        "docs/development/recipes.md",
-        "docs/development/rules.md",
-        "docs/development/testing.md"
+        "docs/internals/checks.md",
+        "docs/internals/design-notes.md",
+        "docs/internals/fault-tests.md",
+        "docs/internals/raft-library.md",
+        "docs/internals/recipes.md",
+        "docs/internals/rules.md",
+        "docs/internals/testing.md"
       })
   void shouldNameOnlyClassesThatExist(String page) throws IOException {
     // given

@@ -123,7 +123,7 @@ class ManualTest {
     Path manual = folder.resolve(kind);
     String readme = Files.readString(manual.resolve("README.md"));
     assertThat(readme).startsWith("# Millrace").doesNotContain("scripts/");
-    assertThat(manual.resolve("docs/tour.md"))
+    assertThat(manual.resolve("docs/start/command-line-tour.md"))
         .content()
         .contains("millrace topic list")
         .doesNotContain("scripts/");

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * packages below it, {@code *} means every package and every library.
  *
  * <p>A package that is not in this table may not exist; an import that is not in its row may not be
- * written. The table in docs/development/packages.md is compared with this one: to change a row,
+ * written. The table in docs/internals/packages.md is compared with this one: to change a row,
  * change both.
  */
 final class PackagePlan {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TestRulesTest {
 
-  private static final Path SKIPPED_TESTS = Path.of("docs/development/rules.md");
+  private static final Path SKIPPED_TESTS = Path.of("docs/internals/rules.md");
   private static final Pattern ENTRY =
       Pattern.compile(
           "^\\| `(?<test>[A-Za-z0-9_.]+)` \\| (?<reason>.{20,}) \\|$", Pattern.MULTILINE);

@@ -23,7 +23,7 @@ final class CommandsPageTest {
       # Command-line reference
 
       This page lists every command and option of the `millrace` CLI. It is generated from the \
-      texts that `--help` prints. The [command-line guide](../command-line.md) covers common \
+      texts that `--help` prints. The [command-line guide](../start/command-line.md) covers common \
       tasks. Every command accepts `--help` and `--debug`. Where a command lists `--output` \
       without describing it, its values are `text`, the default, and `json`.
       """;

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands and the program of docs/event-sourcing.md, on a broker with an object store. */
+/**
+ * The commands and the program of docs/build/event-sourcing.md, on a broker with an object store.
+ */
 final class EventSourcingGuideIT {
   private static final String COMMAND = "scripts/millrace ";
   private static final List<String> IDS = IntStream.range(0, 20).mapToObj(i -> "a" + i).toList();
@@ -126,7 +128,7 @@ final class EventSourcingGuideIT {
 
   /** The commands of a section, each as its words. */
   private static List<String[]> commands(String section) throws IOException {
-    String guide = Files.readString(Path.of("docs/event-sourcing.md"));
+    String guide = Files.readString(Path.of("docs/build/event-sourcing.md"));
     return guide
         .split("\n## " + section + "\n")[1]
         .split("\n## ")[0]

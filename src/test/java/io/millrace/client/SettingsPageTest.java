@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** The reference of the Java client's settings, held against the settings themselves. */
 class SettingsPageTest {
-  private static final Path PAGE = Path.of("docs/reference/java-settings.md");
+  private static final Path PAGE = Path.of("docs/reference/java-client.md");
 
   private static String section(String title, List<Setting<?>> settings) {
     return "\n## %s\n\n| setting | default | meaning |\n|---|---|---|\n".formatted(title)

@@ -209,7 +209,7 @@ final class SplitFeaturesTest {
   void shouldAgreeWithTheManual() throws IOException {
     // when
     Stream<String> table =
-        Files.readAllLines(Path.of("docs/splitting.md")).stream()
+        Files.readAllLines(Path.of("docs/operate/splitting-topics.md")).stream()
             .dropWhile(line -> !line.startsWith("| feature | the split |"))
             .skip(2)
             .takeWhile(line -> line.startsWith("|"))

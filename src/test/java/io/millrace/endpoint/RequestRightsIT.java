@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the page about rights with those that the requests are registered with. */
 class RequestRightsIT {
-  private static final Path PAGE = Path.of("docs/reference/rights.md");
+  private static final Path PAGE = Path.of("docs/reference/permissions.md");
   private static final Path AS_IT_SHOULD_BE = Path.of("target/request-rights.md");
 
   @Test

@@ -143,7 +143,7 @@ final class Model {
     return position <= end(true);
   }
 
-  /** The lag of a group at this position, as docs/reference/http.md defines it. */
+  /** The lag of a group at this position, as docs/reference/http-api.md defines it. */
   long lag(long position) {
     boolean committed = readsCommitted(position);
     return read(position, committed).isEmpty() ? 0 : end(committed) - Math.max(position, start);

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The page of docs/clients.md that reads server-sent events. */
+/** The page of docs/build/http-api.md that reads server-sent events. */
 final class EventSourceGuideIT {
   @TempDir private Path folder;
 

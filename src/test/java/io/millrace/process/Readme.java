@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 
 /** The examples of the manual's tour, and of the pages that continue it. */
 final class Readme {
-  static final Path TOUR = Path.of("docs/tour.md");
-  static final Path CLIENTS = Path.of("docs/clients.md");
-  static final Path APPLICATIONS = Path.of("docs/applications.md");
+  static final Path TOUR = Path.of("docs/start/command-line-tour.md");
+  static final Path CLIENTS = Path.of("docs/build/http-api.md");
+  static final Path APPLICATIONS = Path.of("docs/build/filters-and-tables.md");
 
   private Readme() {}
 

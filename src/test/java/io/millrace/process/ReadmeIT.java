@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The manual's tour and docs/applications.md, run as they stand: each {@code $} line of a {@code
- * console} block is given to a shell, with the address of this test's broker added, and must print
- * what the page says, where {@code ...} is anything.
+ * The manual's tour and docs/build/filters-and-tables.md, run as they stand: each {@code $} line of
+ * a {@code console} block is given to a shell, with the address of this test's broker added, and
+ * must print what the page says, where {@code ...} is anything.
  */
 class ReadmeIT {
   private static final Path TOURS = Path.of("src", "test", "java", "io", "millrace", "process");
-  private static final Path JAVA = Path.of("docs/java.md");
+  private static final Path JAVA = Path.of("docs/build/java-client.md");
   private static final int STEPS_AT_LEAST = 15;
   private static final long STEP_SECONDS = 60;
 
@@ -44,7 +44,7 @@ class ReadmeIT {
     // given
     List<Step> steps = steps(Readme.TOUR);
     steps.addAll(steps(Readme.APPLICATIONS));
-    steps.addAll(steps(Path.of("docs/command-line.md")));
+    steps.addAll(steps(Path.of("docs/start/command-line.md")));
     assertThat(steps).hasSizeGreaterThanOrEqualTo(STEPS_AT_LEAST);
 
     // when // then
@@ -71,9 +71,7 @@ class ReadmeIT {
     // given
     String classPath = BrokerProcess.JAR + File.pathSeparator + folder;
     List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath));
-    List<List<String>> blocks = new ArrayList<>(Readme.blocks(JAVA, "java"));
-    blocks.addAll(Readme.blocks(Path.of("docs/java-services.md"), "java"));
-    for (List<String> block : blocks) {
+    for (List<String> block : Readme.blocks(JAVA, "java")) {
       String source = String.join("\n", block).replace("io.millrace.shaded.", "");
       String name = source.replaceFirst("(?s).*public class (\\w+).*", "$1.java");
       arguments.add(Files.writeString(folder.resolve(name), source).toString());

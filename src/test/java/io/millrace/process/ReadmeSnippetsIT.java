@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The {@code curl} lines and the JavaScript of docs/clients.md and docs/applications.md, run as
- * they stand against a broker.
+ * The {@code curl} lines and the JavaScript of docs/build/http-api.md and
+ * docs/build/filters-and-tables.md, run as they stand against a broker.
  */
 class ReadmeSnippetsIT {
   private static final String ADDRESS = "127.0.0.1:8080";

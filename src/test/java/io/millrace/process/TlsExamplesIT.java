@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * lines, a broker with the settings of its {@code serve} line, and clients of it.
  */
 class TlsExamplesIT {
-  private static final Path GUIDE = Path.of("docs/tls.md");
+  private static final Path GUIDE = Path.of("docs/operate/tls.md");
   private static final Pattern SETTING = Pattern.compile("--set (\\S+)=(\\S+)");
   private static final Pattern KAFKA_PORT = Pattern.compile("kafka localhost:(\\d+)");
   private static final long LIMIT_SECONDS = 60;

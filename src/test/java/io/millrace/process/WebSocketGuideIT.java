@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The examples of docs/websocket.md, on a node with authentication and compression. */
+/** The examples of docs/build/websocket.md, on a node with authentication and compression. */
 final class WebSocketGuideIT {
   @TempDir private Path folder;
   private TestNodes node;

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 /**
  * Real Java and JavaScript workers of three queues on three nodes, while workers and nodes fail.
  * The seed chooses settings, jobs and faults; the timing is the machine's. See "Queue worker tests"
- * in docs/development/testing.md.
+ * in docs/internals/testing.md.
  */
 public final class WorkersRun implements AutoCloseable {
   private static final int STEP_MS = 500;

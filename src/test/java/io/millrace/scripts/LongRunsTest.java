@@ -34,7 +34,7 @@ class LongRunsTest {
   void shouldHaveOneRowForEachScript() throws IOException {
     try (Stream<Path> files = Files.list(SCRIPTS)) {
       assertThat(rows().stream().map(row -> row.name() + ".sh"))
-          .as("the rows of docs/development/long-runs.md")
+          .as("the rows of docs/internals/long-runs.md")
           .containsExactlyInAnyOrderElementsOf(
               files
                   .filter(Files::isRegularFile)
@@ -142,7 +142,7 @@ class LongRunsTest {
   }
 
   private static List<Row> rows() throws IOException {
-    return Files.readAllLines(Path.of("docs/development/long-runs.md")).stream()
+    return Files.readAllLines(Path.of("docs/internals/long-runs.md")).stream()
         .dropWhile(line -> !line.equals("## The runs"))
         .filter(line -> line.startsWith("| `"))
         .map(line -> line.replace("`", "").split(" *\\| *", -1))

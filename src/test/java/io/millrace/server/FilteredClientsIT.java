@@ -437,7 +437,7 @@ class FilteredClientsIT {
     Tools.require(BrowserPage.CHROMIUM);
     // given
     String command =
-        Files.readAllLines(Path.of("docs/tour.md")).stream()
+        Files.readAllLines(Path.of("docs/start/command-line-tour.md")).stream()
             .filter(line -> line.startsWith("java docs/examples/"))
             .collect(Collectors.joining())
             .replaceFirst("http://\\S+", broker.uri("").toString());

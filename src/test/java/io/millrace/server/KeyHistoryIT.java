@@ -472,7 +472,7 @@ final class KeyHistoryIT {
   @Test
   void shouldRunTheGuideToEventSourcing() throws Exception {
     // given
-    String guide = Files.readString(Path.of("docs/event-sourcing.md"));
+    String guide = Files.readString(Path.of("docs/build/event-sourcing.md"));
     command(guide.replaceFirst("(?s).*?scripts/millrace ([^\n]*).*", "$1"));
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 

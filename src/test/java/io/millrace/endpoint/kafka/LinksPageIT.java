@@ -22,9 +22,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The blocks of docs/links.md, run as they stand, with single nodes for all its clusters. */
+/**
+ * The blocks of docs/operate/cluster-links.md, run as they stand, with single nodes for all its
+ * clusters.
+ */
 class LinksPageIT {
-  private static final Path PAGE = Path.of("docs/links.md");
+  private static final Path PAGE = Path.of("docs/operate/cluster-links.md");
 
   @TempDir private Path folder;
   private final Deque<AutoCloseable> open = new ArrayDeque<>();

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of docs/recovery.md, run as they stand in the situations that the page names. */
+/**
+ * The commands of docs/operate/recovery.md, run as they stand in the situations that the page
+ * names.
+ */
 class RecoveryPageIT {
   private static final String RECORDS =
       IntStream.range(0, 100).mapToObj(i -> i + "\n").collect(Collectors.joining());
@@ -42,7 +45,8 @@ class RecoveryPageIT {
 
   @BeforeEach
   void readPage() throws IOException {
-    for (String section : Files.readString(Path.of("docs/recovery.md")).split("(?m)^## ", -1)) {
+    for (String section :
+        Files.readString(Path.of("docs/operate/recovery.md")).split("(?m)^## ", -1)) {
       blocks.put(
           section.lines().findFirst().orElseThrow(),
           Pattern.compile("(?ms)^```sh\n(.*?)^```$")

@@ -26,9 +26,9 @@ final class TopicSettingsPageTest {
 
       | note | meaning |
       |---|---|
-      | no broker default | There is no [`topic.defaults.*` setting](../settings.md#topic-defaults) for it. |
+      | no broker default | There is no [`topic.defaults.*` setting](../operate/configuration.md#topic-defaults) for it. |
       | not in Kafka | Apache Kafka lacks it. An AlterConfigs request that omits it keeps its value. |
-      | not mirrored | A [link](../links.md) does not copy it from the source topic. |
+      | not mirrored | A [link](../operate/cluster-links.md) does not copy it from the source topic. |
 
       ## Settings
 

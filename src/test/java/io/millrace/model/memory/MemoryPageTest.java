@@ -16,7 +16,7 @@ final class MemoryPageTest {
       """
       # Memory
 
-      A node divides its memory into budgets. `millrace_memory_used_bytes` and `millrace_memory_limit_bytes` report each of them. The console's page Nodes shows them as one bar for each node. `millrace why` names a budget that is full, and the budgets that use the most. The [sizing guide](../sizing.md) says how much a workload needs.
+      A node divides its memory into budgets. `millrace_memory_used_bytes` and `millrace_memory_limit_bytes` report each of them. The console's page Nodes shows them as one bar for each node. `millrace why` names a budget that is full, and the budgets that use the most. The [sizing guide](../operate/sizing.md) says how much a workload needs.
 
       ## Budgets
 
