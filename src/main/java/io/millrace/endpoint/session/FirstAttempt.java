@@ -1,11 +1,16 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicName;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
 import io.millrace.model.group.GroupReply;
+import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupRequest.FindOrigins;
 import io.vertx.core.Future;
 import java.util.List;
@@ -35,6 +40,27 @@ public final class FirstAttempt {
                             partitions, loop.readIsolation(asked), loop.inMs(ENDS_TIMEOUT_MS))
                         .map(ends -> subscription.withEnds(known(partitions, ends)))
                         .compose(requests::ask));
+  }
+
+  /** Begins a group with its subscription to those of these topics that the client may read. */
+  public static Future<?> storeRefused(
+      SessionLoop loop,
+      ClientAccess access,
+      Isolation isolation,
+      String group,
+      List<String> topics) {
+    List<String> allowed =
+        topics.stream()
+            .distinct()
+            .filter(TopicName::isValid)
+            .filter(name -> access.allows(Operation.READ, ResourceType.TOPIC, name))
+            .limit(loop.limits().maxPartitions())
+            .toList();
+    return store(
+        loop,
+        new GroupRequests(loop.admin(), access),
+        isolation,
+        new GroupRequest.FindOrigins(group, loop.image().version(), allowed, ""));
   }
 
   private static Map<PartitionId, Long> known(

@@ -1,17 +1,9 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
-import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
-import io.millrace.model.TopicName;
-import io.millrace.model.access.Operation;
-import io.millrace.model.access.ResourceType;
-import io.millrace.model.group.GroupRequest;
 import io.vertx.core.Future;
-import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -53,27 +45,6 @@ public final class RefusedStream implements OpenStream {
       throw refusal;
     }
     return storeAttempt.get().transform(stored -> Future.failedFuture(refusal));
-  }
-
-  /** Begins a group with its subscription to those of these topics that the client may read. */
-  public static Future<?> storeAttempt(
-      SessionLoop loop,
-      ClientAccess access,
-      Isolation isolation,
-      String group,
-      List<String> topics) {
-    List<String> allowed =
-        topics.stream()
-            .distinct()
-            .filter(TopicName::isValid)
-            .filter(name -> access.allows(Operation.READ, ResourceType.TOPIC, name))
-            .limit(loop.limits().maxPartitions())
-            .toList();
-    return FirstAttempt.store(
-        loop,
-        new GroupRequests(loop.admin(), access),
-        isolation,
-        new GroupRequest.FindOrigins(group, loop.image().version(), allowed, ""));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.FirstAttempt;
 import io.millrace.endpoint.session.OpenStream;
 import io.millrace.endpoint.session.RefusedStream;
 import io.millrace.endpoint.session.Request;
@@ -82,7 +83,7 @@ final class SubscriptionHandlers {
     SessionLoop loop = session.loop();
     Supplier<Future<?>> attempt =
         () ->
-            RefusedStream.storeAttempt(
+            FirstAttempt.storeRefused(
                 loop, access.filteringKeys(), session.isolation(), group, message.getTopics());
     session
         .streams()

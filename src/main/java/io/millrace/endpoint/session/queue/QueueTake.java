@@ -2,8 +2,8 @@ package io.millrace.endpoint.session.queue;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.GroupRequests;
+import io.millrace.endpoint.session.FirstAttempt;
 import io.millrace.endpoint.session.RecordSchemas;
-import io.millrace.endpoint.session.RefusedStream;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.ErrorCode;
@@ -109,7 +109,7 @@ public final class QueueTake {
       String group,
       List<String> topics,
       boolean fromEarliest) {
-    return RefusedStream.storeAttempt(loop, client, Isolation.UNCOMMITTED, group, topics)
+    return FirstAttempt.storeRefused(loop, client, Isolation.UNCOMMITTED, group, topics)
         .compose(
             stored -> {
               List<String> existing =
