@@ -9,7 +9,8 @@ const read = (file) => readFileSync(file, 'utf8');
 
 const [release, ...files] = process.argv.slice(2);
 const [released, current] = files.map((file) => JSON.parse(read(file)));
-const notes = read('CHANGELOG.md').split(/^## /m)[1] + read('docs/operate/upgrading.md');
+const changes = read('CHANGELOG.md').split(/^## /m)[1];
+const notes = changes + read(`docs/releases/${changes.split(/[-\n]/)[0]}.md`);
 /** @type {Map<string, { is: unknown, note: string }>} The new value of each path, and a quote from the notes. */
 const intended = new Map(Object.entries(JSON.parse(read(new URL('intended.json', import.meta.url)))[release] ?? {}));
 
