@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A Markdown page of the manual that a test generates from the source. */
+/** A page or picture of the manual that a test generates from the source. */
 public final class GeneratedPage {
   private static final String WRITE = "millrace.docs.write";
 

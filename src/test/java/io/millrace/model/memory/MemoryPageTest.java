@@ -18,6 +18,8 @@ final class MemoryPageTest {
 
       A node divides its memory into budgets. `millrace_memory_used_bytes` and `millrace_memory_limit_bytes` report each of them. The console's page Nodes shows them as one bar for each node. `millrace why` names a budget that is full, and the budgets that use the most. The [sizing guide](../operate/sizing.md) says how much a workload needs.
 
+      ![A bar for each budget of a node with a 256 MiB heap. The ceilings of the lasting budgets add up to more than their total, at which they stop together. Passing work and direct memory are outside that total.](../images/memory-plan.svg)
+
       ## Budgets
 
       The sizes are the default ceilings in MiB, for heaps of 256 MiB and 4 GiB with as much direct memory. A budget's setting replaces its ceiling.
@@ -76,6 +78,12 @@ final class MemoryPageTest {
 
     // then
     GeneratedPage.assertCurrent(Path.of("docs/reference/memory.md"), page, getClass());
+  }
+
+  @Test
+  void shouldDrawThePlan() throws IOException {
+    GeneratedPage.assertCurrent(
+        Path.of("docs/images/memory-plan.svg"), MemoryPicture.of(SMALL), getClass());
   }
 
   private static String row(Budget budget) {
