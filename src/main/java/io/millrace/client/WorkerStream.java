@@ -345,7 +345,7 @@ final class WorkerStream implements Connection.Listener {
     }
   }
 
-  /** Only a stream that is open sees a topic come back, and follows it from its start. */
+  /** Reports a topic that was created again while the stream was closed. */
   private void noteTopics(Subscribed subscribed, Taker told) {
     for (Position each : subscribed.getPositions()) {
       String before = topicIds.put(each.getTopic(), each.getTopicId());
@@ -353,7 +353,7 @@ final class WorkerStream implements Connection.Listener {
         told.onFailure(
             new StreamException(
                 ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                "topic '%s' was deleted and created again; unless the queue begins at the earliest record, it may have skipped the first jobs"
+                "topic '%s' was deleted and created again; with share.auto.offset.reset=latest, or before metadata version 14, the queue may have skipped its first jobs"
                     .formatted(each.getTopic())));
       }
     }

@@ -197,14 +197,14 @@ export class QueueStream {
   }
 
   /**
-   * Only a stream that is open sees a topic come back, and follows it from its start.
+   * Reports a topic that was created again while the stream was closed.
    * @param {{topic: string, topicId: string}} position
    */
   #noteTopic({ topic, topicId }) {
     const before = this.#topicIds.get(topic) ?? topicId;
     this.#topicIds.set(topic, topicId);
     if (before === topicId) return;
-    const text = `topic '${topic}' was deleted and created again; unless the queue begins at the earliest record, it may have skipped the first jobs`;
+    const text = `topic '${topic}' was deleted and created again; with share.auto.offset.reset=latest, or before metadata version 14, the queue may have skipped its first jobs`;
     (this.#options.onError ?? console.error)(new MillraceError('UNKNOWN_TOPIC_OR_PARTITION', text, true));
   }
 
