@@ -15,7 +15,8 @@
 #   rolling           Millrace only: three nodes with 300 partitions take half of their highest write rate; in round N, node N
 #                     is down for two minutes
 #
-# Both systems have 1 GB of heap, G1 and huge pages. Their brokers stay up across rounds, and round 0 warms them up. The idle system
+# Both systems have 1 GB of heap, G1 and huge pages, but in catch-up Millrace starts through its launcher, with that one's options.
+# The brokers stay up across rounds, and round 0 warms them up. The idle system
 # is not paused, because its nodes would fence each other when they continue. A quiet client writes beside each load.
 # A ratio is Millrace's figure divided by Kafka's: above 1 is better for MB/s, and worse for all others.
 #
@@ -50,8 +51,7 @@ jar=${MILLRACE_JAR:-$root/target/millrace.jar}
 if wants "$reconnect_cases"; then
   if [[ ${BACKLOGS_ISOLATED_PID:-} != "$$" ]]; then
     { command -v ip && unshare --net nft list tables; } >/dev/null || fail 'the reconnect cases need root, ip and nft'
-    CLIENT=backlogs.sh bash -c 'source "$0" && maven_libraries "$@"' "$root/scripts/compat/lib.sh" "$root/target/compat/kafka-tools-4.4.0" \
-      org.apache.kafka:kafka-tools:4.4.0 org.apache.kafka:kafka_2.13:4.4.0 org.slf4j:slf4j-nop:1.7.36
+    CLIENT=backlogs.sh bash -c 'source "$0/compat/lib.sh" && source "$0/bench/kafka-libraries.sh"' "$root/scripts"
     BACKLOGS_ISOLATED_PID=$$ exec unshare --net "$BASH" "${BASH_SOURCE[0]}" "$@"
   fi
   ip link set lo up
@@ -59,8 +59,7 @@ fi
 work=$root/target/backlogs
 results=${RESULTS:-$work/results.tsv}
 mkdir -p "$work"
-MILLRACE_JAR=$work/millrace.jar
-cp "$jar" "$MILLRACE_JAR"
+export MILLRACE_JAR=$jar
 # shellcheck source=scripts/bench/measure.sh
 source "$root/scripts/bench/measure.sh"
 javac -proc:none -cp "$kafka_libraries/*" -d "$work/classes" "$root"/src/test/java/io/millrace/backlog/*.java
@@ -69,6 +68,7 @@ openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=localhost -addext su
   -keyout "$tls/key.pem" -out "$tls/certificate.pem" 2>"$work/err" || fail "openssl: $(<"$work/err")"
 
 node_program() {
+  [[ ${launcher:-no} = no ]] || { echo "$root/scripts/millrace" && return; }
   printf '%s\n' java -Xms1G -Xmx1G -XX:+UseG1GC -XX:+UseTransparentHugePages -XX:+ExplicitGCInvokesConcurrent \
     -XX:+ExitOnOutOfMemoryError -Dvertx.disableDnsResolver=true -jar "$MILLRACE_JAR"
 }
@@ -241,7 +241,7 @@ measure_one_node() {
 
 # The leaders warm up while they are filled. Kafka goes first in each round, while Millrace's records age.
 measure_catch_up() {
-  local nodes=3
+  local nodes=3 launcher=yes
   for system in $fill_order; do start_system; done
   for ((round = 1; round <= rounds; round++)); do
     for system in $fill_order; do

@@ -11,6 +11,7 @@
 #               3-replicas           5,000 records/s to 12 partitions on three nodes
 #               lz4                  30,000 records/s of 200 B of varied JSON to 12 partitions, compressed by the producer
 #               no-linger            1,000 such records/s without compression, each sent at once (linger.ms=0)
+#               lone-record          100 such records/s to 12 partitions on three nodes, so that each is replicated alone
 #               8-loops              5,000 records/s to 200 partitions; FIRST has one event loop, and SECOND eight. Name one jar twice
 #               fsync                5,000 records/s to 200 partitions; SECOND syncs before each acknowledgement. Name one jar twice
 #               5000-quiet           5,000 records/s to 10 partitions; of SECOND, the consumer also reads 5,000 partitions without
@@ -18,7 +19,7 @@
 #               consume              one consumer reads one partition as fast as it can, again and again; 15 s of warm-up
 #               million              a million records of 100 B a second without keys to 2 partitions, in large batches; always in turn.
 #                                    A jar gets them from its own client (bench end-to-end)
-# Environment:  WARM_UP_SECONDS (40; 70 for three nodes, 80 for 200 partitions, 20 for a million)   MEASURED_SECONDS (20; 60 for a million)   RATE (the case's records/s)
+# Environment:  WARM_UP_SECONDS (40; 70 for 3-replicas, 80 for 200 partitions, 20 for a million)   MEASURED_SECONDS (20; 60 for a million)   RATE (the case's records/s)
 #               LONGEST_WARM_UP_SECONDS (300 beside Kafka, else none): the warm-up goes on until the JIT compilers take under 5 % of the CPU time
 #               TOGETHER (yes: both run at the same time, so that the machine's noise falls on both; no, as always with Kafka: in turn)
 #               ROUNDS (1 together, 3 in turn; the tables show the median and the range)   RESULTS (target/compare/results.tsv)
@@ -56,6 +57,7 @@ choose_case() {
     3-replicas) nodes=3 warm_up=70 ;;
     lz4) rate=30000 size=200 values=$work/values.json CLIENT_CONFIG=$work/lz4.properties ;;
     no-linger) rate=1000 size=200 values=$work/values.json CLIENT_CONFIG=$work/no-linger.properties ;;
+    lone-record) nodes=3 rate=100 size=200 values=$work/values.json CLIENT_CONFIG=$work/no-linger.properties ;;
     8-loops) partitions=200 loops_of=(1 8) warm_up=80 ;;
     fsync) partitions=200 flush_of=(async ack) warm_up=80 ;;
     5000-quiet) partitions=10 quiet=5000 ;;

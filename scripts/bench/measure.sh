@@ -12,8 +12,8 @@ export MILLRACE_EVENT_LOOPS=${MILLRACE_EVENT_LOOPS:-0} # The product's default, 
 CLIENT=$(basename "$0" .sh)
 # shellcheck source=scripts/compat/lib.sh
 source "$root/scripts/compat/lib.sh"
-kafka_libraries=$root/target/compat/kafka-tools-4.4.0
-maven_libraries "$kafka_libraries" org.apache.kafka:kafka-tools:4.4.0 org.apache.kafka:kafka_2.13:4.4.0 org.slf4j:slf4j-nop:1.7.36
+# shellcheck source=scripts/bench/kafka-libraries.sh
+source "$root/scripts/bench/kafka-libraries.sh"
 javac -cp "$kafka_libraries/*" -d "$work/classes" "$root"/scripts/bench/load/*.java
 client_java="java -XX:+UseG1GC -cp $work/classes:$kafka_libraries/*"
 client="$client_java -Xmx512m"

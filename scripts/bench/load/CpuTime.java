@@ -29,18 +29,27 @@ final class CpuTime {
   }
 
   long nanos() throws IOException {
+    return nanos(true);
+  }
+
+  /** The nanoseconds of the threads that {@link #nanos()} leaves out. */
+  long uncountedNanos() throws IOException {
+    return nanos(false);
+  }
+
+  private long nanos(boolean ofCounted) throws IOException {
     long nanos = 0;
     try (DirectoryStream<Path> all = Files.newDirectoryStream(threads)) {
       for (Path thread : all) {
-        nanos += nanos(thread);
+        nanos += nanos(thread, ofCounted);
       }
     }
     return nanos;
   }
 
-  private long nanos(Path thread) throws IOException {
+  private long nanos(Path thread, boolean ofCounted) throws IOException {
     try {
-      return Files.readString(thread.resolve("comm")).matches(uncounted)
+      return Files.readString(thread.resolve("comm")).matches(uncounted) == ofCounted
           ? 0
           : Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ")[0]);
     } catch (IOException e) {

@@ -28,6 +28,7 @@ final class Load {
       ping-pong BOOTSTRAP TOPIC RECORDS SIZE           one record at a time: sent (acks=all) until it is received
       flow BOOTSTRAP TOPIC GROUPS RATE SECONDS SIZE    records at a rate, read by each of the groups
       paced TOPIC,... RATE WARM_UP SECONDS BOOTSTRAP=PID,... ...  keyed 1 KiB records to the first topic of each cluster at once
+      quiet BOOTSTRAP TOPIC RATE WARM_UP SECONDS ROUNDS PID...  few records to all partitions in turn; network bytes and CPU time
       copied SOURCE=PID TEXT RATE,... WARM_UP SECONDS ROUNDS NAME,TOPIC,BOOTSTRAP,COPY,PID... ...  the same through each copier in turn
       write|read BOOTSTRAP TOPIC PID UNCOUNTED SECONDS  1 KiB records as fast as possible; CPU time of the broker with this pid
       connections BOOTSTRAP COUNT                      opens them, asks one question each, holds them until stdin ends
@@ -67,6 +68,13 @@ final class Load {
               number(args[3]),
               number(args[4]),
               List.of(args).subList(5, args.length));
+      case "quiet" ->
+          new Quiet(args[1], args[2], number(args[3]))
+              .run(
+                  number(args[4]),
+                  number(args[5]),
+                  number(args[6]),
+                  List.of(args).subList(7, args.length));
       case "copied" ->
           new Copied(args[1], Files.readAllBytes(Path.of(args[2])))
               .run(
