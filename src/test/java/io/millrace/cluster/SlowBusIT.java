@@ -296,16 +296,17 @@ class SlowBusIT {
     ReplicaClient.Question question =
         new ReplicaClient.Question(
             ReplyRoute.catchUp(LEADER),
-            new NodeId(2),
-            1,
-            1,
-            1,
-            now,
-            now + 4 * SECOND,
-            List.of(new ReplicaFetchRequest.Entry(PARTITION, 1, 0, 0, -1, 0)),
-            false,
-            0,
-            0);
+            (id, replyTo) ->
+                new ReplicaFetchRequest(
+                    id,
+                    replyTo,
+                    new NodeId(2),
+                    1,
+                    1,
+                    1,
+                    now,
+                    now + 4 * SECOND,
+                    List.of(new ReplicaFetchRequest.Entry(PARTITION, 1, 0, 0, -1, 0))));
     context.runOnContext(there -> new ReplicaClient(loop).fetch(LEADER, question, listener));
     BusNode.until(() -> carried.get() > 100_000);
     return size.future();

@@ -12,7 +12,6 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PeerTraffic;
 import io.millrace.model.ReplyRoute;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -33,35 +32,14 @@ public final class ReplicaClient {
     this.loop = loop;
   }
 
-  /** The content of a fetch, without the reply address. */
-  public record Question(
-      ReplyRoute route,
-      NodeId replica,
-      long brokerEpoch,
-      long imageVersion,
-      int maxBytes,
-      long waitUntilNanos,
-      long deadlineNanos,
-      List<ReplicaFetchRequest.Entry> entries,
-      boolean hasReaders,
-      int idleMs,
-      int heartbeatMs) {
-    /** The request that asks this. */
-    public ReplicaFetchRequest toRequest(long correlationId, Address<ReplyBatch> replyTo) {
-      return new ReplicaFetchRequest(
-          correlationId,
-          replyTo,
-          replica,
-          brokerEpoch,
-          imageVersion,
-          maxBytes,
-          waitUntilNanos,
-          deadlineNanos,
-          entries,
-          hasReaders,
-          idleMs,
-          heartbeatMs);
-    }
+  /** A fetch, and the route of its replies. */
+  public record Question(ReplyRoute route, Content content) {}
+
+  /** The content of a fetch, which lacks only its correlation id and its reply address. */
+  @FunctionalInterface
+  public interface Content {
+    /** Has no effect, and may be called more than once. */
+    ReplicaFetchRequest toRequest(long correlationId, Address<ReplyBatch> replyTo);
   }
 
   /** The receiver of a fetch's replies. */
@@ -79,10 +57,12 @@ public final class ReplicaClient {
       listener.onEnd();
       return;
     }
-    Call call = new Call(question, listener, loop.bus().traffic(leader), loop.nowNanos());
+    Address<ReplyBatch> replyTo = loop.nodeAddress(question.route());
+    // The id is known only once the call waits, which needs the request's deadline.
+    ReplicaFetchRequest asked = question.content().toRequest(0, replyTo);
+    Call call = new Call(question.route(), asked, listener, loop.bus().traffic(leader));
     call.correlationId = loop.await(call);
-    ReplicaFetchRequest request =
-        question.toRequest(call.correlationId, loop.nodeAddress(question.route()));
+    ReplicaFetchRequest request = question.content().toRequest(call.correlationId, replyTo);
     Sender<ReplicaFetchRequest> sender =
         senders.computeIfAbsent(leader, node -> loop.bus().sender(Addresses.replicas(node)));
     if (!sender.send(request)) {
@@ -92,7 +72,8 @@ public final class ReplicaClient {
   }
 
   private final class Call implements LoopBus.Pending {
-    private final Question question;
+    private final ReplyRoute route;
+    private final long timeoutNanos;
     private final PeerTraffic traffic;
     private final long sentNanos;
     private final Listener listener;
@@ -101,13 +82,14 @@ public final class ReplicaClient {
     private long correlationId;
     private boolean ended;
 
-    Call(Question question, Listener listener, PeerTraffic traffic, long sentNanos) {
-      this.question = question;
+    Call(ReplyRoute route, ReplicaFetchRequest request, Listener listener, PeerTraffic traffic) {
+      this.route = route;
+      this.timeoutNanos = request.deadlineNanos() - request.waitUntilNanos();
       this.traffic = traffic;
-      this.deadlineNanos = question.deadlineNanos();
-      this.progress = new ReplicaFetchProgress(question);
+      this.deadlineNanos = request.deadlineNanos();
+      this.progress = new ReplicaFetchProgress(request);
       this.listener = listener;
-      this.sentNanos = sentNanos;
+      this.sentNanos = loop.nowNanos();
     }
 
     @Override
@@ -118,7 +100,7 @@ public final class ReplicaClient {
       }
       long heldNanos = part.heldMs() * NANOS_PER_MS;
       loop.bus().meters().onReplicaAnswer(Math.max(0, loop.nowNanos() - sentNanos - heldNanos));
-      traffic.onAnswered(question.route(), sentNanos);
+      traffic.onAnswered(route, sentNanos);
       progress.onPart(part, loop.nowNanos());
       if (progress.deadlineNanos() - deadlineNanos > 0) {
         deadlineNanos = progress.deadlineNanos();
@@ -151,10 +133,8 @@ public final class ReplicaClient {
     @Override
     public void onDeadline() {
       long now = loop.nowNanos();
-      long timeoutNanos = question.deadlineNanos() - question.waitUntilNanos();
       if (!loop.isClosed()
-          && traffic.mayStillArrive(
-              question.route(), progress.deadlineNanos(), now - timeoutNanos)) {
+          && traffic.mayStillArrive(route, progress.deadlineNanos(), now - timeoutNanos)) {
         deadlineNanos = now + RECHECK_NANOS;
         loop.checkAt(deadlineNanos);
       } else {

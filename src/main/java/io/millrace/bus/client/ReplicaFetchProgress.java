@@ -1,6 +1,7 @@
 package io.millrace.bus.client;
 
 import io.millrace.bus.request.ReplicaFetchReply;
+import io.millrace.bus.request.ReplicaFetchRequest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Threading: one thread.
  */
 public final class ReplicaFetchProgress {
-  private final ReplicaClient.Question question;
+  private final ReplicaFetchRequest request;
   private final Map<Integer, Heard> shards = new HashMap<>();
   private int unanswered;
   private long deadlineNanos;
@@ -24,15 +25,15 @@ public final class ReplicaFetchProgress {
   /** The last part of a shard at which partitions wait. */
   private record Heard(int waiting, long atNanos) {}
 
-  public ReplicaFetchProgress(ReplicaClient.Question question) {
-    this.question = question;
-    this.unanswered = question.entries().size();
-    this.deadlineNanos = question.deadlineNanos();
+  public ReplicaFetchProgress(ReplicaFetchRequest request) {
+    this.request = request;
+    this.unanswered = request.entries().size();
+    this.deadlineNanos = request.deadlineNanos();
   }
 
   /** Whether a reply with this fetch's correlation id is not meant for an earlier process. */
   public boolean isFor(ReplicaFetchReply part) {
-    return !part.isOfIdleFetch() || part.brokerEpoch() == question.brokerEpoch();
+    return !part.isOfIdleFetch() || part.brokerEpoch() == request.brokerEpoch();
   }
 
   public void onPart(ReplicaFetchReply part, long nowNanos) {
@@ -49,9 +50,8 @@ public final class ReplicaFetchProgress {
       silentNanos = Math.max(silentNanos, nowNanos - heard.atNanos());
     }
     if (waiting > 0 && waiting == unanswered) {
-      long dueNanos =
-          nowNanos - silentNanos + TimeUnit.MILLISECONDS.toNanos(question.heartbeatMs());
-      deadlineNanos = dueNanos + question.deadlineNanos() - question.waitUntilNanos();
+      long dueNanos = nowNanos - silentNanos + TimeUnit.MILLISECONDS.toNanos(request.heartbeatMs());
+      deadlineNanos = dueNanos + request.deadlineNanos() - request.waitUntilNanos();
     }
   }
 

@@ -48,7 +48,7 @@ public record ReplicaFetchRequest(
     entries = List.copyOf(entries);
   }
 
-  /** The fetch of a follower that no consumer reads. */
+  /** A fetch that is not idle, of a follower that no consumer reads. */
   public ReplicaFetchRequest(
       long correlationId,
       Address<ReplyBatch> replyTo,
@@ -69,32 +69,7 @@ public record ReplicaFetchRequest(
         waitUntilNanos,
         deadlineNanos,
         entries,
-        false);
-  }
-
-  /** An ordinary fetch, which is not idle. */
-  public ReplicaFetchRequest(
-      long correlationId,
-      Address<ReplyBatch> replyTo,
-      NodeId replica,
-      long brokerEpoch,
-      long imageVersion,
-      int maxBytes,
-      long waitUntilNanos,
-      long deadlineNanos,
-      List<Entry> entries,
-      boolean hasReaders) {
-    this(
-        correlationId,
-        replyTo,
-        replica,
-        brokerEpoch,
-        imageVersion,
-        maxBytes,
-        waitUntilNanos,
-        deadlineNanos,
-        entries,
-        hasReaders,
+        false,
         0,
         0);
   }

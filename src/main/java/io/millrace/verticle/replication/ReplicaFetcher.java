@@ -282,21 +282,23 @@ public final class ReplicaFetcher {
       boolean hasReaders =
           latestImage.get().supports(Feature.REPLICA_STREAMS)
               && fetch.has(each -> each.hosted().partition().reader().isReadAsFollower(nowNanos));
-      peers.fetch(
-          leader.id,
-          new ReplicaClient.Question(
-              route,
-              self,
-              askedBrokerEpoch,
-              imageVersion.getAsLong(),
-              maxBytes,
-              fetch.waitUntilNanos(),
-              fetch.waitUntilNanos() + timeoutNanos,
-              entries,
-              hasReaders,
-              fetch.idleMs(),
-              fetch.heartbeatMs()),
-          this);
+      long version = imageVersion.getAsLong();
+      ReplicaClient.Content content =
+          (id, replyTo) ->
+              new ReplicaFetchRequest(
+                  id,
+                  replyTo,
+                  self,
+                  askedBrokerEpoch,
+                  version,
+                  maxBytes,
+                  fetch.waitUntilNanos(),
+                  fetch.waitUntilNanos() + timeoutNanos,
+                  entries,
+                  hasReaders,
+                  fetch.idleMs(),
+                  fetch.heartbeatMs());
+      peers.fetch(leader.id, new ReplicaClient.Question(route, content), this);
     }
 
     @Override

@@ -184,18 +184,20 @@ final class RemovedReplicas {
     }
 
     ReplicaClient.Question question(long nowNanos) {
+      long brokerEpoch = environment.replication().brokerEpoch().getAsLong();
       return new ReplicaClient.Question(
           ReplyRoute.CONTROL,
-          environment.self(),
-          environment.replication().brokerEpoch().getAsLong(),
-          image.version(),
-          1,
-          nowNanos,
-          nowNanos + QUERY_TIMEOUT_NANOS,
-          entries,
-          false,
-          0,
-          0);
+          (id, replyTo) ->
+              new ReplicaFetchRequest(
+                  id,
+                  replyTo,
+                  environment.self(),
+                  brokerEpoch,
+                  image.version(),
+                  1,
+                  nowNanos,
+                  nowNanos + QUERY_TIMEOUT_NANOS,
+                  entries));
     }
 
     @Override

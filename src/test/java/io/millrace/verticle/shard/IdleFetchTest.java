@@ -2,14 +2,13 @@ package io.millrace.verticle.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.bus.client.ReplicaClient;
 import io.millrace.bus.client.ReplicaFetchProgress;
+import io.millrace.bus.request.Addresses;
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ShardReply.RecordsDeleted;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
-import io.millrace.model.ReplyRoute;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -199,8 +198,7 @@ class IdleFetchTest {
     // given
     ReplicaFetchProgress progress =
         new ReplicaFetchProgress(
-            new ReplicaClient.Question(
-                ReplyRoute.CONTROL, new NodeId(1), 8, 1, 1, 0, 1, List.of(), false, 0, 0));
+            new ReplicaFetchRequest(1, Addresses.loop(1), new NodeId(1), 8, 1, 1, 0, 1, List.of()));
 
     // when // then
     assertThat(progress.isFor(new ReplicaFetchReply(1, 0, List.of(), 1, 3, 7))).isFalse();

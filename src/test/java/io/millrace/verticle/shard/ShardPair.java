@@ -235,9 +235,9 @@ final class ShardPair implements AutoCloseable {
   }
 
   private void sendFetch(ReplicaClient.Question question, ReplicaClient.Listener listener) {
-    ReplicaFetchRequest request = question.toRequest(fetches.size(), Addresses.loop(1));
+    ReplicaFetchRequest request = question.content().toRequest(fetches.size(), Addresses.loop(1));
     fetches.add(request);
-    unanswered.put(request.correlationId(), new Call(listener, new ReplicaFetchProgress(question)));
+    unanswered.put(request.correlationId(), new Call(listener, new ReplicaFetchProgress(request)));
     messages.add(() -> split(request));
   }
 
