@@ -394,9 +394,7 @@ public final class Partition {
   public boolean drainWrites() {
     appender.refuseAll();
     LeaderRole leading = role.leader();
-    return leading == null
-        || !leading.replica().hasEnoughInSync()
-        || highWatermark() == log.endOffset();
+    return leading == null || leading.replica().isDrained();
   }
 
   /**

@@ -214,6 +214,22 @@ public final class LeaderReplica {
     return highWatermark == endOffset && !inSync.isPending();
   }
 
+  /**
+   * Whether no later leader can lack a record. All are committed or, if too few replicas are in
+   * sync for that, fetched by every replica that could lead.
+   */
+  public boolean isDrained() {
+    return highWatermark == endOffset
+        || (!hasEnoughInSync()
+            && maximal.stream().allMatch(this::hasAll)
+            && inSync.eligible().stream().allMatch(this::hasAll));
+  }
+
+  private boolean hasAll(NodeId replica) {
+    FollowerPosition position = followers.position(replica);
+    return replica.equals(self) || (position != null && position.endOffset() == endOffset);
+  }
+
   /** The newest pending change. */
   public Optional<Set<NodeId>> pending() {
     List<Set<NodeId>> proposed = inSync.proposed();

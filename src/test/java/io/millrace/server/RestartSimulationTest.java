@@ -115,7 +115,7 @@ class RestartSimulationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 3, 0", "6, 3, 0", "5, 3, 5", "3, 3, 60", "4, 5, 30"})
+  @CsvSource({"0, 3, 0", "1, 3, 0", "2, 3, 5", "3, 3, 60", "4, 5, 30"})
   void shouldSetNothingAsideAfterACleanStopUnderLoad(int seed, int nodes, int apartMs) {
     run(
         seed,

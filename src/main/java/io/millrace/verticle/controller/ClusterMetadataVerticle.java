@@ -390,8 +390,27 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     } else if (broker == null || isSoleVoterOfSeveral()) {
       done.complete();
     } else {
-      broker.beginControlledShutdown().onComplete(done);
+      broker
+          .beginControlledShutdown()
+          .compose(handedOver -> keepFetching(environment.time().monotonicNanos() + DRAIN_NANOS))
+          .onComplete(done);
     }
+  }
+
+  /**
+   * Lets the replicas that may still be elected fetch their leaders' last records. Otherwise a
+   * follower that stopped earlier could have more, and would have to set those aside.
+   */
+  private Future<Void> keepFetching(long deadlineNanos) {
+    NodeId self = environment.membership().nodeId();
+    boolean isElectable =
+        committed.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .anyMatch(
+                each -> each.mayLead(self) && each.leader().isPresent() && !each.isLedBy(self));
+    return isElectable && deadlineNanos - environment.time().monotonicNanos() > 0
+        ? vertx.timer(DRAIN_POLL_MS).compose(passed -> keepFetching(deadlineNanos))
+        : Future.succeededFuture();
   }
 
   private boolean isSoleVoterOfSeveral() {
