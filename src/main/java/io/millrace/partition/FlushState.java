@@ -4,6 +4,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The flush schedule of one partition's log: decides when it must be fsynced. There is one fsync at
@@ -15,6 +16,9 @@ final class FlushState {
 
   /** Decades, and small enough that times can be compared by their difference. */
   private static final long NEVER_NANOS = Long.MAX_VALUE / 4;
+
+  /** The longest delay of a deferred fsync, such as when the leader stops answering. */
+  private static final long DEFERRED_NANOS = 5_000_000_000L;
 
   private final PartitionLog log;
   private boolean inFlight;
@@ -28,6 +32,9 @@ final class FlushState {
   private long longestDelayNanos;
   private long mostRecords;
   private long awaitedEndOffset;
+  private boolean mayDefer;
+  private long deferredBytes;
+  private @Nullable DeferredBytes deferredIn;
 
   FlushState(PartitionLog log, SettingValues settings) {
     this.log = log;
@@ -39,6 +46,28 @@ final class FlushState {
     longestDelayNanos =
         Math.min(NEVER_NANOS, TimeUnit.MILLISECONDS.toNanos(settings.get(TopicSettings.FLUSH_MS)));
     mostRecords = settings.get(TopicSettings.FLUSH_MESSAGES);
+    mayDefer = !settings.isGiven(TopicSettings.FLUSH_MS);
+  }
+
+  /**
+   * Defers the timed fsync for bytes that are about to be written, if the node's limit allows it.
+   * It is never deferred for earlier writes.
+   */
+  void defer(long bytes, DeferredBytes ofNode) {
+    if (mayDefer && (!isDirty || deferredIn != null) && ofNode.tryAdd(bytes)) {
+      deferredBytes += bytes;
+      deferredIn = ofNode;
+    } else {
+      endDeferral();
+    }
+  }
+
+  void endDeferral() {
+    if (deferredIn != null) {
+      deferredIn.release(deferredBytes);
+      deferredIn = null;
+      deferredBytes = 0;
+    }
   }
 
   /** Whether a write counts only once it is fsynced. */
@@ -103,7 +132,8 @@ final class FlushState {
     }
     boolean isAtOnce =
         isUrgent || isAwaited() || log.endOffset() - log.durableEndOffset() >= mostRecords;
-    long dueNanos = dirtySinceNanos + (isAtOnce ? 0 : longestDelayNanos);
+    long delayNanos = deferredIn == null ? longestDelayNanos : DEFERRED_NANOS;
+    long dueNanos = dirtySinceNanos + (isAtOnce ? 0 : delayNanos);
     return hasFailed && retryAtNanos - dueNanos > 0 ? retryAtNanos : dueNanos;
   }
 
@@ -123,6 +153,7 @@ final class FlushState {
     inFlight = true;
     isDirty = false;
     isUrgent = false;
+    endDeferral();
   }
 
   void ended() {
@@ -137,6 +168,7 @@ final class FlushState {
     inFlight = false;
     isDirty = false;
     hasFailed = true;
+    endDeferral();
     retryAtNanos = nowNanos + RETRY_NANOS;
     if (log.needsFlush()) {
       written(nowNanos);

@@ -279,6 +279,7 @@ public final class Partition {
       stopRole("the partition's leader changed before the batch was committed");
       role.begin(image, leads, follows, tier.keepsHistory());
     }
+    replication.onImage(image);
     LeaderRole leading = role.leader();
     if (leading != null && image.leaderEpoch() == role.leaderEpoch()) {
       // Settings first: flush.mode decides how far the high watermark may move.
@@ -298,6 +299,7 @@ public final class Partition {
 
   private void stopRole(String reason) {
     role.stop();
+    flush.endDeferral();
     acknowledgements.failAll(reason);
     appender.close();
     consumerFetches.fireAll();

@@ -31,6 +31,14 @@ public final class PartitionReplication {
 
   private final NodeId self;
   private boolean truncating;
+
+  /**
+   * Whether it cannot lead, and has not reached a leader's high watermark since. That ends once for
+   * each absence: under load, a replica that synced after each reply might never join.
+   */
+  private boolean isCatchingUp;
+
+  private boolean wasElectable = true;
   private Optional<IOException> shortage = Optional.empty();
 
   PartitionReplication(Partition partition, NodeId self) {
@@ -158,7 +166,43 @@ public final class PartitionReplication {
         && !partition.repair().isDamaged();
   }
 
-  /** Whether the next fetch may acknowledge one of the {@link SyncedBatches} before its fsync. */
+  /** Called when an image is in force, and its role has begun. */
+  void onImage(PartitionImage image) {
+    isCatchingUp = !image.mayLead(self) && (isCatchingUp || wasElectable);
+    wasElectable = image.mayLead(self);
+    if (wasElectable) {
+      partition.flush().endDeferral();
+    }
+    awaitSyncIfCaughtUp(); // A new leader may take it in at its first fetch.
+  }
+
+  private boolean awaitSyncIfCaughtUp() {
+    FollowerRole following = partition.following();
+    boolean isSo = isCatchingUp && following != null && following.mayBeCaughtUp();
+    if (isSo) {
+      partition.flush().awaitUpTo(partition.log().endOffset());
+    }
+    return isSo;
+  }
+
+  /**
+   * Lets the bytes of the next reply share an fsync with later ones, if this replica is catching
+   * up.
+   *
+   * @param bytes 0 if no later ones will follow soon
+   */
+  public void deferSync(long bytes, DeferredBytes ofNode) {
+    if (isCatchingUp && bytes > 0) {
+      partition.flush().defer(bytes, ofNode);
+    } else {
+      partition.flush().endDeferral();
+    }
+  }
+
+  /**
+   * Whether the next fetch may acknowledge one of the {@link SyncedBatches}, or the end of a
+   * catch-up, before its fsync.
+   */
   public boolean mayConfirmUnsynced() {
     FollowerRole following = partition.following();
     return following != null
@@ -227,6 +271,9 @@ public final class PartitionReplication {
       FollowerRole following, ReplicaReply answer, FollowerRole.Result.Appended appended) {
     partition.noteWritten();
     partition.repair().onAppended(answer);
+    if (awaitSyncIfCaughtUp()) {
+      isCatchingUp = false;
+    }
     if (appended.highWatermarkMoved()) {
       partition.onCommitted(appended.bytes(), following.replica().highWatermark());
     }

@@ -87,6 +87,57 @@ class RestartSimulationTest {
         });
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, false", "1, true"})
+  void shouldHaveACatchUpOnDiskOnceItCountsAsInSync(int seed, boolean isInterrupted) {
+    run(
+        seed,
+        3,
+        Map.of("flush.ms", "3600000"),
+        () -> {
+          // given
+          OperatedNode late = world.nodes().get(0);
+          operator.stop(late);
+          assertThat(world.await(() -> isServed() && hasInSync(2), 20_000)).isTrue();
+          writeFor(100);
+          world.pass(500);
+          Map<PartitionId, BitSet> acknowledged = acknowledged();
+          BitSet before = late.stored().intact(world.name(partitions().get(0)));
+          late.enable();
+          if (isInterrupted) {
+            for (int ms = 0;
+                ms < 40_000 && late.stored().intact(world.name(partitions().get(0))).equals(before);
+                ms++) {
+              world.pass(1);
+            }
+            assertThat(hasInSync(2)).as("still catching up").isTrue();
+            cutPower(late);
+            late.enable();
+          }
+
+          // when
+          assertThat(world.await(() -> hasInSync(3), 40_000)).isTrue();
+          cutPower(late);
+
+          // then
+          acknowledged.forEach(
+              (id, records) ->
+                  assertThat(Bits.only(records, late.stored().intact(world.name(id))))
+                      .isEqualTo(records));
+        });
+  }
+
+  private boolean hasInSync(int replicas) {
+    return partitions().stream()
+        .allMatch(id -> operator.partition(id).inSyncReplicas().size() == replicas);
+  }
+
+  private void cutPower(OperatedNode node) {
+    node.disable();
+    node.kill();
+    world.ledger().losePower(node, Loss.ALL_DROPPED);
+  }
+
   private String flushMode() {
     return world.image().topic(TOPIC).orElseThrow().settings().given().get("flush.mode");
   }

@@ -113,6 +113,14 @@ final class FetchLoop {
     ready.add(partition);
   }
 
+  /** Adds a partition that is ready ahead of the others. */
+  void addFirst(FollowedPartition partition) {
+    List<FollowedPartition> others = List.copyOf(ready);
+    ready.clear();
+    ready.add(partition);
+    ready.addAll(others);
+  }
+
   void remove(FollowedPartition partition) {
     ready.remove(partition);
     readyIdle.remove(partition);

@@ -5,6 +5,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.partition.DeferredBytes;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -57,6 +58,7 @@ public final class FetchWindows {
   private final int baseBytes;
   private final Map<NodeId, Window> windows = new HashMap<>();
   private final Map<Integer, Runnable> wakers = new HashMap<>();
+  private final DeferredBytes deferred = new DeferredBytes();
   private long reservedBytes;
   private long backlogUntilNanos;
 
@@ -86,6 +88,11 @@ public final class FetchWindows {
 
   synchronized Window of(NodeId leader, long nowNanos) {
     return windows.computeIfAbsent(leader, any -> new Window(nowNanos));
+  }
+
+  /** The copied bytes of all shards whose fsync is deferred. */
+  DeferredBytes deferred() {
+    return deferred;
   }
 
   /** Whether a reply is large enough to measure the link by, and to ask for more next time. */

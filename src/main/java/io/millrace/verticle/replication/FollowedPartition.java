@@ -29,6 +29,9 @@ final class FollowedPartition {
   /** The time for which a leader lets writes wait for a replica that is about to join. */
   private static final long JOINING_NANOS = 2_000_000_000;
 
+  /** The bytes that a replica that catches up copies before the others have their turns. */
+  private static final int RUN_BYTES = 16 << 20;
+
   private final HostedReplica hosted;
   private final NodeId leader;
   private final int leaderEpoch;
@@ -45,8 +48,10 @@ final class FollowedPartition {
   private boolean isBehind = true;
   private long caughtUpNanos;
   private boolean expectsMuch;
+  private boolean keepsTurn;
   private boolean hasBacklog;
   private long backlogSinceNanos;
+  private long runBytes;
 
   FollowedPartition(HostedReplica hosted, NodeId leader, int leaderEpoch, boolean adding) {
     this.hosted = hosted;
@@ -88,6 +93,7 @@ final class FollowedPartition {
     callNumber = number;
     askedEpoch = lastFetchedEpoch;
     hasLeadersStart = false;
+    keepsTurn = false;
   }
 
   void onLeadersStart() {
@@ -108,8 +114,18 @@ final class FollowedPartition {
     return state == State.IN_FLIGHT && callNumber == number;
   }
 
-  /** Called when a reply had records for it. */
-  void onRecords(long nowNanos) {
+  /**
+   * Whether it goes first in the next fetch, if it is catching up. Turns that follow each other
+   * share an fsync, while each turn of a long round has its own.
+   */
+  boolean keepsTurn() {
+    return keepsTurn;
+  }
+
+  /** Called when a reply had so many bytes of records for it. */
+  void onRecords(int bytes, long nowNanos) {
+    keepsTurn = runBytes + bytes < RUN_BYTES;
+    runBytes = keepsTurn ? runBytes + bytes : 0;
     gotRecords = true;
     gotRecordsNanos = nowNanos;
   }

@@ -137,7 +137,9 @@ public final class ReplicaFetcher {
     }
     partition.toReady();
     Leader leader = leaders.computeIfAbsent(partition.leader(), Leader::new);
-    if (partition.isCatchingUp()) {
+    if (partition.isCatchingUp() && partition.keepsTurn()) {
+      leader.catchingUp.addFirst(partition);
+    } else if (partition.isCatchingUp()) {
       leader.catchingUp.add(partition);
     } else if (latestImage.get().supports(Feature.IDLE_FETCHES)) {
       leader.inSync.addOrIdle(partition, time.monotonicNanos());
@@ -374,11 +376,16 @@ public final class ReplicaFetcher {
         boolean hasReplyRecords,
         long now) {
       if (result.slice().isPresent()) {
-        partition.onRecords(now);
+        partition.onRecords(result.recordBytes(), now);
       }
       if (partition.isAdding()) {
         addingBudget.take(result.recordBytes());
       }
+      partition
+          .hosted()
+          .partition()
+          .replication()
+          .deferSync(partition.keepsTurn() ? result.recordBytes() : 0, windows.deferred());
 
       boolean isFull = result.slice().isPresent() && 2 * receivedBytes >= maxBytes;
       FollowerReplyHandler.Next next = steps.take(partition, result, () -> onBusyEnded(partition));

@@ -133,6 +133,8 @@ class PendingDeletionsTest {
     ShardPair pair = new ShardPair(1, Map.of("topic.defaults.min.insync.replicas", "1"), false);
     pair.produce(0, 10);
     pair.deliverAll();
+    pair.runFollowersTasks();
+    pair.deliverAll();
     assertThat(pair.followerEndOffset(0)).isEqualTo(10);
     assertThat(pair.proposals).isEmpty();
     return pair;

@@ -8,6 +8,7 @@ import io.millrace.record.BatchHeader;
 import io.millrace.verticle.replication.Followers;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,11 +92,35 @@ class ReplicaFetcherTest {
       assertThat(shards.inFlight()).hasSize(1);
 
       // when
-      shards.pass(4 * WAIT_MS);
+      shards.pass(WAIT_MS);
+      for (int partition = 0; partition < 6; partition++) {
+        shards.runFollowersTasks();
+        shards.pass(WAIT_MS);
+      }
 
       // then
       assertThat(shards.followerEndOffset(5)).isEqualTo(30_000);
       assertThat(shards.inFlight()).containsExactly(List.of(0, 1, 2, 3, 4, 5));
+    }
+  }
+
+  @Test
+  void shouldCatchUpWithOnePartitionAfterTheOther() {
+    try (ShardPair shards =
+        new ShardPair(3, Map.of("topic.defaults.min.insync.replicas", "1"), false)) {
+      // given
+      for (int batch = 0; batch < 15; batch++) {
+        shards.produce(batch % 3, 10_000);
+      }
+
+      // when
+      while (IntStream.range(0, 3).allMatch(each -> shards.followerEndOffset(each) < 50_000)) {
+        shards.deliverNext();
+      }
+
+      // then
+      assertThat(IntStream.range(0, 3).mapToLong(shards::followerEndOffset).sum())
+          .isEqualTo(50_000);
     }
   }
 
