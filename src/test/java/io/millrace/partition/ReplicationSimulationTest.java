@@ -26,6 +26,9 @@ class ReplicationSimulationTest {
     // when
     for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
       ReplicationWorld world = new ReplicationWorld(seed);
+      if (seed % 3 != 0) {
+        world.addIdleFetches();
+      }
       try {
         world.run();
       } catch (AssertionError | RuntimeException e) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One partition with three replicas and a course of faults, from a seed: nodes are killed, lose
@@ -43,6 +44,7 @@ final class ReplicationWorld implements SimulatedProducer.Cluster {
   private final List<SimulatedProducer> producers = new ArrayList<>();
   private final TransactionHistory transactions = new TransactionHistory();
   private final List<SimulatedTransactions> transactional = new ArrayList<>();
+  private @Nullable FetchFaults fetchFaults;
   private int down;
   private boolean vulnerable;
   private boolean healing;
@@ -77,6 +79,17 @@ final class ReplicationWorld implements SimulatedProducer.Cluster {
   @Override
   public SimulatedTime time() {
     return time;
+  }
+
+  /** Has the replicas use {@link SimulatedFetches}, and ends with a quiet time; before it runs. */
+  void addIdleFetches() {
+    fetchFaults = new FetchFaults(time, List.copyOf(replicas.keySet()), SimulatedReplica.LAG_NANOS);
+    fetchFaults.setStriking(true);
+  }
+
+  /** Null in a world without idle fetches. */
+  @Nullable FetchFaults fetchFaults() {
+    return fetchFaults;
   }
 
   SimulatedNetwork network() {
@@ -182,6 +195,14 @@ final class ReplicationWorld implements SimulatedProducer.Cluster {
     heal();
     time.run(HEALED_MS * SimulatedTime.MS);
     finish();
+    if (fetchFaults != null) {
+      fetchFaults.runQuietly(
+          replicas.keySet().stream()
+              .filter(node -> !controller.leads(node))
+              .findFirst()
+              .orElseThrow());
+      fetchFaults.requireCovered();
+    }
   }
 
   private void every(long ms, Runnable what) {
@@ -336,6 +357,9 @@ final class ReplicationWorld implements SimulatedProducer.Cluster {
 
   private void heal() {
     healing = true;
+    if (fetchFaults != null) {
+      fetchFaults.setStriking(false);
+    }
     network.heal();
     network.quality(0, 0, 5);
     time.after(

@@ -29,9 +29,11 @@ import io.millrace.tier.ShardTier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One replica of a partition in one life of its node: the real {@link Partition} on a log in
@@ -48,6 +50,9 @@ public final class SimulatedPartition {
   private final SettingValues settings;
   private final ReplicationHistory history;
   private final Partition partition;
+  private @Nullable SimulatedFetches fetches;
+  private boolean isAnsweredEmpty;
+  private long epochSinceNanos;
   private boolean fetching;
   private long fetchNumber;
   private long imageVersion;
@@ -212,12 +217,25 @@ public final class SimulatedPartition {
   }
 
   public void follow(PartitionImage image) {
+    if (fetches != null && image.leaderEpoch() != partition.leaderEpoch()) {
+      epochSinceNanos = node.time().monotonicNanos();
+      isAnsweredEmpty = false;
+      fetching = false;
+    }
     partition.follow(image, settings);
     fetch();
   }
 
   public void close() {
     partition.close();
+  }
+
+  Partition partition() {
+    return partition;
+  }
+
+  void fetchThrough(SimulatedFetches ofNode) {
+    fetches = ofNode;
   }
 
   boolean leads() {
@@ -232,6 +250,14 @@ public final class SimulatedPartition {
         .or(replication::pendingProposal)
         .ifPresent(
             proposal -> node.propose(proposal, refused -> replication.onProposalRefused(refused)));
+    if (fetches != null && leads()) {
+      List<NodeId> wanted =
+          replication
+              .pendingProposal()
+              .map(proposal -> List.copyOf(proposal.inSync().keySet()))
+              .orElse(partition.image().inSyncReplicas());
+      fetches.faults().check(node.self(), epochSinceNanos, wanted);
+    }
   }
 
   /** Asks the leader, unless it is being asked. */
@@ -245,11 +271,24 @@ public final class SimulatedPartition {
     long epoch = node.brokerEpoch();
     long version = imageVersion;
     ReplicaFetch asked = partition.replication().nextFetch();
+    if (fetches != null) {
+      fetches.fetch(
+          leader.get(), new SimulatedFetches.Asked(this, number, version, asked), isSettled(asked));
+      return;
+    }
     node.send(leader.get(), other -> other.answer(this, number, epoch, version, asked));
     node.later(FETCH_TIMEOUT_MS, FETCH_TIMEOUT_MS, () -> gaveUp(number));
   }
 
-  private void gaveUp(long number) {
+  /** Whether neither this follower nor its leader has anything to tell the other. */
+  private boolean isSettled(ReplicaFetch next) {
+    return isAnsweredEmpty
+        && partition.image().inSyncReplicas().contains(node.self())
+        && next.highWatermark() == next.fetchOffset()
+        && (!partition.countsDurable() || next.durableOffset() == next.fetchOffset());
+  }
+
+  void gaveUp(long number) {
     if (number == fetchNumber) {
       fetching = false;
     }
@@ -272,7 +311,7 @@ public final class SimulatedPartition {
         });
   }
 
-  private static byte[] bytes(RecordSlice slice) {
+  static byte[] bytes(RecordSlice slice) {
     ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
     try {
       slice.read(bytes, 0);
@@ -285,7 +324,8 @@ public final class SimulatedPartition {
   }
 
   /** Also late and doubled answers: a partition must see for itself which still mean something. */
-  private void answered(long number, ReplicaReply answer, byte[] batches) {
+  void answered(long number, ReplicaReply answer, byte[] batches) {
+    isAnsweredEmpty = answer.error() == ErrorCode.NONE && batches.length == 0;
     gaveUp(number);
     FollowerAction next = partition.replication().onReplicaAnswer(answer, ByteBuffer.wrap(batches));
     if (next instanceof FollowerAction.Truncate truncate) {

@@ -26,7 +26,7 @@ final class SimulatedReplica {
 
   private static final PartitionId ID = new PartitionId(new TopicId(1, 2), 0);
   private static final TopicPartition NAME = new TopicPartition(new TopicName("flights"), 0);
-  private static final long LAG_NANOS = 4_000 * SimulatedTime.MS;
+  static final long LAG_NANOS = 4_000 * SimulatedTime.MS;
 
   private final ReplicationWorld world;
   private final NodeId self;
@@ -43,6 +43,7 @@ final class SimulatedReplica {
   private long leaseUntil;
   private SimulatedController.@Nullable Image image;
   private @Nullable SimulatedPartition partition;
+  private @Nullable SimulatedFetches fetches;
 
   SimulatedReplica(ReplicationWorld world, NodeId self, SettingValues settings) {
     this.world = world;
@@ -73,6 +74,10 @@ final class SimulatedReplica {
     seenVersion = 0;
     partition = null;
     disk.log().reopen();
+    if (world.fetchFaults() != null) {
+      fetches = new SimulatedFetches(new Life(life), world.fetchFaults());
+      every(SimulatedFetches.TICK_MS, fetches::tick);
+    }
     every(100, this::register);
     every(500, this::heartbeat);
     every(100, () -> with(p -> p.propose(LAG_NANOS)));
@@ -230,12 +235,15 @@ final class SimulatedReplica {
     image = newest;
     if (partition == null) {
       partition = new SimulatedPartition(ID, NAME, new Life(life), disk, settings, world.history());
+      if (fetches != null) {
+        fetches.add(partition);
+      }
     }
     partition.follow(newest.partition());
   }
 
   /** The node as its replica sees it. */
-  private final class Life implements SimulatedPartition.Node {
+  private final class Life implements SimulatedPartition.Node, SimulatedFetches.Node {
     private final int mine;
 
     Life(int mine) {
@@ -278,6 +286,17 @@ final class SimulatedReplica {
       world
           .network()
           .send(self.value(), to.value(), () -> other.onMessage(() -> other.with(onArrival)));
+    }
+
+    @Override
+    public void post(NodeId to, Consumer<SimulatedFetches> onArrival) {
+      SimulatedReplica other = world.replica(to);
+      world
+          .network()
+          .send(
+              self.value(),
+              to.value(),
+              () -> other.onMessage(() -> onArrival.accept(other.fetches)));
     }
 
     @Override

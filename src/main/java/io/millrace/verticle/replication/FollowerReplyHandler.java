@@ -138,7 +138,7 @@ final class FollowerReplyHandler {
     return next instanceof FollowerAction.Stop ? Next.STOP : Next.FETCH;
   }
 
-  private static ReplicaReply answer(ReplicaFetchReply.Result result, int lastFetchedEpoch) {
+  static ReplicaReply answer(ReplicaFetchReply.Result result, int lastFetchedEpoch) {
     return new ReplicaReply(
         result.error(),
         result.reason(),

@@ -27,6 +27,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionReply;
 import io.millrace.model.transaction.TransactionRequest;
+import io.millrace.partition.SimulatedFetches;
 import io.millrace.partition.SimulatedKeys;
 import io.millrace.partition.SimulatedPartition;
 import io.millrace.partition.TransactionHistory;
@@ -284,7 +285,7 @@ final class ClusterNode {
   }
 
   /** From a start to an end. */
-  private final class Life {
+  private final class Life implements SimulatedFetches.Node {
     private final int number;
     private final BrokerLease lease = new BrokerLease(world.time());
     private final ControllerDriver driver;
@@ -294,6 +295,7 @@ final class ClusterNode {
     private final BrokerLifecycle broker;
     private final IsrProposals proposals;
     private final @Nullable SimulatedTransactionCoordinators coordinators;
+    private final @Nullable SimulatedFetches fetches;
     private ClusterImage committed = ClusterImage.empty();
     private ClusterImage followed = ClusterImage.empty();
     private boolean following;
@@ -339,6 +341,28 @@ final class ClusterNode {
           world.transactions() == null
               ? null
               : new SimulatedTransactionCoordinators(new Coordinating(this));
+      fetches =
+          world.fetchFaults() == null ? null : new SimulatedFetches(this, world.fetchFaults());
+    }
+
+    @Override
+    public NodeId self() {
+      return self;
+    }
+
+    @Override
+    public TimeSource time() {
+      return world.time();
+    }
+
+    @Override
+    public long brokerEpoch() {
+      return broker.incarnation();
+    }
+
+    @Override
+    public void post(NodeId to, Consumer<SimulatedFetches> onArrival) {
+      world.send(self, to, () -> onArrival.accept(world.node(to).current.fetches));
     }
 
     private BrokerRegistration registration() {
@@ -369,9 +393,13 @@ final class ClusterNode {
       if (coordinators != null) {
         every(50, coordinators::tick);
       }
+      if (fetches != null) {
+        every(SimulatedFetches.TICK_MS, fetches::tick);
+      }
     }
 
-    private void later(long fromMs, long toMs, Runnable what) {
+    @Override
+    public void later(long fromMs, long toMs, Runnable what) {
       world.time().after(world.time().between(fromMs, toMs), () -> on(this, what));
     }
 
@@ -436,6 +464,9 @@ final class ClusterNode {
               disk(id),
               world.topicSettings().with(tiers == null ? Map.of() : ClusterTiers.TOPIC),
               world.history(id));
+      if (fetches != null) {
+        fetches.add(partition);
+      }
       if (tiers != null) {
         tiers.attach(id, partition, new Replica(this, id), controller, () -> followed);
       }

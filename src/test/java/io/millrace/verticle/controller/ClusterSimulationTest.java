@@ -24,6 +24,9 @@ class ClusterSimulationTest {
     // when
     for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
       ClusterWorld world = new ClusterWorld(seed);
+      if (seed % 3 != 0) {
+        world.addIdleFetches();
+      }
       try {
         world.run();
       } catch (AssertionError | RuntimeException e) {

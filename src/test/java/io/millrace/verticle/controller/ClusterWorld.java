@@ -15,6 +15,7 @@ import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.partition.FetchFaults;
 import io.millrace.partition.ReplicationHistory;
 import io.millrace.partition.SimulatedProducer;
 import io.millrace.replication.IsrProposal;
@@ -88,6 +89,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   private final @Nullable ClusterTransactions transactions;
   private @Nullable ClusterCounter counter;
   private @Nullable ClusterTiers tiers;
+  private @Nullable FetchFaults fetchFaults;
   private int down;
   private boolean vulnerable;
   private boolean healing;
@@ -204,6 +206,16 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
 
   @Nullable ClusterTiers tiers() {
     return tiers;
+  }
+
+  /** Has the replicas use idle fetches, and ends with a quiet time; before it runs. */
+  void addIdleFetches() {
+    fetchFaults = new FetchFaults(time, List.copyOf(nodes.keySet()), lagNanos);
+    fetchFaults.setStriking(true);
+  }
+
+  @Nullable FetchFaults fetchFaults() {
+    return fetchFaults;
   }
 
   long acknowledged() {
@@ -400,6 +412,10 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
     }
     time.run(4 * STEP_MS * SimulatedTime.MS);
     finish();
+    if (fetchFaults != null) {
+      fetchFaults.runQuietly(image(topic.partitionId(0)).orElseThrow().replicas().get(NODES - 1));
+      fetchFaults.requireCovered();
+    }
   }
 
   /** And some time more, in which it must stay so. */
@@ -770,6 +786,9 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
 
   private void heal() {
     healing = true;
+    if (fetchFaults != null) {
+      fetchFaults.setStriking(false);
+    }
     network.heal();
     network.quality(0, 0, 5);
     nodes.values().forEach(ClusterNode::goOn);
