@@ -8,7 +8,8 @@ mkdir -p "$folder"
 folder=$(cd "$folder" && pwd)
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-readonly FILES=(CHANGELOG.md CONTRIBUTING.md DESIGN.md LICENSE SECURITY.md docs conf/cluster.schema.json conf/server.yaml data/README.md data/flights.ndjson.gz
+readonly FILES=(CHANGELOG.md CONTRIBUTING.md DESIGN.md LICENSE SECURITY.md docs conf/cluster.schema.json conf/server.yaml conf/server.example.yaml
+  data/README.md data/flights.ndjson.gz
   packaging/compose packaging/helm packaging/image packaging/kubernetes.yaml packaging/millrace.service packaging/monitoring)
 
 # readme SECTIONS: the README, in which the sections of this file replace those with the same heading.

@@ -93,6 +93,31 @@ class ConfigurationTest {
   }
 
   @Test
+  void shouldLoadTheExampleAsItIsAndWithEveryLineMadeActive() throws IOException {
+    // given
+    Path example = Path.of("conf", "server.example.yaml");
+    Path active = file(Files.readString(example).replaceAll("(?m)^#(?=[a-z])", ""));
+    copyPem("server-test-only.cert.pem", "server.pem");
+    copyPem("server-test-only.key.pem", "server.key");
+    copyPem("cluster-node-1-test-only.cert.pem", "node.pem");
+    copyPem("cluster-node-1-test-only.key.pem", "node.key");
+    copyPem("cluster-ca-test-only.cert.pem", "nodes-ca.pem");
+
+    // when
+    Configuration plain = Configuration.load(Optional.of(example), Map.of(), List.of());
+    Configuration full = Configuration.load(Optional.of(active), Map.of(), List.of());
+
+    // then
+    assertThat(plain.settings().get(ServerSettings.NUM_PARTITIONS)).isEqualTo(3);
+    assertThat(TopicDefaults.of(plain.settings()).get(TopicSettings.RETENTION_MS))
+        .as("starting with the example deletes no records")
+        .isEqualTo(TopicSettings.RETENTION_MS.defaultValue());
+    assertThat(plain.warnings()).isEmpty();
+    assertThat(full.settings().get(ListenerSettings.HTTP_ALLOWED_HOSTS)).isNotEmpty();
+    assertThat(full.warnings()).isEmpty();
+  }
+
+  @Test
   void shouldTakeTheDefaultsFromAnEmptyFile() throws IOException {
     // given
     Path file = file("# nothing\n");
@@ -202,6 +227,10 @@ class ConfigurationTest {
             () -> Configuration.load(Optional.ofNullable(file), environment, List.of(flags)))
         .isInstanceOfSatisfying(
             StreamException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIG));
+  }
+
+  private void copyPem(String resource, String name) throws IOException {
+    Files.copy(Path.of("src/test/resources/tls", resource), directory.resolve(name));
   }
 
   private Path file(String content) throws IOException {
