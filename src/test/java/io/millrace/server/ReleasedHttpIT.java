@@ -84,6 +84,11 @@ class ReleasedHttpIT {
   }
 
   @Test
+  void shouldHaveOnlyMetricsThatTheReferenceLists() throws Exception {
+    ScrapedMetrics.assertDocumented(server.port(Listener.HTTP));
+  }
+
+  @Test
   void shouldHaveTheMetricsOfTheDashboardOnASingleNode() throws Exception {
     assertThat(String.join("\n", ScrapedMetrics.types(server.port(Listener.HTTP))))
         .contains(

@@ -125,6 +125,13 @@ class KafkaClusterIT {
     Released.assertKept("cluster-metrics.txt", today);
   }
 
+  @Test
+  void shouldHaveOnlyMetricsThatTheReferenceLists() throws Exception {
+    for (int node = 1; node <= NODES; node++) {
+      ScrapedMetrics.assertDocumented(cluster.httpPort(node));
+    }
+  }
+
   private static TopicPartition create(String topic, int replicas, Map<String, String> settings) {
     KafkaBroker.await(
         admin
