@@ -7,7 +7,7 @@
 # A failure of the build, the format or a linter ends the check early. Each step has a log in target/. The check replaces the classes, the
 # reports and the jar there, and leaves other files alone.
 #
-#   scripts/check.sh             about 17 minutes on two 2.0 GHz Xeon cores
+#   scripts/check.sh             the check that CI runs; docs/internals/checks.md says how long it takes
 #   scripts/check.sh --short     instead, the short form of every long run in scripts/full.d: some hours
 #   scripts/check.sh --release   the check, then upgrades, more clients, kills, packages, the manual and the production rehearsal: over an hour in all
 #   scripts/check.sh --full      the check, then every long run at full size, with searches for new seeds and soak tests: half a day

@@ -4,7 +4,7 @@
 #   scripts/release.sh TAG                          such as v0.4.0; for a version that ends in -SNAPSHOT, any commit
 #   scripts/release.sh --no-image --no-chart TAG    without docker or podman, and without helm
 #
-# Environment: MAVEN_FLAGS, and ENGINE and BASE_IMAGE as for scripts/image.sh. docs/internals/releases.md lists the files.
+# Environment: MAVEN_FLAGS, and ENGINE and BASE_IMAGE as for scripts/image.sh. docs/internals/making-a-release.md lists the files.
 set -euo pipefail
 script=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)/release.sh
 cd "$(dirname "$script")/.."

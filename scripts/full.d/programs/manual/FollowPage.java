@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /**
  * A reader of one page of the manual, who types its commands into one shell and compares what they
- * print. docs/internals/recipes.md explains how a page marks them.
+ * print. docs/internals/contributor-recipes.md explains how a page marks them.
  *
  * <p>Arguments: the page, a folder that stands for the reader's home, and optionally a regular
  * expression for commands to leave out.

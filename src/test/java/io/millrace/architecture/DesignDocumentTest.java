@@ -113,7 +113,7 @@ class DesignDocumentTest {
         "docs/internals/design-notes.md",
         "docs/internals/fault-tests.md",
         "docs/internals/raft-library.md",
-        "docs/internals/recipes.md",
+        "docs/internals/contributor-recipes.md",
         "docs/internals/rules.md",
         "docs/internals/testing.md"
       })

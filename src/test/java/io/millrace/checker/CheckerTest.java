@@ -195,7 +195,7 @@ class CheckerTest {
   @EnumSource
   void shouldBeDescribed(Rule rule) throws IOException {
     // when
-    String page = Files.readString(Path.of("docs/internals/history-format.md"));
+    String page = Files.readString(Path.of("docs/internals/verify-history-format.md"));
 
     // then
     assertThat(page).contains("| `" + rule + "` | " + rule.sentence() + " |");
