@@ -11,8 +11,9 @@ cd "$(dirname "$script")/.."
 # shellcheck source=scripts/lib/prerequisites.sh
 source scripts/lib/prerequisites.sh
 readonly CHART=packaging/helm/millrace CYCLONEDX=org.cyclonedx:cyclonedx-maven-plugin:2.9.1
-# The console's libraries are files in the sources, so Maven does not know them. Each is NAME:VERSION:LICENCE.
-readonly CONSOLE=src/main/resources/io/millrace/console/lib CONSOLE_LIBRARIES='htm:3.1.1:Apache-2.0 preact:11.3.0:MIT uplot:1.6.32:MIT'
+# The libraries of the console and the manual, which Maven's list lacks. Each is NAME:VERSION:LICENCE.
+readonly BROWSER_LIBRARIES='htm:3.1.1:Apache-2.0 preact:11.3.0:MIT uplot:1.6.32:MIT highlight.js:11.11.1:BSD-3-Clause lunr:2.3.9:MIT'
+readonly BROWSER_LICENCES=(src/main/resources/io/millrace/console/lib/*.LICENSE src/main/manual/*.LICENSE)
 
 usage() {
   sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$script"
@@ -50,13 +51,13 @@ build_java() {
   find "$out/maven" -type f ! -name '*.jar' ! -name '*.pom' -delete
 }
 
-# libraries: Maven's list in CycloneDX, with those of the console.
+# libraries: Maven's list in CycloneDX, with those of the console and the manual.
 libraries() {
   local file
-  for file in "$CONSOLE"/*.LICENSE; do
-    [[ " $CONSOLE_LIBRARIES" == *" $(basename "$file" .LICENSE):"* ]] || fail "CONSOLE_LIBRARIES lacks the library of $file"
+  for file in "${BROWSER_LICENCES[@]}"; do
+    [[ " $BROWSER_LIBRARIES" == *" $(basename "$file" .LICENSE):"* ]] || fail "BROWSER_LIBRARIES lacks the library of $file"
   done
-  jq --arg all "$CONSOLE_LIBRARIES" '.components += [$all | splits(" ") | split(":") |
+  jq --arg all "$BROWSER_LIBRARIES" '.components += [$all | splits(" ") | split(":") |
     {type: "library", name: .[0], version: .[1], purl: "pkg:npm/\(.[0])@\(.[1])", licenses: [{license: {id: .[2]}}]}]' target/bom.json
 }
 
@@ -68,7 +69,7 @@ notices() {
   printf 'Millrace %s contains these libraries.\n\n' "$version"
   jq -r '.components[] | "\(.group // "npm"):\(.name):\(.version)  " +
     ([.licenses[] | .expression // ([.license | .id // .name, .url // empty] | join(" "))] | join(", "))' "$1" | sort -u
-  for entry in "$CONSOLE"/*.LICENSE; do
+  for entry in "${BROWSER_LICENCES[@]}"; do
     printf '\n===== %s\n\n' "${entry##*/}"
     cat "$entry"
   done

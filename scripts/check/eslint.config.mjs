@@ -2,10 +2,11 @@
 import js from '@eslint/js';
 import globals from 'globals';
 
-const IN_BROWSERS = ['src/main/resources/io/millrace/console/**', 'docs/examples/*/page.js'];
+const IN_BROWSERS = ['src/main/resources/io/millrace/console/**', 'src/main/manual/**', 'docs/examples/*/page.js'];
 
 export default [
   js.configs.recommended,
   {files: IN_BROWSERS, languageOptions: {globals: globals.browser}},
+  {files: ['src/main/manual/search.js'], languageOptions: {globals: globals.worker}},
   {ignores: IN_BROWSERS, languageOptions: {globals: globals.node}},
 ];

@@ -2036,6 +2036,23 @@ paths:
         '404': {$ref: '#/components/responses/Failure', description: There is no such file.}
         default: {$ref: '#/components/responses/Failure'}
 
+  /docs/{file}:
+    parameters:
+      - {$ref: '#/components/parameters/file'}
+    get:
+      operationId: getManualFile
+      tags: [files]
+      summary: Get a page or another file of the manual
+      security: []
+      responses:
+        '200':
+          description: The file. A path that ends with a slash gives the index of that folder.
+          content: {'*/*': {schema: {type: string}}}
+        '302': {description: The path /docs lacks its slash.}
+        '304': {description: The file has the ETag that If-None-Match names.}
+        '404': {$ref: '#/components/responses/Failure', description: There is no such file.}
+        default: {$ref: '#/components/responses/Failure'}
+
   /millrace.js:
     get:
       operationId: getClient

@@ -89,15 +89,7 @@ final class ConsoleFiles {
   /** A file with its media type. */
   record File(String type, Buffer content, Buffer compressed) {
     private static File of(String name, byte[] content) {
-      String type =
-          switch (name.substring(name.lastIndexOf('.') + 1)) {
-            case "html" -> "text/html; charset=utf-8";
-            case "css" -> "text/css; charset=utf-8";
-            case "yaml" -> "application/yaml";
-            case "svg" -> "image/svg+xml";
-            default -> "text/javascript; charset=utf-8";
-          };
-      return new File(type, Buffer.buffer(content), Buffer.buffer(compress(content)));
+      return new File(typeOf(name), Buffer.buffer(content), Buffer.buffer(compress(content)));
     }
 
     private static byte[] compress(byte[] content) {
@@ -147,6 +139,20 @@ final class ConsoleFiles {
   /** Reads and compresses all files, which takes some milliseconds. */
   static ConsoleFiles read(String traceUrl) {
     return new ConsoleFiles(traceUrl);
+  }
+
+  /** The media type of a file of the console or the manual. */
+  static String typeOf(String name) {
+    return switch (name.substring(name.lastIndexOf('.') + 1)) {
+      case "html" -> "text/html; charset=utf-8";
+      case "css" -> "text/css; charset=utf-8";
+      case "txt" -> "text/plain; charset=utf-8";
+      case "json" -> "application/json";
+      case "yaml" -> "application/yaml";
+      case "svg" -> "image/svg+xml";
+      case "png" -> "image/png";
+      default -> "text/javascript; charset=utf-8";
+    };
   }
 
   private static byte[] content(String name) {

@@ -92,21 +92,29 @@ final class ConsoleRoutes implements HttpRoutes {
   }
 
   private static void send(RoutingContext context, ConsoleFiles.File file, String caching) {
-    HttpServerResponse response =
-        context
-            .response()
-            .putHeader(HttpHeaders.CONTENT_TYPE, file.type())
-            .putHeader(HttpHeaders.CACHE_CONTROL, caching)
-            .putHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT_ENCODING)
-            .putHeader("Content-Security-Policy", POLICY)
-            .putHeader("Referrer-Policy", "no-referrer")
-            .putHeader("X-Content-Type-Options", "nosniff");
-    String accepted = context.request().getHeader(HttpHeaders.ACCEPT_ENCODING);
+    HttpServerResponse response = respond(context, file.type(), caching);
     Buffer content = file.content();
-    if (accepted != null && accepted.contains("gzip")) {
+    if (acceptsGzip(context)) {
       response.putHeader(HttpHeaders.CONTENT_ENCODING, "gzip");
       content = file.compressed();
     }
     response.end(content);
+  }
+
+  /** Sets the headers that every file of the console and the manual has. */
+  static HttpServerResponse respond(RoutingContext context, String type, String caching) {
+    return context
+        .response()
+        .putHeader(HttpHeaders.CONTENT_TYPE, type)
+        .putHeader(HttpHeaders.CACHE_CONTROL, caching)
+        .putHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT_ENCODING)
+        .putHeader("Content-Security-Policy", POLICY)
+        .putHeader("Referrer-Policy", "no-referrer")
+        .putHeader("X-Content-Type-Options", "nosniff");
+  }
+
+  static boolean acceptsGzip(RoutingContext context) {
+    String accepted = context.request().getHeader(HttpHeaders.ACCEPT_ENCODING);
+    return accepted != null && accepted.contains("gzip");
   }
 }

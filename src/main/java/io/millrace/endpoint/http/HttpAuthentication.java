@@ -33,7 +33,8 @@ final class HttpAuthentication implements Handler<RoutingContext> {
 
   /** Health, files for browsers, and streams, whose clients can log in after the upgrade. */
   private static final Pattern FOR_EVERYONE =
-      Pattern.compile("/|/health/.*|/console/.*|/millrace\\.js|/openapi\\.yaml|/v1/stream");
+      Pattern.compile(
+          "/|/health/.*|/console/.*|/docs(/.*)?|/millrace\\.js|/openapi\\.yaml|/v1/stream");
 
   private static final Pattern STREAM = Pattern.compile("/v1/stream|/v1/topics/[^/]+");
 
