@@ -25,6 +25,8 @@ const EXCERPT_LENGTH = 150;
 
 /** Stems that mean the same. The stemmer makes "ad" of "adding", and "tl" of "TLS". */
 const SYNONYMS = new Map([['broker', 'node'], ['messag', 'record'], ['ssl', 'tl'], ['config', 'configur'], ['k8', 'kubernet'], ['ad', 'add']]);
+/** Verbs with which users begin a task, and which say nothing of its subject. */
+const TASK = /^\s*(how (to|do i) )?(enable|configure|set ?up|turn on|use)\s+(?=\S)/i;
 /** A word, or a name of several words such as retention.ms or DISK_FULL. */
 const NAME = /[\p{L}\p{N}]+(?:[._]+[\p{L}\p{N}]+)*/gu;
 /** The weights of pages that fewer readers look for than for a guide. The first match counts. */
@@ -69,7 +71,7 @@ function indexOf(sections) {
   builder.field('keys');
   builder.field('text');
   // A long table answers as well as a short one.
-  builder.b(0.4);
+  builder.b(0.25);
   sections.forEach(({address, heading, labels, page, keys, lines}, id) => builder.add(
     {id, heading: termsOf(heading), labels: termsOf(labels.join(' ')), page: termsOf(page), keys: termsOf(keys.join(' ')), text: termsOf(lines.join(' '))},
     {boost: [...WEIGHTS].find(([pages]) => pages.test(address))?.[1] ?? 1}));
@@ -158,5 +160,5 @@ const loaded = fetch('sections.json').then((response) => response.json()).then((
 
 // An answer without results says that the sections could not be loaded.
 onmessage = ({data: query}) => loaded.then(
-  ({sections, index}) => postMessage({query, results: search(sections, index, query)}),
+  ({sections, index}) => postMessage({query, results: search(sections, index, query.replace(TASK, ''))}),
   () => postMessage({query}));

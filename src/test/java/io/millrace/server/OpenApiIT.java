@@ -328,6 +328,8 @@ class OpenApiIT {
     call("listConnections", "disconnectSubject?subject=ann", "listTopics?records=true");
     names.put("file", "any/app.js");
     call("whoami", "getConsole", "getConsoleFile", "getClient", "getDescription");
+    names.put("file", "index.html");
+    call("getManualFile");
   }
 
   private void useLinks(Path data) throws Exception {

@@ -352,4 +352,31 @@ class HttpEndpointIT {
     assertThat(server.get("/console/0/lib/htm.js", "Accept-Encoding", "gzip").headers().map())
         .containsEntry("content-encoding", List.of("gzip"));
   }
+
+  @Test
+  void shouldServeTheManualWithTheHeadersOfTheConsole() {
+    // when
+    HttpResponse<String> index = server.get("/docs/");
+    String tag = index.headers().firstValue("etag").orElseThrow();
+
+    // then
+    assertThat(index.body()).contains("<h1 id=");
+    for (String header : List.of("content-type", "cache-control", "content-security-policy")) {
+      assertThat(index.headers().allValues(header))
+          .isNotEmpty()
+          .isEqualTo(server.get("/").headers().allValues(header));
+    }
+    assertThat(server.get("/docs/index.html", "If-None-Match", tag).statusCode()).isEqualTo(304);
+    assertThat(server.get("/docs/README.html", "If-None-Match", tag).statusCode()).isEqualTo(200);
+    assertThat(server.get("/docs/", "Accept-Encoding", "gzip").headers().map())
+        .containsEntry("content-encoding", List.of("gzip"));
+    assertThat(server.get("/docs").headers().firstValue("location")).contains("docs/");
+    assertThat(server.get("/docs/", "Origin", "https://app.example.org").statusCode())
+        .isEqualTo(403);
+    for (String path : List.of("none.html", "assets", "..%2Fmanual/index.html", "a%5Cb", "a%00")) {
+      HttpResponse<String> missing = server.get("/docs/" + path);
+      assertThat(missing.statusCode()).as(path).isEqualTo(404);
+      assertThat(missing.body()).as(path).contains("the manual has no such page");
+    }
+  }
 }
