@@ -18,6 +18,7 @@ tests:
             exp_annotations:
               summary: Group late is 20m 0s behind in t
               description: "'millrace why' shows the cause of the consumer lag. Delete unused groups, and exempt those that run only occasionally."
+              runbook_url: http://localhost:8080/docs/operate/monitoring.html#consumer-lag
 
   - name: a transaction does not end, while others follow each other
     interval: 1m

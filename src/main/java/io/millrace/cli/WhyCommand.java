@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.client.ClusterProblems;
 import io.millrace.client.ClusterProblems.ProblemDetails;
+import io.millrace.diagnosis.ProblemSections;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
@@ -83,6 +84,7 @@ final class WhyCommand extends Subcommand implements Callable<Integer> {
                     + Escapes.show(name)
                     + " ".repeat(width - name.length() + 2)
                     + Escapes.show(value)));
+    ProblemSections.ofId(problem.id()).ifPresent(path -> out.println("Manual: " + path));
     if (!problem.todo().isEmpty()) {
       out.println("To do: " + Escapes.show(problem.todo()));
     }
@@ -100,15 +102,18 @@ final class WhyCommand extends Subcommand implements Callable<Integer> {
   private static JsonObject json(ProblemDetails problem) {
     JsonArray evidence = new JsonArray();
     problem.evidence().forEach((name, value) -> evidence.add(new JsonArray().add(name).add(value)));
-    return new JsonObject()
-        .put("id", problem.id())
-        .put("level", problem.level())
-        .put("sinceMs", problem.sinceMs())
-        .put("subject", problem.subject())
-        .put("text", problem.text())
-        .put("cause", problem.cause())
-        .put("evidence", evidence)
-        .put("todo", problem.todo())
-        .put("command", problem.command());
+    JsonObject json =
+        new JsonObject()
+            .put("id", problem.id())
+            .put("level", problem.level())
+            .put("sinceMs", problem.sinceMs())
+            .put("subject", problem.subject())
+            .put("text", problem.text())
+            .put("cause", problem.cause())
+            .put("evidence", evidence)
+            .put("todo", problem.todo())
+            .put("command", problem.command());
+    ProblemSections.ofId(problem.id()).ifPresent(path -> json.put("manual", path));
+    return json;
   }
 }

@@ -178,6 +178,11 @@ public record Problem(
       this.many = many;
     }
 
+    /** The beginning of the id of each problem of the kind. */
+    public String idPrefix() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-') + ":";
+    }
+
     /** A phrase for so many problems of the kind. */
     public String phrase(int count) {
       return count == 1 ? one : count + " " + many;
@@ -214,7 +219,7 @@ public record Problem(
 
   /** The same on every node that finds it. */
   public String id() {
-    return kind.name().toLowerCase(Locale.ROOT).replace('_', '-') + ":" + subjects.get(0);
+    return kind.idPrefix() + subjects.get(0);
   }
 
   /** Whether it answers why something is as it is. */

@@ -7,6 +7,21 @@ import {applyTheme, clock, duration, plural, setView, view} from './format.js';
 const SECTIONS = [['overview', 'Overview', '#/'], ['topics', 'Topics', '#/topics'], ['groups', 'Groups', '#/groups'], ['nodes', 'Nodes', '#/nodes'], ['why', 'Why', '#/why']];
 /** Those that a cluster has if it names the feature: the last entry, or else the first. */
 const FEATURES = [['transactions', 'Transactions', '#/transactions'], ['schemas', 'Schemas', '#/schemas'], ['links', 'Links', '#/links'], ['connections', 'Connections', '#/connections', 'users'], ['users', 'Users', '#/users'], ['quotas', 'Quotas', '#/quotas', 'users'], ['config', 'Settings', '#/config']];
+/** The manual's section for each of the console's. */
+const MANUAL = new Map([
+  ['overview', 'docs/operate/console.html'],
+  ['topics', 'docs/operate/running-a-cluster.html#managing-topics'],
+  ['groups', 'docs/operate/monitoring.html#consumer-lag'],
+  ['nodes', 'docs/operate/scaling.html'],
+  ['why', 'docs/operate/monitoring.html#diagnosing-problems-with-why'],
+  ['transactions', 'docs/operate/troubleshooting.html#hanging-transactions'],
+  ['schemas', 'docs/build/schema-registry.html'],
+  ['links', 'docs/operate/cluster-links.html'],
+  ['connections', 'docs/build/tickets.html#list-and-disconnect-users'],
+  ['users', 'docs/operate/authentication-and-acls.html#users'],
+  ['quotas', 'docs/operate/authentication-and-acls.html#quotas'],
+  ['config', 'docs/operate/configuration.html#dynamic-configuration'],
+]);
 const LOOK_MS = 2000;
 const PREFIX_MS = 1200;
 const SETTLE_MS = 2000;
@@ -212,6 +227,7 @@ function App() {
       <span class="cluster"><${Text} of=${name} /></span>
       <nav aria-label="Sections">${links(sections.slice(0, 5))}${sections.length > 5 && html`<button class="quiet more" aria-expanded=${more} onClick=${() => setMore(!more)}>More</button><span class="rest ${more ? 'open' : ''}">${links(sections.slice(5))}</span>`}</nav>
       <button class="find" onClick=${() => setOpen('find')}>Find <kbd>/</kbd></button>
+      <a class="manual" href=${MANUAL.get(section) ?? 'docs/'}>Docs</a>
       <button class="quiet" onClick=${() => setOpen('help')} aria-label="Shortcuts and display">?</button>
       ${locked ? html`<button onClick=${() => setOpen('login')}>Log in</button>` : html`<span class="reach ${reach.ok && !reach.lapsed ? '' : 'lost'}" role="status">${reach.lapsed ? 'no lease' : reach.ok ? 'connected' : 'unreachable'}</span>`}
       ${!locked && isLoggedIn() && html`<button class="quiet" onClick=${logOut}>Log out</button>`}

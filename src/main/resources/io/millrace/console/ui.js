@@ -235,6 +235,8 @@ function remedies({id = '', subject = '', record: r, todo = '', command = ''}) {
 /** Why something is so: the cause, what shows it, and what to do. */
 export function Why({problem}) {
   const links = remedies(problem).filter(([, href]) => href !== location.hash);
+  // Relative, because a proxy may serve the console below a path.
+  if (problem.manual) links.push(['Read the manual', `.${problem.manual}`]);
   return html`<div class="why">
     <p><${Text} of=${problem.cause} /></p>
     ${problem.evidence?.length > 0 && html`<dl>${problem.evidence.map(([what, value]) => html`<div><dt><${Text} of=${what} /></dt><dd><${Text} of=${value} /></dd></div>`)}</dl>`}

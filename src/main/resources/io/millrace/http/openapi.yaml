@@ -2630,6 +2630,7 @@ components:
         todo: {type: string}
         rejectsClients: {type: boolean, description: Whether requests of clients fail while the problem lasts. Only in /v1/problems.}
         command: {type: string}
+        manual: {type: string, description: 'The path of the section of the manual on this port, such as /docs/operate/recovery.html#a-full-disk. Absent if the level is none.'}
         record:
           $ref: '#/components/schemas/RecordOffset'
           description: The first uncommitted record, if a group is stuck at one offset.

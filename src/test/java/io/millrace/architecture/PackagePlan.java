@@ -536,6 +536,7 @@ final class PackagePlan {
                   "workload",
                   "checker",
                   "client",
+                  "diagnosis",
                   "log.*",
                   "node",
                   "record",

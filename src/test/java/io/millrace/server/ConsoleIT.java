@@ -8,6 +8,7 @@ import io.millrace.model.access.ScramVerifier;
 import io.millrace.testing.Await;
 import io.millrace.testing.BrowserPage;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.PathProxy;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -520,5 +521,80 @@ new Promise((done) => {
             """
                 .formatted(broker.authorization()));
     assertThat(members).isEqualTo(0);
+  }
+
+  @Test
+  @Order(20)
+  void shouldLeadFromAProblemToItsSectionOfTheManual() {
+    // given
+    page.navigate(broker.uri("/?manual#/why?about=group+delays").toString());
+    page.awaitText("Read the manual");
+
+    // when
+    page.reloadBy(() -> console.click("Read the manual"));
+
+    // then
+    assertThat(console.text(":target")).isEqualTo("Consumer lag");
+  }
+
+  @Test
+  @Order(21)
+  void shouldShowTheManualOnAPhoneByKeyboardBehindAProxyWithoutALogIn() throws Exception {
+    try (PathProxy proxy = new PathProxy(broker.uri("/"))) {
+      // given: another origin, which has no session
+      page.look(PHONE, true);
+      page.navigate(proxy.url("/#/topics"));
+      page.awaitText("Log in to see this cluster");
+      assertThat(page.eval("document.querySelector('.manual').href"))
+          .asString()
+          .startsWith(proxy.url("/docs/operate/"));
+      page.navigate(proxy.url("/docs"));
+      var unused = page.await("document.readyState === 'complete'");
+      assertThat(page.errors()).noneMatch(error -> error.contains("/docs"));
+
+      // when: the menu leads to a page with a diagram
+      tabTo(".menu");
+      page.press("Enter");
+      assertThat(console.faults("manual menu")).isEmpty();
+      tabTo(".pages a[href$=\"concepts.html\"]");
+      page.reloadBy(() -> page.press("Enter"));
+
+      // then
+      unused =
+          page.await(
+              "document.readyState === 'complete' && document.querySelector('main img').naturalWidth");
+      assertThat(console.faults("manual diagram")).isEmpty();
+
+      // when: the search leads to a page with code and tables
+      page.press("/");
+      page.type("rolling upgrade");
+      unused = page.await("document.querySelector('[role=option] mark')");
+      page.press("ArrowDown");
+      assertThat(console.text("[aria-selected=true]")).isEqualTo(console.text("#_result-1"));
+      assertThat(console.faults("manual search")).isEmpty();
+      page.press("ArrowUp");
+      page.reloadBy(() -> page.press("Enter"));
+
+      // then
+      assertThat(page.eval("location.href"))
+          .isEqualTo(proxy.url("/docs/operate/upgrading.html#rolling-upgrade"));
+      unused = page.await("document.querySelectorAll('code.hljs span').length");
+      console.assertUsable("manual page");
+      assertThat(console.faults("manual wide")).isEmpty();
+    }
+  }
+
+  @Test
+  @Order(22)
+  void shouldFindTheSectionsThatUsersSearchFor() throws Exception {
+    // given
+    page.navigate(broker.uri("/docs/").toString());
+    ManualSearch search = new ManualSearch(page);
+
+    // when // then
+    assertThat(ManualSearch.queries()).hasSize(30);
+    assertThat(search.misses(ManualSearch.queries())).hasSizeLessThanOrEqualTo(3);
+    assertThat(ManualSearch.settings()).containsKey("http.port");
+    assertThat(search.misses(ManualSearch.settings())).isEmpty();
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.http;
 
 import io.millrace.diagnosis.ClusterEvent;
+import io.millrace.diagnosis.ProblemSections;
 import io.millrace.diagnosis.RecordOffset;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.Resources;
@@ -97,6 +98,7 @@ final class DiagnosisRoutes implements HttpRoutes {
             .put("evidence", evidence)
             .put("todo", finding.todo())
             .put("command", finding.command());
+    ProblemSections.ofId(finding.id()).ifPresent(path -> json.put("manual", path));
     finding.evidence().forEach(each -> each.record().ifPresent(at -> json.put("record", json(at))));
     return json;
   }
