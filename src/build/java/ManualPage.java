@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.commonmark.Extension;
 import org.commonmark.ext.gfm.tables.TableBlock;
 import org.commonmark.ext.gfm.tables.TableCell;
+import org.commonmark.ext.gfm.tables.TableRow;
 import org.commonmark.ext.gfm.tables.TablesExtension;
 import org.commonmark.node.AbstractVisitor;
 import org.commonmark.node.Code;
@@ -89,11 +91,11 @@ final class ManualPage {
     } else if (node instanceof SoftLineBreak) {
       return " ";
     }
-    StringBuilder text = new StringBuilder();
+    StringJoiner text = new StringJoiner(node instanceof TableRow ? " · " : "");
     for (Node child = node.getFirstChild(); child != null; child = child.getNext()) {
-      text.append(textOf(child));
+      text.add(textOf(child));
     }
-    return node instanceof TableCell && node.getNext() != null ? text + " · " : text.toString();
+    return text.toString();
   }
 
   String source() {
@@ -157,9 +159,21 @@ final class ManualPage {
   private void addAttributes(Node node, String tag, Map<String, String> attributes) {
     if (node instanceof Heading heading) {
       attributes.put("id", anchors.get(heading));
+    } else if (node instanceof TableCell cell && !cell.isHeader()) {
+      attributes.put("data-column", columnOf(cell));
     } else if (node instanceof TableBlock || tag.equals("pre")) {
       // They can be wider than the window, and the keyboard must be able to scroll them.
       attributes.put("tabindex", "0");
     }
+  }
+
+  /** The heading of a cell's column, which a narrow window shows beside the cell. */
+  private static String columnOf(TableCell cell) {
+    Node table = cell.getParent().getParent().getParent();
+    Node heading = table.getFirstChild().getFirstChild().getFirstChild();
+    for (Node left = cell.getPrevious(); left != null; left = left.getPrevious()) {
+      heading = heading.getNext();
+    }
+    return textOf(heading);
   }
 }
