@@ -90,6 +90,23 @@ public record TopicImage(
     return StateTopics.isInternal(name, settings);
   }
 
+  /** Whether the other differs at most in the state of its partitions, and not in their number. */
+  public boolean isSameApartFromPartitions(TopicImage other) {
+    return partitions.size() == other.partitions.size()
+        && other.equals(
+            new TopicImage(
+                id,
+                name,
+                other.partitions,
+                settings,
+                replicationGrows,
+                replicationFactor,
+                placedByHand,
+                mirror,
+                createdVersion,
+                splits));
+  }
+
   public TopicImage withMirror(MirrorImage next) {
     return new TopicImage(
         id,

@@ -251,9 +251,21 @@ final class ShardPartitions {
 
   private void openOrFollow(TopicImage topic, Following following) {
     SettingValues settings = shardSettings.of(topic);
+    TopicImage before =
+        image
+            .topic(topic.id())
+            .filter(known -> image.metadataVersion() == following.next.metadataVersion())
+            .filter(topic::isSameApartFromPartitions)
+            .orElse(null);
     for (PartitionImage partition : topic.partitions()) {
       PartitionId id = topic.partitionId(partition.partition());
       HostedPartition hosted = open.get(id);
+      if (hosted != null
+          && before != null
+          && before.partitions().get(partition.partition()).equals(partition)
+          && hosted.partition().settings().equals(settings)) {
+        continue; // A returning node causes many images, each of which changes a few partitions.
+      }
       if (!isAssignedHere(id, partition)) {
         giveUp(id, following); // If it was open, it has moved to other nodes.
         continue;

@@ -23,6 +23,7 @@ import io.millrace.partition.TransactionVerifier;
 import io.millrace.testing.TestImage;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,6 +72,41 @@ class ShardPartitionsTest {
   @AfterEach
   void stop() throws Exception {
     vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void shouldApplyAnImageOnlyToThePartitionsThatItChanges() {
+    // given
+    TopicImage wide = TestNode.topic("wide", 2, 2, Map.of());
+    PartitionImage first = wide.partitions().get(0);
+    PartitionImage reelected = first.withEpochsRaisedBy(1);
+    List<PartitionImage> later = List.of(reelected, wide.partitions().get(1));
+    List<Integer> followed = new ArrayList<>();
+    follow(1, wide);
+    partitions.reportTo(
+        List.of(
+            new ShardListener() {
+              @Override
+              public void onFollowed(HostedPartition hosted, PartitionImage image) {
+                followed.add(image.partition());
+              }
+            }));
+
+    // when // then
+    follow(2, new TopicImage(wide.id(), wide.name(), later, wide.settings(), false));
+    assertThat(followed).containsExactly(0);
+    follow(
+        3,
+        new TopicImage(
+            wide.id(), wide.name(), later, wide.settings().with(Map.of("flush.ms", "5")), false));
+    assertThat(followed).containsExactly(0, 0, 1);
+  }
+
+  private void follow(int version, TopicImage only) {
+    partitions.follow(TestImage.of(version, "c", List.of(), List.of(only)), () -> {});
+    while (tasks.waiting() > 0) {
+      tasks.runNext();
+    }
   }
 
   @Test
