@@ -97,6 +97,33 @@ class ReplicationMutationSimulationTest {
     assertThat(found).as(mutant.name() + " was not found in " + SEEDS + " seeds").isPresent();
   }
 
+  static Stream<Mutant> idleMutants() {
+    return Stream.of(
+        new Mutant(
+            "the end of an idle fetch counts as a fetch",
+            "verticle/replication/IdleFetches",
+            "      if (isOver) {\n        end();",
+            "      if (isOver) {\n        List.copyOf(waiting).forEach(this::onNews);"),
+        new Mutant(
+            "an idle fetch outlasts the lag time",
+            "verticle/replication/IdleFetches",
+            "Math.min(askedNanos, maxWaitNanos)",
+            "Math.max(askedNanos, maxWaitNanos)"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("idleMutants")
+  void shouldFindTheMistakeInIdleFetches(Mutant mutant) throws IOException {
+    // given
+    ClassLoader loader = mutant.load();
+
+    // when
+    OptionalLong found = Mutant.firstSeedThatFails(loader, IdleReplicationWorld.class, SEEDS);
+
+    // then
+    assertThat(found).as(mutant.name() + " was not found in " + SEEDS + " seeds").isPresent();
+  }
+
   @Test
   void shouldFindNothingInTheProgramAsItIs() {
     // when // then
