@@ -48,7 +48,7 @@ public record ReplicaFetchRequest(
     entries = List.copyOf(entries);
   }
 
-  /** A fetch that is not idle, of a follower that no consumer reads. */
+  /** The fetch of a follower that no consumer reads. The codec finds this form by reflection. */
   public ReplicaFetchRequest(
       long correlationId,
       Address<ReplyBatch> replyTo,
@@ -69,7 +69,32 @@ public record ReplicaFetchRequest(
         waitUntilNanos,
         deadlineNanos,
         entries,
-        false,
+        false);
+  }
+
+  /** An ordinary fetch, which is not idle. The codec finds this form by reflection. */
+  public ReplicaFetchRequest(
+      long correlationId,
+      Address<ReplyBatch> replyTo,
+      NodeId replica,
+      long brokerEpoch,
+      long imageVersion,
+      int maxBytes,
+      long waitUntilNanos,
+      long deadlineNanos,
+      List<Entry> entries,
+      boolean hasReaders) {
+    this(
+        correlationId,
+        replyTo,
+        replica,
+        brokerEpoch,
+        imageVersion,
+        maxBytes,
+        waitUntilNanos,
+        deadlineNanos,
+        entries,
+        hasReaders,
         0,
         0);
   }
