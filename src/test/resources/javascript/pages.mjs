@@ -332,6 +332,28 @@ for (const [change, first, next, ends] of [
   });
 }
 
+for (const [next, answerMs, results] of [
+  [{ sub: 'chat-2', subject: 'ann' }, 1_000, ['done', 'done']],
+  [{ sub: 'chat-2', subject: 'ann' }, 11_000, ['UNKNOWN_OUTCOME', 'AUTHENTICATION_FAILED']],
+  [{ sub: 'chat-2', subject: 'bob' }, 1_000, ['UNKNOWN_OUTCOME', 'AUTHENTICATION_FAILED']],
+]) {
+  await should(`end sends with ${results} if a renewal for ${next.subject} has another issuer, and replies take ${answerMs} ms`, async ({ client, broker, send }) => {
+    await send('a');
+    const [{ tell, socket }, held] = [broker, []];
+    Object.assign(broker, { tell: (reply) => (reply.results || reply.baseOffsets ? held.push(reply) : tell(reply)), ticket: () => tokenOf({ alg: 'HS256' }, next) });
+    const calls = outcomes(['b', 'c'].map(send));
+    await pass(0);
+    const renewal = client.renewTicket();
+    await pass(answerMs);
+    broker.tell = tell;
+    if (broker.socket === socket) held.forEach(tell);
+    for (let step = 0; step < 3; step++) await pass(100);
+    await renewal;
+    assert.deepEqual(await calls, results);
+    assert.notEqual(broker.socket, socket);
+  });
+}
+
 await should('follow the network of the browser', async ({ client }) => {
   const states = [];
   client.addEventListener('connectionstatechange', () => states.push(client.connectionState));

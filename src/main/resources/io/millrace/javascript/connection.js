@@ -6,7 +6,7 @@ import { Moves } from './moves.js';
 import { Requests, backoffDelayMs, sizeOf, tooLarge, useSchemaVersion } from './requests.js';
 import { NodeSearch } from './search.js';
 import { EXPIRED, FINAL_CODES, LEAVING, LOGIN_REFUSED, NODE_FULL, NodeSocket } from './socket.js';
-import { Tickets, describeTicket, personOf } from './tickets.js';
+import { Tickets, describeTicket, isReissued, personOf } from './tickets.js';
 
 const RETRY_MS = 100;
 const RETRY_MAX_MS = 10_000;
@@ -353,6 +353,8 @@ export class Connection {
       this.#renewal = null;
       return void (this.closed || tickets.schedule());
     }
+    // A write cannot be repeated under another issuer, so the pending ones finish under the present ticket.
+    if (isReissued(this.#ticket ?? ticket, ticket)) await tickets.delayUntil(() => this.requests.isIdle);
     if (this.closed || this.#renewal !== renewal) return;
     const { isOtherPerson, isChanged } = this.#useTicket(ticket);
     if (isChanged) {

@@ -2,6 +2,8 @@
 import { MillraceError } from './errors.js';
 
 const FETCH_TIMEOUT_MS = 10_000;
+const PATIENCE_MS = 10_000;
+const LOOK_MS = 20;
 const MIN_RENEWAL_MS = 250;
 const MAX_RENEWAL_MS = 86_400_000;
 const TICKET_HEADER = 'eyJhbGciOiJIUzI1NiJ9.';
@@ -40,6 +42,15 @@ export function personOf(ticket) {
   } catch {
     return ''; // Only the broker can judge it.
   }
+}
+
+/**
+ * Whether two tickets have the same subject or none, and different issuers, as when a backend has moved to a second user.
+ * @type {(last: string, next: string) => boolean}
+ */
+export function isReissued(last, next) {
+  const [before, after] = [last, next].map(describeTicket);
+  return before.issuer !== after.issuer && before.subject === after.subject;
 }
 
 export class Tickets {
@@ -115,6 +126,23 @@ export class Tickets {
         },
         (cause) => fail(`failed: ${cause?.message ?? cause}`, cause),
       );
+    });
+  }
+
+  /**
+   * Delays a renewal until a condition holds, for up to PATIENCE_MS. The result never comes if the connection is lost first.
+   * @param {() => boolean} holds
+   * @returns {Promise<void>}
+   */
+  delayUntil(holds) {
+    const deadlineMs = performance.now() + PATIENCE_MS;
+    return new Promise((resolve) => {
+      const look = () => {
+        if (holds() || performance.now() >= deadlineMs) resolve();
+        else this.#timer = setTimeout(look, LOOK_MS);
+      };
+      // From a timer, it sees no gap between two requests of one call.
+      this.#timer = setTimeout(look, 0);
     });
   }
 
