@@ -77,8 +77,8 @@ final class LoginFile {
   }
 
   /**
-   * The path of the CA file. If nothing is there, the log-in may have been copied with it: to the
-   * same folder, or with the folder that has it, as in a setup's directory.
+   * The path of the CA file. If nothing is there, the properties may have been copied with it: to
+   * the same folder, or with the folder that has it, as in a setup's directory.
    */
   private static String located(String path, Path file) {
     try {

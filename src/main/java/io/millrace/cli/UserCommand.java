@@ -73,7 +73,7 @@ final class UserCommand extends CommandGroup {
       throws InterruptedException {
     String secret = password.read();
     try (AdminSession session = new AdminSession(client)) {
-      // Before the change, which can end this log-in.
+      // Before the change, which can revoke this client's authentication.
       List<String> warnings =
           user.equals(User.ADMIN) ? AdminPasswordFiles.warnings(session.admin()) : List.of();
       AdminSession.await(session.admin().storeUser(user, secret, false));

@@ -105,8 +105,9 @@ final class Client {
   }
 
   /**
-   * Notes a change that may end this log-in. Without its reply, the client would repeat it with the
-   * old password, and report a failure. A log-in that has ended cannot be prolonged in this way.
+   * Notes a change that may revoke this client's authentication. Without its reply, the client
+   * would repeat it with the old password, and report a failure. Revoked authentication cannot be
+   * prolonged in this way.
    *
    * @return to be run when the change has its result
    */
