@@ -32,6 +32,8 @@ public final class NodeCertificates {
 
   private static final int LATE_PARTS = 10;
   private static final String OF_BUS = ClusterSettings.CLUSTER_TLS_CERTIFICATE.name();
+  private static final Set<String> BUS_SETTINGS =
+      Set.of(OF_BUS, ClusterSettings.CLUSTER_TLS_CA.name());
 
   /** The settings of files with trusted authorities, in which an old one does no harm. */
   private static final Set<String> TRUSTED =
@@ -104,6 +106,27 @@ public final class NodeCertificates {
       }
     }
     return problems;
+  }
+
+  /**
+   * The problem of a group or queue without members, with other advice if a certificate keeps
+   * clients from this node. Other problems stay as they are.
+   */
+  public Problem explain(Problem problem) {
+    if (problem.kind() != Kind.NO_MEMBERS && problem.kind() != Kind.NO_WORKERS) {
+      return problem;
+    }
+    long nowMs = time.wallClockMs();
+    return needed(nowMs).stream()
+        .filter(each -> !each.isValid(nowMs) && !BUS_SETTINGS.contains(each.setting()))
+        .findFirst()
+        .map(
+            invalid ->
+                problem.withTodo(
+                    ("Its clients may be unable to connect: the coordinator's certificate in %s %s."
+                            + " Replace it first. 'millrace why' has the steps.")
+                        .formatted(invalid.setting(), invalid.state(nowMs))))
+        .orElse(problem);
   }
 
   /** The certificates that nothing in their file replaces, those that end first at the front. */

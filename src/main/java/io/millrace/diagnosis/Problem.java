@@ -261,6 +261,10 @@ public record Problem(
     return new Problem(kind, subjects, ms, text, cause, evidence, todo, command, resources);
   }
 
+  Problem withTodo(String advice) {
+    return new Problem(kind, subjects, sinceMs, text, cause, evidence, advice, command, resources);
+  }
+
   Problem withCommand(String next) {
     return new Problem(kind, subjects, sinceMs, text, cause, evidence, todo, next, resources);
   }

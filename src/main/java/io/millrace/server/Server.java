@@ -421,6 +421,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
                 shards.topicMeters(),
                 shards.unserved()::offline,
                 problemSources(shards, stores),
+                loops.certificates(),
                 data.directory().path(),
                 TimeSource.SYSTEM));
     diagnosis.measure(loops.metrics(), replication().lease());

@@ -42,6 +42,25 @@ class NodeCertificatesTest {
 
   @ParameterizedTest
   @CsvSource({
+    "NO_MEMBERS, tls.certificate.file, -1, certificate in tls.certificate.file expired at",
+    "NO_WORKERS, tls.certificate.file, -1, certificate in tls.certificate.file expired at",
+    "NO_MEMBERS, tls.certificate.file, 1, No action",
+    "NO_MEMBERS, cluster.tls.certificate, -1, No action",
+    "REBALANCE, tls.certificate.file, -1, No action"
+  })
+  void shouldNameTheCertificateThatKeepsAGroupEmpty(
+      Problem.Kind kind, String setting, int untilDay, String todo) {
+    // given
+    certificates.onUse("any", List.of(certificate(setting, "CN=a", -365, untilDay)));
+    Problem found =
+        new Problem(kind, List.of("group g"), 0, "", "", List.of(), "No action", "", List.of());
+
+    // when // then
+    assertThat(certificates.explain(found).todo()).contains(todo);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "-340, 25, certificate-expiring, expires in 25 days, --renew",
     "-366, -1, certificate-invalid, expired at, --renew",
     "1, 366, certificate-invalid, is not valid before, clock"

@@ -3,6 +3,7 @@ package io.millrace.verticle.diagnosis;
 import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.NodeClients;
 import io.millrace.diagnosis.EventLog;
+import io.millrace.diagnosis.NodeCertificates;
 import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.Readers;
 import io.millrace.diagnosis.RebalanceLog;
@@ -46,6 +47,7 @@ public record DiagnosisEnvironment(
     TopicMeters topics,
     Supplier<Map<PartitionId, String>> offline,
     List<ProblemSource> sources,
+    NodeCertificates certificates,
     Path data,
     TimeSource time) {
 

@@ -334,6 +334,7 @@ public final class NodeDiagnosis {
     long nowMs = node.time().wallClockMs();
     List<Problem> problems = new ArrayList<>();
     examined.statuses().forEach(group -> problems.addAll(groupRules.examine(group, nowMs)));
+    problems.replaceAll(node.certificates()::explain);
     return problems;
   }
 

@@ -156,6 +156,7 @@ class GroupExaminerTest {
             null,
             List.of(),
             null,
+            null,
             time));
   }
 
