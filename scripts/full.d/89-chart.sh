@@ -61,6 +61,13 @@ helm install millrace "$CHART" --set nodes=4 >/dev/null
 helm upgrade millrace "$CHART" "${ALL[@]}" --set storage.className= --set serviceMonitor.enabled=false --no-hooks >/dev/null
 say "the chart is installed and upgraded on $(kube-apiserver --version)"
 
+keeps_password() { [[ $(kubectl get statefulset "$1" --output json) == *MILLRACE_SECURITY_ADMIN_PASSWORD_APPLY* ]]; }
+helm install fresh "$CHART" --set logins.secret=logins --no-hooks >/dev/null
+helm upgrade fresh "$CHART" --reuse-values --no-hooks >/dev/null
+if ! keeps_password fresh || keeps_password millrace; then fail 'only a new release should keep a changed password of admin'; fi
+helm uninstall fresh --no-hooks >/dev/null
+say 'a new release keeps a changed password of admin, and an existing one applies its Secret as before'
+
 readonly KEPT_VALUES=logins.secret,objectStore.endpoint,objectStore.url,racksFromZones,tls.nodesSecret,tls.secret
 readonly FORGOTTEN="remove={$KEPT_VALUES,group.share.auto.offset.reset,log.retention.ms,tls.protocols,topic.defaults.flush.mode}"
 [[ $(helm upgrade millrace "$CHART" --set-string image.tag=2 --no-hooks 2>&1) == *"$FORGOTTEN"* ]] || fail 'an upgrade drops a protection unasked'

@@ -130,6 +130,10 @@ spec:
             {{- if .Values.logins.secret }}
             - {name: MILLRACE_SECURITY_MODE, value: enforce}
             - {name: MILLRACE_SECURITY_ADMIN_PASSWORD_FILE, value: /etc/millrace/logins/admin}
+            {{- /* Older nodes have no hash of their last password, so they would miss a change of the Secret that comes with the upgrade. */}}
+            {{- if or .Release.IsInstall (lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" dict | toJson | contains "MILLRACE_SECURITY_ADMIN_PASSWORD_APPLY") }}
+            - {name: MILLRACE_SECURITY_ADMIN_PASSWORD_APPLY, value: changed}
+            {{- end }}
             {{- end }}
             {{- with .Values.external.domain }}
             {{- $protocol := print (ternary "" "SASL_" (empty $.Values.logins.secret)) (ternary "SSL" "PLAINTEXT" $tls) }}
