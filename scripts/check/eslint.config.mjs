@@ -2,7 +2,7 @@
 import js from '@eslint/js';
 import globals from 'globals';
 
-const IN_BROWSERS = ['src/main/resources/io/millrace/console/**', 'src/main/manual/**', 'docs/examples/*/page.js'];
+const IN_BROWSERS = ['src/main/resources/io/millrace/console/**', 'src/main/manual/**', 'docs/examples/*/page.js', 'scripts/full.d/programs/*/page.js'];
 
 export default [
   js.configs.recommended,

@@ -3,7 +3,7 @@
 # Nothing outside these namespaces is touched.
 
 readonly LAB_PREFIX=mrl
-readonly LAB_NET=10.78.77
+readonly LAB_NET=${LAB_NET:-10.78.77}
 readonly LAB_CLIENT=9
 
 lab_host() { echo "$LAB_NET.$1"; }

@@ -21,13 +21,14 @@ import java.util.regex.Pattern;
  * print. docs/internals/contributor-recipes.md explains how a page marks them.
  *
  * <p>Arguments: the page, a folder that stands for the reader's home, and optionally a regular
- * expression for commands to leave out.
+ * expression for commands to leave out. The property {@code repeat.seconds} limits each wait.
  */
 public final class FollowPage implements AutoCloseable {
   private static final Pattern PART =
       Pattern.compile("(?ms)^```(?<marks>[^\n]*)\n(?<code>.*?)^```$|^<!-- test: (?<acts>.*?) -->$");
   private static final Duration COMMAND_LIMIT = Duration.ofMinutes(15);
-  private static final Duration REPEAT_LIMIT = Duration.ofSeconds(60);
+  private static final Duration REPEAT_LIMIT =
+      Duration.ofSeconds(Long.getLong("repeat.seconds", 60));
 
   private final Path home;
   private final String skipped;
@@ -165,6 +166,7 @@ public final class FollowPage implements AutoCloseable {
     String[] words = act.split(" ", 2);
     switch (words[0]) {
       case "Ctrl-C" -> step("kill $terminal && wait $terminal", "...", List.of());
+      case "run" -> step(words[1], "...", List.of());
       case "open" -> {
         if (browser == null) {
           browser = BrowserPage.open(home.resolve("browser"), Map.of("HOME", home.toString()));
