@@ -23,17 +23,17 @@ choose_case() {
   local paced='LONGEST_WARM_UP_SECONDS=0 MEASURED_SECONDS=8' brief='WARM_UP_SECONDS=3 MEASURED_SECONDS=2'
   other='Kafka 4.4.0'
   case $1 in
-    start) minutes=3 script='starts.sh' long='' short='UNMEASURED_STARTS=0' ;;
+    start) minutes=2 script='starts.sh' long='' short='' ;;
     returning) minutes=6 script='backlogs.sh catch-up' long='SCALE=0.4' short='SCALE=0.1 AGE_SECONDS=0' ;;
     quiet) minutes=3 script='quiet.sh' long='' short="PARTITIONS=30 $brief" ;;
     replicas) minutes=4 script='compare.sh kafka target/millrace.jar 3-replicas' long="$paced WARM_UP_SECONDS=60 RATE=3000" short="$paced $brief RATE=100" ;;
-    steady) minutes=3 script='compare.sh kafka target/millrace.jar 12-partitions-tuned' long="$paced WARM_UP_SECONDS=40" short="$paced $brief RATE=500" ;;
-    java-client) minutes=3 script='clients.sh tcp' long='WARM_UP_SECONDS=6 MEASURED_SECONDS=3' short='WARM_UP_SECONDS=1 MEASURED_SECONDS=1' ;;
-    producers) minutes=2 script='clients.sh tcp apache-16' long='WARM_UP_SECONDS=15' short=$brief ;;
+    steady) minutes=3 script='compare.sh kafka target/millrace.jar 12-partitions-tuned' long="$paced WARM_UP_SECONDS=30" short="$paced $brief RATE=500" ;;
+    java-client) minutes=2 script='clients.sh tcp send-1000 drain-1000' long='MEASURED_SECONDS=4' short=$brief ;;
+    producers) minutes=2 script='clients.sh tcp apache-16' long='WARM_UP_SECONDS=25 MEASURED_SECONDS=4' short=$brief ;;
     sockets)
-      minutes=3 script='fan-out.sh 15000' other="NATS JetStream $(nats-server --version 2>/dev/null | sed 's/.* v//' || :)"
-      long="KEYED=yes SYSTEMS='nats millrace-json' WARM_UP_SECONDS=20 SECONDS_EACH=6"
-      short="$long WARM_UP_SECONDS=1 SECONDS_EACH=2 RATE=500"
+      minutes=4 script='fan-out.sh 15000' other="NATS JetStream $(nats-server --version 2>/dev/null | sed 's/.* v//' || :)"
+      long="KEYED=yes SYSTEMS='nats millrace-json' WARM_UP_SECONDS=20 SECONDS_EACH=5"
+      short="$long WARM_UP_SECONDS=4 SECONDS_EACH=2 RATE=5000"
       ;;
     throughput) minutes=2 script='throughput.sh' other=- long='' short='RATE=20000 MEASURED_SECONDS=2' ;;
     *) fail "there is no case '$1'; choose from: $CASES" ;;
@@ -71,6 +71,8 @@ prepare() {
 run_case() {
   local code=0
   rm -f "$LOGS/$1.tsv"
+  # The case "start" leaves this to the launcher.
+  [[ $1 = start ]] || scripts/class-archive.sh --if-needed &>"$LOGS/$1.log" || return
   sync
   # shellcheck disable=SC2016  # For the inner shell.
   ROUNDS=$rounds RESULTS=$LOGS/$1.tsv "${isolate[@]}" bash -c 'ip link set lo up && timeout -k 10 "$0" bash -c "$1"; exit' \

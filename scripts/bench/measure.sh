@@ -9,6 +9,7 @@ mkdir -p "$work" "$(dirname "$results")"
 [ -f "${MILLRACE_JAR:-$root/target/millrace.jar}" ] || { echo "$(basename "$0"): target/millrace.jar is missing; build it with: mvn -q -Pquick package" >&2; exit 1; }
 
 export MILLRACE_EVENT_LOOPS=${MILLRACE_EVENT_LOOPS:-0} # The product's default, not that of the tests.
+export MILLRACE_CLASS_ARCHIVE=${MILLRACE_CLASS_ARCHIVE:-existing} # Making one would take CPU time from a measurement.
 CLIENT=$(basename "$0" .sh)
 # shellcheck source=scripts/compat/lib.sh
 source "$root/scripts/compat/lib.sh"

@@ -5,8 +5,8 @@
 #
 #   scripts/bench/quiet.sh
 #
-# Environment:  PARTITIONS (1000)   RATE (10 records/s; 0 for none)   ROUNDS (3)   MEASURED_SECONDS (15)   RESULTS (target/quiet/results.tsv)
-#               WARM_UP_SECONDS (75; Millrace treats records as old after 60)   MILLRACE_JAR (target/millrace.jar)
+# Environment:  PARTITIONS (1000)   RATE (10 records/s; 0 for none)   ROUNDS (3)   MEASURED_SECONDS (10)   RESULTS (target/quiet/results.tsv)
+#               WARM_UP_SECONDS (70; Millrace treats records as old after 60)   MILLRACE_JAR (target/millrace.jar)
 set -euo pipefail
 self=$(readlink -f "${BASH_SOURCE[0]}")
 root=$(cd "$(dirname "$self")/../.." && pwd)
@@ -31,7 +31,7 @@ measure_system() {
   $load spread "$bootstrap" quiet "${PARTITIONS:-1000}" "$nodes"
   echo ready >"$work/ready"
   for each in "${SYSTEMS[@]}"; do await_line ready "$base/$each/ready" 240; done
-  measured "${quiet_load[@]}" "$bootstrap" quiet "${RATE:-10}" "${WARM_UP_SECONDS:-75}" "${MEASURED_SECONDS:-15}" "${ROUNDS:-3}" "${pids[@]}"
+  measured "${quiet_load[@]}" "$bootstrap" quiet "${RATE:-10}" "${WARM_UP_SECONDS:-70}" "${MEASURED_SECONDS:-10}" "${ROUNDS:-3}" "${pids[@]}"
   result | while read -r each; do printf '%s\t%s\tquiet\t%s\n' "$1" $((++round)) "${each// /$'\t'}"; done >"$work/figures"
 }
 

@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# Measures starts beside Apache Kafka 4.4.0, in about three minutes. Needs kcat.
+# Measures starts beside Apache Kafka 4.4.0, in two to three minutes. Needs kcat.
 #
 #   scripts/bench/starts.sh [JAR]      target/millrace.jar by default
 #
 # A start lasts from running the command until each of six partitions of a new topic has acknowledged a record, with acks=all and a replica
 # on each node. Each round has new processes and empty directories, for one node and for three. Millrace starts through its launcher.
-# Kafka's time leaves out the formatting of its directories. Each system first has a start of each size that is not measured.
+# Kafka's time leaves out the formatting of its directories. Each system first has one start that is not measured, during which
+# the launcher makes its class archive.
 #
-# Environment:  ROUNDS (3)   UNMEASURED_STARTS (1)   RESULTS (target/starts/results.tsv)
+# Environment:  ROUNDS (3)   RESULTS (target/starts/results.tsv)   MILLRACE_CLASS_ARCHIVE (auto; off for a jar before 0.10.0)
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 fail() { echo "starts.sh: $*" >&2; exit 1; }
@@ -19,7 +20,7 @@ jar=${1:-$root/target/millrace.jar}
 work=$root/target/starts
 results=${RESULTS:-$work/results.tsv}
 partitions=6
-export MILLRACE_JAR=$jar
+export MILLRACE_JAR=$jar MILLRACE_CLASS_ARCHIVE=${MILLRACE_CLASS_ARCHIVE:-auto}
 # shellcheck source=scripts/bench/measure.sh
 source "$root/scripts/bench/measure.sh"
 
@@ -66,17 +67,27 @@ start_brokers() {
   for ((i = 0; i < partitions; i++)); do retry acknowledges "$address" "$i"; done
 }
 
-# measure_start: a line of the results, from round 1 on.
+has_archive() { [[ -n $("$root/scripts/class-archive.sh" --find) ]] || { sleep 1 && return 1; }; }
+
+# first_start: brings the system's files into the page cache.
+first_start() {
+  local nodes=1 begun
+  start_brokers
+  [[ $system = kafka || $MILLRACE_CLASS_ARCHIVE != auto ]] || retry has_archive
+  kill_brokers
+}
+
 measure_start() {
   local begun
   start_brokers
-  ((round < 1)) || printf '%s\t%s\t%s\t%s\t%s\n' "$system" "$round" "$nodes-node" "$(calculate "($(date +%s%3N) - $begun) / 1000")" \
-    "$(broker_cpu)" | tee -a "$results"
+  printf '%s\t%s\t%s\t%s\t%s\n' "$system" "$round" "$nodes-node" "$(calculate "($(date +%s%3N) - $begun) / 1000")" "$(broker_cpu)" |
+    tee -a "$results"
   kill_brokers
 }
 
 printf 'figures\tseconds to the first writes\tCPU seconds until then\n' >"$results"
-for ((round = 1 - ${UNMEASURED_STARTS:-1}; round <= ${ROUNDS:-3}; round++)); do
+for system in kafka millrace; do first_start; done
+for ((round = 1; round <= ${ROUNDS:-3}; round++)); do
   for nodes in 1 3; do
     for system in $(in_turn kafka millrace); do measure_start; done
   done

@@ -4,7 +4,7 @@
 #
 #   scripts/bench/throughput.sh
 #
-# Environment:  RATE (1000000 records/s are offered)   ROUNDS (3)   MEASURED_SECONDS (20)   RESULTS (target/throughput/results.tsv)
+# Environment:  RATE (1000000 records/s are offered)   ROUNDS (3)   MEASURED_SECONDS (14)   RESULTS (target/throughput/results.tsv)
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 case ${1:-} in -h | --help) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"; exit 0 ;; esac
@@ -16,6 +16,6 @@ export MILLRACE_JAVA_OPTS="-Djava.io.tmpdir=$work/data ${MILLRACE_JAVA_OPTS:-}"
 
 printf 'figures\trecords/s\tp50 ms\tp99 ms\n' | tee "$results"
 for ((round = 1; round <= ${ROUNDS:-3}; round++)); do
-  "$root/scripts/millrace" bench end-to-end --local --client-defaults --rate "${RATE:-1000000}" --seconds "${MEASURED_SECONDS:-20}" --output json |
+  "$root/scripts/millrace" bench end-to-end --local --client-defaults --rate "${RATE:-1000000}" --seconds "${MEASURED_SECONDS:-14}" --output json |
     jq -r --arg round "$round" '["millrace", $round, "end-to-end", .recordsPerSecond, .latencyMs.p50, .latencyMs.p99] | @tsv' | tee -a "$results"
 done
