@@ -1,11 +1,15 @@
 package io.millrace.diagnosis;
 
 import io.millrace.diagnosis.Problem.Kind;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
 /** The section of the manual for each kind of problem, as a path on any node's HTTP port. */
 public final class ProblemSections {
+  /** The beginning of the id of the note on a deleted topic, which no node reports as a problem. */
+  public static final String TOPIC_DELETED = "topic-deleted:";
+
   private static final List<Section> SECTIONS =
       List.of(
           at("build/deduplication.html#sizing", Kind.MESSAGE_IDS_NEAR_LIMIT),
@@ -34,6 +38,7 @@ public final class ProblemSections {
               Kind.MIRROR_BEHIND,
               Kind.MIRROR_MISSED_RECORDS),
           at("operate/configuration.html#topic-defaults", Kind.RETENTION_DIFFERS),
+          new Section("operate/deleting-data.html#a-deleted-topic", List.of(TOPIC_DELETED)),
           at("operate/listeners.html#troubleshooting", Kind.ADVERTISED_ADDRESS),
           at("operate/monitoring.html#consumer-lag", Kind.GROUP_BEHIND, Kind.NO_MEMBERS),
           at(
@@ -127,12 +132,12 @@ public final class ProblemSections {
               Kind.OBJECT_NEEDED,
               Kind.OBJECTS_DAMAGED));
 
-  private record Section(String path, List<Kind> kinds) {}
+  private record Section(String address, List<String> idPrefixes) {}
 
   private ProblemSections() {}
 
   private static Section at(String address, Kind... kinds) {
-    return new Section("/docs/" + address, List.of(kinds));
+    return new Section(address, Arrays.stream(kinds).map(Kind::idPrefix).toList());
   }
 
   /**
@@ -141,8 +146,8 @@ public final class ProblemSections {
    */
   public static Optional<String> ofId(String problemId) {
     return SECTIONS.stream()
-        .filter(each -> each.kinds().stream().map(Kind::idPrefix).anyMatch(problemId::startsWith))
-        .map(Section::path)
+        .filter(each -> each.idPrefixes().stream().anyMatch(problemId::startsWith))
+        .map(each -> "/docs/" + each.address())
         .findFirst();
   }
 }

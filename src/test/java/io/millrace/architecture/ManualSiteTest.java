@@ -128,6 +128,8 @@ class ManualSiteTest {
                     .filter(ManualSiteTest::exists)
                     .isEmpty())
         .isEmpty();
+    assertThat(ProblemSections.ofId("topic-deleted:topic t").filter(ManualSiteTest::exists))
+        .isPresent();
     assertThat(ProblemSections.ofId("")).isEmpty();
     assertThat(ProblemSections.ofId("of-a-later-release:node 1")).isEmpty();
   }

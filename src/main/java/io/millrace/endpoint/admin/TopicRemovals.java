@@ -4,6 +4,7 @@ import io.millrace.bus.report.JournalReport;
 import io.millrace.bus.report.Reports;
 import io.millrace.diagnosis.JournalEntry;
 import io.millrace.diagnosis.Problem.Evidence;
+import io.millrace.diagnosis.ProblemSections;
 import io.millrace.diagnosis.RemovalHistory;
 import io.millrace.diagnosis.Resource;
 import io.millrace.endpoint.access.ClientAccess;
@@ -54,7 +55,7 @@ final class TopicRemovals {
   Finding deleted(long nowMs) {
     boolean isKept = !idsInTrash.isEmpty();
     return new Finding(
-        "topic-deleted:topic " + topic,
+        ProblemSections.TOPIC_DELETED + "topic " + topic,
         "note",
         history.deletedMs().orElse(nowMs),
         "topic " + topic,
