@@ -56,7 +56,8 @@ final class GeneratedPages {
     code.setInfo(LANGUAGES.getOrDefault(extension, extension));
     code.setLiteral(text);
     Node page = new Document();
-    page.appendChild(heading(1, new Text(path)));
+    page.appendChild(heading(1, new Text(path.replaceFirst(".*/", ""))));
+    page.appendChild(paragraph(new Code(path)));
     page.appendChild(code);
     return page;
   }

@@ -12,7 +12,6 @@
  * @property {string[]} keys the first cell of each table row, such as a setting or an error code
  */
 
-// @ts-expect-error: only workers have it.
 importScripts('lunr.js');
 /** @type {any} */
 const library = Reflect.get(self, 'lunr');
@@ -89,7 +88,7 @@ function expand(index, term) {
   const similar = term.length > 3 && term.length < 30 ? [{term, editDistance: term.length > 7 ? 2 : 1}] : [];
   for (const clause of [{term}, ...longer, ...similar]) {
     const found = index.tokenSet.intersect(library.TokenSet.fromClause(clause)).toArray();
-    if (found.length) return found.slice(0, MAX_TERMS);
+    if (found.length) return found.sort((/** @type {string} */ a, /** @type {string} */ b) => a.length - b.length).slice(0, MAX_TERMS);
   }
   return [];
 }
