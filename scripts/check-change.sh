@@ -48,7 +48,7 @@ related_tests() {
     if is_changed '^src/main/java/'; then printf '%s\n' "$TESTS"/architecture/{Architecture,SourceSize,PackageInfo,MutantSources}Test.java; fi
     if is_changed '^src/test/java/'; then printf '%s\n' "$TESTS"/architecture/{TestRules,SourceSize}Test.java; fi
     if is_changed '^src/main/avro/'; then find "$TESTS" -name '*Baseline*Test.java' -o -name StreamMessagesPageTest.java; fi
-    if is_changed '^docs/|\.md$'; then echo "$TESTS/architecture/ManualTest.java"; fi
+    if is_changed '^docs/|\.md$'; then printf '%s\n' "$TESTS"/architecture/Manual{,Site}Test.java; fi
     if is_changed '^scripts/'; then echo "$TESTS/architecture/ScriptsTest.java"; fi
     names <<<"$changed" | while IFS= read -r name; do find "$TESTS" -name "$name*" | sort; done
     matching -rlwF "$({ echo "$changed" && changed_records; } | names)" "$TESTS" | sort

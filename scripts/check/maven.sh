@@ -37,7 +37,7 @@ long_tests() {
 
 case ${1:-} in
   build)
-    if [[ ! -f target/millrace.jar || ! -f target/built || -n $(find src pom.xml -newer target/built -print -quit) ]]; then
+    if [[ ! -f target/millrace.jar || ! -f target/built || -n $(find src docs conf ./*.md pom.xml -name target -prune -o -newer target/built -print -quit) ]]; then
       maven --quiet -DskipTests package dependency:copy@s3proxy
       touch target/built
     fi
