@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Cuts the power under transactions, a group, a queue, a history cursor and a schema registry, on one node and on three. Needs root.
+# On three nodes, it then cuts the power of a returning node during its catch-up, and just after it.
 #
 # Environment: POWER_CUTS (10) for each size; POWER_SEED (a hundred times the day of the year), the first seed.
 set -euo pipefail

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Power cuts under whole applications: {@link Tellers}, {@link EventReaders} and a schema registry.
  * A seed decides what they do before a cut. The properties millrace.power.nodes, cuts and seed make
- * a longer run.
+ * a longer run. In a cluster, an {@link InterruptedCatchUp} follows.
  */
 class PowerCutIT {
   private static final int NODES = Integer.getInteger("millrace.power.nodes", 1);
@@ -65,16 +65,20 @@ class PowerCutIT {
                 "/v1/topics/__share_group_state",
                 JsonObject.of("settings", JsonObject.of("flush.mode", "ack")));
         for (int done = 0; done < CUTS + (readers.truncations() == 0 ? SPARE_CUTS : 0); done++) {
-          cut(FIRST_SEED + done, nodes, plan.http(1), tellers, readers);
+          cut(FIRST_SEED + done, nodes, plan, tellers, readers);
         }
         assertThat(readers.truncations()).as("cuts that took events").isPositive();
+      }
+      if (plan.isCluster()) {
+        new InterruptedCatchUp(plan, nodes).run(FIRST_SEED);
       }
     }
   }
 
   private static void cut(
-      long seed, PoweredNodes nodes, Http http, Tellers tellers, EventReaders readers)
+      long seed, PoweredNodes nodes, TestNodes plan, Tellers tellers, EventReaders readers)
       throws Exception {
+    Http http = plan.http(1);
     Random random = Seeds.random(seed);
     String versions = "/registry/subjects/s" + seed + "/versions";
     JsonObject schema =
@@ -89,7 +93,7 @@ class PowerCutIT {
     System.out.printf(
         "power cut: seed=%s nodes=%s transfers=%s earlierTruncations=%s%n",
         seed, NODES, tellers.acknowledged(), readers.truncations());
-    nodes.cutPower();
+    nodes.cutPower(plan.ids());
     tellers.kill();
     nodes.start();
 

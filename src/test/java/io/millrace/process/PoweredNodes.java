@@ -7,9 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  */
 final class PoweredNodes implements AutoCloseable {
   private final TestNodes plan;
-  private final List<BrokerProcess> running = new ArrayList<>();
+  private final Map<Integer, BrokerProcess> running = new HashMap<>();
   private final Set<Integer> mounted = new HashSet<>();
 
   PoweredNodes(TestNodes plan) {
@@ -42,27 +43,33 @@ final class PoweredNodes implements AutoCloseable {
 
   void start() throws IOException, InterruptedException {
     for (int node : plan.ids()) {
-      running.add(
-          BrokerProcess.launch(
-              plan.data(node),
-              plan.settings(node).entrySet().stream()
-                  .map(each -> each.getKey() + "=" + each.getValue())
-                  .toArray(String[]::new)));
+      launch(node);
     }
-    for (BrokerProcess node : running) {
+    for (BrokerProcess node : running.values()) {
       node.awaitReady();
     }
   }
 
+  /** Starts a node, and does not wait for it. */
+  void launch(int node) throws IOException {
+    running.put(
+        node,
+        BrokerProcess.launch(
+            plan.data(node),
+            plan.settings(node).entrySet().stream()
+                .map(each -> each.getKey() + "=" + each.getValue())
+                .toArray(String[]::new)));
+  }
+
   /**
-   * Cuts the power of all nodes. An unmount writes the cache, so each device is copied before it.
+   * Cuts the power of these nodes. An unmount writes the cache, so each device is copied before it.
    */
-  void cutPower() throws IOException {
-    kill();
-    for (int node : plan.ids()) {
+  void cutPower(List<Integer> nodes) throws IOException {
+    kill(nodes);
+    for (int node : nodes) {
       assertThat(succeeds("cp", image(node), image(node) + ".left")).isTrue();
     }
-    for (int node : plan.ids()) {
+    for (int node : nodes) {
       unmount(node);
       Files.move(
           Path.of(image(node) + ".left"),
@@ -78,10 +85,11 @@ final class PoweredNodes implements AutoCloseable {
     Files.writeString(data.resolve("running"), "another boot\n\n");
   }
 
-  private void kill() {
-    running.forEach(node -> ProcessHandle.of(node.pid()).ifPresent(ProcessHandle::destroyForcibly));
-    running.forEach(BrokerProcess::close);
-    running.clear();
+  void kill(List<Integer> nodes) {
+    List<BrokerProcess> killed =
+        nodes.stream().filter(running::containsKey).map(running::remove).toList();
+    killed.forEach(node -> ProcessHandle.of(node.pid()).ifPresent(ProcessHandle::destroyForcibly));
+    killed.forEach(BrokerProcess::close);
   }
 
   private String image(int node) {
@@ -112,7 +120,7 @@ final class PoweredNodes implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    kill();
+    kill(List.copyOf(running.keySet()));
     for (int node : List.copyOf(mounted)) {
       unmount(node);
     }
