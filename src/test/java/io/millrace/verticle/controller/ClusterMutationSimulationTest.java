@@ -127,7 +127,7 @@ class ClusterMutationSimulationTest {
             "metadata/LeadershipConfirmation",
             "    waiting = new ArrayList<>();\n    underWay = round;",
             "    underWay = round;",
-            655));
+            477));
   }
 
   private static Stream<Known> inElections() {
@@ -182,7 +182,7 @@ class ClusterMutationSimulationTest {
             "metadata/BrokerSupervisor",
             "rounds.confirm(nowNanos)",
             "CompletableFuture.<Void>completedFuture(null)",
-            117),
+            298),
         known(
             "the lease is not asked for",
             "partition/Partition",
