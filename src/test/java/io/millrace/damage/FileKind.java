@@ -21,6 +21,8 @@ enum FileKind {
   CLUSTER_PROPERTIES("cluster\\.properties", Position.ANY, Where.CLUSTER),
   NODE_ADDRESSES("nodes\\.properties", Position.ANY, Where.CLUSTER),
   SCRUB_POSITION("scrub-position"),
+  ADMIN_HASH("admin\\.hash"),
+  ADMIN_PROPERTIES("admin\\.properties"),
   RESERVE("reserve"),
   WRITE_JOURNAL("write-journal\\.[01]"),
   WRITE_JOURNAL_STATE("write-journal\\.state"),

@@ -78,7 +78,10 @@ final class Nodes {
     if (size > 1) {
       settings.put("cluster.host", "localhost");
     }
-    return new TestNodes(Files.createDirectories(folder), size, node -> settings);
+    Path password = Files.createDirectories(folder).resolve("admin.password");
+    settings.put("security.admin.password.file", Files.writeString(password, "secret").toString());
+    settings.put("security.admin.password.apply", "changed");
+    return new TestNodes(folder, size, node -> settings);
   }
 
   /** The HTTP listener of a node, which must answer soon. */

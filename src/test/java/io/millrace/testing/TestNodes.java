@@ -2,6 +2,7 @@ package io.millrace.testing;
 
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.server.EmbeddedServers;
 import io.millrace.server.Server;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -132,7 +133,7 @@ public final class TestNodes implements AutoCloseable {
     Runnable open =
         () -> {
           try {
-            server.complete(Server.open(BrokerSettings.of(settings)));
+            server.complete(EmbeddedServers.open(BrokerSettings.of(settings)));
           } catch (RuntimeException | Error e) {
             server.completeExceptionally(e);
           }
