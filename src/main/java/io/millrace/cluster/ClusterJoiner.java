@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterJoiner {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterJoiner.class);
-  private static final int TELL_EVERY = 6;
+  private static final long TELL_EVERY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final ClusterNode node;
   private final Founding founding;
@@ -56,7 +56,8 @@ public final class ClusterJoiner {
    */
   public JoinDecision decide(boolean rejoins) throws Exception {
     long beganNanos = TimeSource.SYSTEM.monotonicNanos();
-    for (int round = 0; ; round++) {
+    long toldNanos = beganNanos - TELL_EVERY_NANOS;
+    while (true) {
       Map<HostPort, NodeIdentity> answers = answers();
       ClusterConfig config = node.config();
       Map<HostPort, NodeIdentity> bySeed = new HashMap<>();
@@ -78,7 +79,8 @@ public final class ClusterJoiner {
       if (!(decision instanceof JoinDecision.Wait wait)) {
         return decision;
       }
-      if (round % TELL_EVERY == 0) {
+      if (TimeSource.SYSTEM.monotonicNanos() - toldNanos >= TELL_EVERY_NANOS) {
+        toldNanos = TimeSource.SYSTEM.monotonicNanos();
         LOG.info("waiting to join: {}", wait.reason());
       }
       pause.take();

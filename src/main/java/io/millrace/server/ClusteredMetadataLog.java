@@ -95,13 +95,18 @@ final class ClusteredMetadataLog implements NodeMetadataLog {
 
   /**
    * The nodes that may have the log: its voters, other brokers, and nodes with a route, which are
-   * known before any of these.
+   * known before any of these. The founder is the first of those: a node that is joining too drops
+   * a fetch, which then costs its whole deadline.
    */
   private static Collection<NodeId> others(
       ClusterImage image, ClusterIdentity identity, ClusterNode node) {
     Set<NodeId> some = new LinkedHashSet<>(image.voters());
     image.brokers().stream().map(BrokerImage::id).forEach(some::add);
-    some.addAll(node.routes().nodes());
+    Set<NodeId> routed = node.routes().nodes();
+    if (routed.contains(identity.founder().nodeId())) {
+      some.add(identity.founder().nodeId());
+    }
+    some.addAll(routed);
     some.removeIf(node::isDoubtful);
     some.remove(identity.self().nodeId());
     return some;

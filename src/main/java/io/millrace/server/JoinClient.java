@@ -41,9 +41,11 @@ final class JoinClient {
   private static final long PAUSE_MS = 500;
 
   /** The first pauses of a new node, since nodes that start together are soon ready. */
-  private static final long SHORT_PAUSE_MS = 100;
+  private static final long SHORT_PAUSE_MS = 50;
 
-  private static final int SHORT_PAUSES = 18;
+  private static final int SHORT_PAUSES = 200;
+
+  private static final long TELL_EVERY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final int TELL_EVERY = 6;
 
@@ -145,14 +147,16 @@ final class JoinClient {
     NodeIdentity via = join.via();
     ControllerCommand.AllocateNodeId command =
         new ControllerCommand.AllocateNodeId(join.clusterId(), node.self().directoryId(), wanted);
-    for (int round = 0; ; round++) {
-      for (NodeId candidate : candidates(via)) {
+    long toldNanos = TimeSource.SYSTEM.monotonicNanos();
+    while (true) {
+      for (NodeId candidate : candidates(via, pauses < SHORT_PAUSES)) {
         Optional<NodeId> given = allocated(candidate, command);
         if (given.isPresent()) {
           return given.get();
         }
       }
-      if (round % TELL_EVERY == 0) {
+      if (TimeSource.SYSTEM.monotonicNanos() - toldNanos >= TELL_EVERY_NANOS) {
+        toldNanos = TimeSource.SYSTEM.monotonicNanos();
         LOG.info("waiting for the controller of cluster {} to give a node id", join.clusterId());
       }
       pause();
@@ -160,11 +164,19 @@ final class JoinClient {
     }
   }
 
-  private static Set<NodeId> candidates(NodeIdentity via) {
+  /**
+   * The nodes to ask for a node id.
+   *
+   * @param isEarly whether a node that knows no voter may have only just created the cluster. It
+   *     drops requests until its controller runs, and each of them would cost its whole deadline.
+   */
+  static Set<NodeId> candidates(NodeIdentity via, boolean isEarly) {
     Set<NodeId> some = new LinkedHashSet<>();
     via.controller().ifPresent(some::add);
     some.addAll(via.voters());
-    via.nodeId().ifPresent(some::add);
+    if (!some.isEmpty() || !isEarly) {
+      via.nodeId().ifPresent(some::add);
+    }
     return some;
   }
 

@@ -32,6 +32,7 @@ final class StartSequence {
         stop();
         throw e;
       }
+      LOG.debug("step={} has started", step.name());
       started.push(step);
     }
   }
