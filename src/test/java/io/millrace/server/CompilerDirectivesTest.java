@@ -14,6 +14,8 @@ class CompilerDirectivesTest {
     CompilerDirectives.command("compilerDirectivesClear");
 
     // then
-    assertThat(directives).contains("jdk/internal/loader/", "Exclude:true", "-java/util/stream/");
+    assertThat(directives)
+        .contains(
+            "jdk/internal/loader/", "Exclude:true", "-java/util/stream/", "LambdaMetafactory");
   }
 }
