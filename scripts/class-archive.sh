@@ -1,110 +1,200 @@
 #!/usr/bin/env bash
-# Makes two archives of the classes that a node and a command load as they start, already parsed and checked, beside the jar: millrace.jsa of a node by
-# itself, millrace-cluster.jsa of a node with seeds, which loads half as many again. The command millrace uses the one that fits, as long as
-# it is newer than the jar, and a node then starts with less than half of the CPU. They belong to this jar, at this path, and this JDK:
-# the JVM takes no other, and starts without.
+# Makes and finds the class archive: the classes that nodes and commands load, already parsed and verified. It halves the CPU time of a
+# start. The launcher, millrace, calls this script by itself.
 #
-#   scripts/class-archive.sh               makes them anew
-#   scripts/class-archive.sh --if-needed   only those that are missing or older than the jar
+#   scripts/class-archive.sh               makes the archive now
+#   scripts/class-archive.sh --if-needed   the same, unless a usable one exists
+#   scripts/class-archive.sh --find        prints the path of the usable archive, if there is one
+#   scripts/class-archive.sh --while PID   makes it at the lowest priority once that broker has started, and exits when the broker does
 #
-# Environment: MILLRACE_JAR (target/millrace.jar, or that of the package), JAVA_HOME.
+# The archive is beside the jar, or in the user's cache if that folder is read-only.
+# Environment: MILLRACE_JAR (target/millrace.jar, or that of the package), JAVA_HOME, XDG_CACHE_HOME (~/.cache).
 set -euo pipefail
-scripts=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
-home=$(cd "$scripts/.." && pwd)
-jar=$home/target/millrace.jar
+self=${BASH_SOURCE[0]}
+if [[ -L $self ]]; then self=$(readlink -f "$self"); fi
+[[ $self == */* ]] || self=./$self
+jar=${self%/*}/../target/millrace.jar
 # In a package the jar is beside the script's folder.
-if [[ -f $home/millrace.jar ]]; then jar=$home/millrace.jar; fi
+if [[ -f ${self%/*}/../millrace.jar ]]; then jar=${self%/*}/../millrace.jar; fi
 jar=${MILLRACE_JAR:-$jar}
-java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-
-if_needed=no
-case ${1:-} in
-  --if-needed) if_needed=yes ;;
-  '') ;;
-  *) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "${BASH_SOURCE[0]}"; exit 2 ;;
-esac
-
-node=
-end() {
-  [[ -z $node ]] || kill -9 "$node" 2>/dev/null || true
-  rm -rf "$work" "$archive.$$"
-}
+[[ $jar == */* ]] || jar=./$jar
+java=$(command -v "${JAVA_HOME:+$JAVA_HOME/bin/}java") || java=
+broker=
+child=
+work=
 
 fail() {
-  echo "class-archive.sh: $1; the last it said:" >&2
-  tail -n 5 "$work/log" >&2
+  echo "class-archive.sh: $1" >&2
   exit 1
 }
 
-# free_ports N: N ports next to each other that nobody listens on; a node of a cluster has to be told which.
-free_ports() {
-  local first port
-  while :; do
-    first=$((20000 + RANDOM % 10000))
-    for ((port = first; port < first + $1; port++)); do
-      if (: <"/dev/tcp/127.0.0.1/$port") 2>/dev/null; then continue 2; fi
-    done
-    echo "$first"
-    return
-  done
+# identify: sets the folders, and the name of this jar's archives. An archive is called NAME.classes-KEY-CHECKSUM.jsa, so one rename
+# publishes it with its checksum. The key stands for all that the JVM requires to be unchanged.
+identify() {
+  local size version
+  [[ -f $jar ]] || fail "$jar is missing"
+  [[ -n $java ]] || fail 'no java on the PATH; install a JDK 17 or newer, or set JAVA_HOME'
+  beside=$(CDPATH='' cd -P "${jar%/*}/" && pwd)
+  cache=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/millrace
+  name=${jar##*/}
+  jar=$beside/$name
+  name=${name%.jar}
+  read -r _ _ jar_owner _ size _ < <(ls -lLn "$jar")
+  # This option starts no JVM.
+  version=$(JDK_JAVA_OPTIONS='' "$java" -fullversion 2>&1)
+  read -r key _ < <(echo "$jar $size $(date -r "$jar" +%s) $version" | cksum)
 }
 
-# list_classes PORT ARGUMENT...: runs a node that listens from PORT + 2 on, uses it a little, and lists its classes in $work/classes.
-list_classes() {
-  local port=$1 tcp=127.0.0.1:$(($1 + 2)) deadline=$((SECONDS + 120))
-  shift
-  : >"$work/log"
-  # These processes end before the second compiler has paid for itself.
-  local brief=-XX:TieredStopAtLevel=1
-  local -x MILLRACE_JAVA_OPTS="$brief ${MILLRACE_JAVA_OPTS:-}"
-  MILLRACE_JAVA_OPTS="$brief -XX:DumpLoadedClassList=$work/classes" "$scripts/millrace" serve --data "$work/data" --set "tcp.port=$((port + 2))" \
-    --set "http.port=$((port + 3))" --set "kafka.port=$((port + 4))" "$@" >"$work/log" 2>&1 &
-  node=$!
-  until grep -q 'is ready: ' "$work/log"; do
-    kill -0 "$node" 2>/dev/null || fail 'the node ended'
-    [[ $SECONDS -lt $deadline ]] || fail 'the node is not ready after 120 s'
-    sleep 0.1
-  done
-  MILLRACE_JAVA_OPTS="$MILLRACE_JAVA_OPTS -XX:DumpLoadedClassList=$work/command-classes" \
-    "$scripts/millrace" topic create archive --bootstrap-server "$tcp" >/dev/null
-  printf '{"a":1}\n{"a":2}\n' | "$scripts/millrace" produce archive --acks all --bootstrap-server "$tcp" >/dev/null 2>&1 || fail 'it takes no records'
-  "$scripts/millrace" consume archive --from earliest --max 2 --bootstrap-server "$tcp" >/dev/null 2>&1 || fail 'it gives no records'
-  kill "$node"
-  wait "$node" || fail 'the node did not stop cleanly'
-  node=
-  rm -rf "$work/data"
-  # Newer JDKs number the classes of each list, and refuse a number that comes twice. JDK 17 crashes on a lambda that both lists have.
-  sed '/ source: /d; s/ id: [0-9]*$//' "$work/command-classes" | grep -vxFf "$work/classes" >"$work/more-classes"
-  cat "$work/more-classes" >>"$work/classes"
+# is_protected PATH TYPE: whether only those can change this file or folder who can also change the jar or this process. An archive is code.
+is_protected() {
+  [[ -n $(find "$1" -prune -type "$2" \( -user "$EUID" -o -user 0 -o -user "$jar_owner" \) ! -perm -020 ! -perm -002 2>/dev/null) ]]
 }
 
-# write_archive FILE: of the classes that were listed. It serves the serial collector and G1 alike.
+# find_archive: prints the path of an intact archive of this jar and JDK, or fails. A JVM can crash on a corrupt one.
+find_archive() {
+  local file sum
+  for file in "$beside/$name.classes-$key"-*.jsa "$cache/$name.classes-$key"-*.jsa; do
+    if [[ ! -r $file ]] || ! is_protected "$file" f; then continue; fi
+    [[ $file == "$beside/$name".* ]] || is_protected "$cache" d || continue
+    read -r sum _ < <(cksum <"$file") || continue
+    if [[ $file == *-$sum.jsa ]]; then
+      echo "$file"
+      return
+    fi
+  done
+  return 1
+}
+
+# choose_folder: sets the folder for a new archive, or fails. A home without a cache gets none: it may be a broker's data directory.
+choose_folder() {
+  folder=$beside
+  if [[ -w $folder && -z $(find "$folder" -prune -perm -002) ]]; then return; fi
+  folder=$cache
+  # Under sudo, the home may be that of another user.
+  if [[ ! -e $folder && -O ${folder%/*} ]]; then mkdir -m 700 "$folder" 2>/dev/null || :; fi
+  [[ -O $folder && -w $folder ]] && is_protected "$folder" d
+}
+
+end() {
+  if [[ -n $child ]]; then
+    kill -9 "$child" 2>/dev/null || :
+    wait "$child" 2>/dev/null || :
+  fi
+  [[ -z $work ]] || rm -rf "$work"
+}
+
+# claim NAME: makes a folder to work in, or fails if another process has it. Deletes those of killed processes first.
+claim() {
+  local other pid
+  for other in "$folder/$name".jsa.work-*; do
+    [[ -d $other && -O $other ]] || continue
+    pid=$(cat "$other/pid" 2>/dev/null) || pid=
+    if { [[ -n $pid ]] && ! kill -0 "$pid" 2>/dev/null; } || [[ -n $(find "$other" -prune -mmin +60) ]]; then rm -rf "$other"; fi
+  done
+  mkdir -m 700 "$folder/$name.jsa.work-$1" || return
+  work=$folder/$name.jsa.work-$1
+  echo $$ >"$work/pid"
+}
+
+# pause: a second; exits if the broker has.
+pause() {
+  sleep 1
+  kill -0 "$broker" 2>/dev/null || exit 0
+}
+
+# run_java OPTION...: without the user's variables, whose settings and agents are meant for a real broker.
+run_java() {
+  local code=0
+  env -i PATH="$PATH" HOME="$work" LC_ALL="${LC_ALL:-${LC_CTYPE:-${LANG:-C}}}" "$java" -Xmx384m -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData \
+    -XX:ErrorFile="$work/crash.log" -Duser.home="$work" "$@" >>"$work/log" 2>&1 &
+  child=$!
+  while [[ -n $broker ]] && kill -0 "$child" 2>/dev/null; do pause; done
+  wait "$child" || code=$?
+  child=
+  return "$code"
+}
+
+# write_archive: of the classes that a training run loads. It serves the serial collector and G1 alike.
 write_archive() {
-  "$java" @"$home/conf/server.jvm.options" -Xshare:dump -XX:SharedClassListFile="$work/classes" -XX:SharedArchiveFile="$1.$$" \
-    -Xlog:cds=error -Xlog:cds+dynamic=error -cp "$jar" >"$work/log" 2>&1 || fail 'the JVM wrote no archive'
-  mv "$1.$$" "$1"
+  local sum
+  # The run ends before the second compiler has paid for itself.
+  run_java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dvertx.disableDnsResolver=true -XX:DumpLoadedClassList="$work/loaded" \
+    -jar "$jar" --training-run "$work" || return
+  # Threads that race list a lambda twice, on which JDK 17 crashes. Kafka's clients only served the run.
+  awk '!seen[$0]++ && !/^(@lambda-proxy )?org\/apache\/kafka\/clients\/(consumer|producer)\/internals/' "$work/loaded" >"$work/classes" || return
+  run_java -Xshare:dump -XX:SharedClassListFile="$work/classes" -XX:SharedArchiveFile="$work/archive" -Xlog:cds=error -cp "$jar" || return
+  read -r sum _ < <(cksum <"$work/archive") || return
+  chmod 444 "$work/archive" && mv -f "$work/archive" "$folder/$name.classes-$key-$sum.jsa"
 }
 
-# make_archive FILE PORT ARGUMENT...: of what a node loads that is started so, if it is wanted. Run it in a shell of its own.
+# delete_old_archives: keeps the two newest, for somebody who alternates between two JDKs. Release 0.9.0 used the last two names.
+delete_old_archives() {
+  local file
+  # shellcheck disable=SC2012  # Only ls sorts by time everywhere.
+  ls -t "$folder/$name".classes-*.jsa | tail -n +3 | while IFS= read -r file; do rm -f "$file"; done
+  rm -f "$folder/$name.jsa.log" "$folder/$name.jsa" "$folder/$name-cluster.jsa"
+}
+
+# make_archive: leaves the output of a failure in NAME.jsa.log, whose first line is the key.
 make_archive() {
-  archive=$1
-  shift
-  [[ $if_needed == no || ! $archive -nt $jar ]] || return 0
-  work=$(mktemp -d)
-  trap end EXIT
-  rm -f "$archive"
-  list_classes "$@"
-  write_archive "$archive"
+  echo "$key" >"$work/log"
+  if ! write_archive; then
+    tail -n 5 "$work/log" >&2
+    mv -f "$work/log" "$folder/$name.jsa.log"
+    fail "no archive was written; see $folder/$name.jsa.log"
+  fi
+  delete_old_archives
 }
 
-# Side by side, because the JVM writes an archive on one thread.
-trap 'jobs -p | xargs kill 2>/dev/null || true' EXIT
-port=$(free_ports 10)
-make_archive "${jar%.jar}.jsa" $((port + 5)) &
-alone=$!
-# A cluster of one node, whose seed it is itself: so it comes to the classes that a node of a cluster needs.
-make_archive "${jar%.jar}-cluster.jsa" "$port" --bootstrap --set "cluster.seeds=127.0.0.1:$port" --set cluster.host=127.0.0.1 \
-  --set "cluster.port=$port" --set "cluster.bus.port=$((port + 1))" &
-clustered=$!
-wait "$alone"
-wait "$clustered"
+make_now() {
+  choose_folder || fail "cannot write to $beside or $cache, or other users can; set XDG_CACHE_HOME to a folder of your own"
+  claim $$ || fail "cannot write to $folder"
+  make_archive
+}
+
+has_failed_today() {
+  local log=$folder/$name.jsa.log
+  [[ -f $log && $(head -n 1 "$log") == "$key" && -z $(find "$log" -mmin +1440) ]]
+}
+
+# has_room: whether the broker can spare the disk space and the memory. The JVM is asked, since it knows the limit of a container.
+has_room() {
+  local disk_kb limit_bytes free_kb gib=$((1 << 20))
+  disk_kb=$(df -Pk "$folder" | awk 'NR == 2 { print $4 }')
+  limit_bytes=$(env -i PATH="$PATH" "$java" -XX:+UseSerialGC -Xms8m -XX:MaxRAMPercentage=100 -XX:+PrintFlagsFinal -version 2>&1 |
+    awk '$2 == "MaxHeapSize" { print $4 }')
+  # Only Linux has this command.
+  free_kb=$(LC_ALL=C free -k 2>/dev/null | awk '$1 == "Mem:" { print $7 }') || free_kb=
+  ((${disk_kb:-0} >= 2 * gib && ${limit_bytes:-0} / 1024 >= 3 * gib / 2 && ${free_kb:-$gib} >= gib))
+}
+
+# make_in_background: of brokers that start together one makes the archive, and another takes over if that one exits.
+make_in_background() {
+  local descriptor second
+  # Whoever started the broker may wait for a pipe or a lock to be closed. Bash reads this script from 255.
+  for descriptor in /dev/fd/*; do
+    descriptor=${descriptor##*/}
+    if ((descriptor > 2 && descriptor != 255)); then eval "exec $descriptor>&-"; fi
+  done
+  renice -n 19 -p $$ >/dev/null || :
+  # If memory runs out, Linux kills these processes and not the broker.
+  choom -n 1000 -p $$ >/dev/null 2>&1 || :
+  while :; do
+    for ((second = 0; second < 15; second++)); do pause; done
+    identify
+    if find_archive || ! choose_folder || has_failed_today || ! has_room; then return; fi
+    if claim background; then break; fi
+  done
+  # Another process may have finished just before the claim.
+  find_archive || make_archive
+}
+
+trap end EXIT
+trap 'exit 1' HUP INT TERM
+case ${1:-} in
+  '') identify; make_now ;;
+  --if-needed) identify; find_archive >/dev/null || make_now ;;
+  --find) identify; find_archive || : ;;
+  --while) broker=${2:?the pid of a broker is missing}; make_in_background ;;
+  *) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$self"; exit 2 ;;
+esac

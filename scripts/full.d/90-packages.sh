@@ -31,7 +31,7 @@ address=127.0.0.1:$tcp
 start_broker() {
   local line deadline=$((SECONDS + 60))
   : >"$work/log"
-  line=$(sed -n 's/^ExecStart=//p' "$root/lib/systemd/system/millrace.service")
+  line=$(sed -n 's/^Environment=/env /p; s/^ExecStart=//p' "$root/lib/systemd/system/millrace.service")
   # shellcheck disable=SC2086  # a command line is a list of words
   chroot --userspec=millrace:millrace "$root" $line --set "tcp.port=$tcp" --set http.port=0 --set kafka.port=0 >"$work/log" 2>&1 &
   broker=$!
@@ -99,11 +99,10 @@ diff -r target/packages/manual/debian "$root/usr/share/doc/millrace" --exclude=c
 tour "$root" /usr/share/doc/millrace millrace
 say 'the tour runs from the package'
 
-inside /usr/share/millrace/bin/class-archive.sh
-[[ -e $root/usr/share/millrace/millrace.jsa && -e $root/usr/share/millrace/millrace-cluster.jsa ]] || fail 'there are no archives of classes'
 start_broker
+grep -q '/var/cache/millrace/millrace.classes-' "/proc/$broker/maps" || fail 'the broker runs without the class archive'
 stop_broker
-say 'classes archived, and a node started beside the archives'
+say 'started from the class archive that the installation made'
 
 echo '# changed by hand' >>"$root/etc/millrace/server.yaml"
 inside dpkg --install /millrace.deb >/dev/null
@@ -114,7 +113,8 @@ stop_broker
 say 'installed again, with the same settings and data'
 
 inside dpkg --purge millrace
-[[ ! -e $root/usr/bin/millrace && ! -e $root/usr/share/millrace && ! -e $root/etc/millrace/server.yaml && -d $root/var/lib/millrace/installed-0 ]] ||
+[[ ! -e $root/usr/bin/millrace && ! -e $root/usr/share/millrace && ! -e $root/var/cache/millrace && ! -e $root/etc/millrace/server.yaml &&
+  -d $root/var/lib/millrace/installed-0 ]] ||
   fail 'removing the package left files of it, or deleted the data'
 say 'removed, and the data kept'
 

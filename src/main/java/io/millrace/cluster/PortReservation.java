@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: any thread; blocks.
  */
-final class PortReservation {
+public final class PortReservation {
   private static final Logger LOG = LoggerFactory.getLogger(PortReservation.class);
   private static final int CONNECT_MS = 1_000;
 
@@ -28,7 +28,7 @@ final class PortReservation {
    *
    * @throws IOException if none is free
    */
-  static int reserve(InetAddress address) throws IOException {
+  public static int reserve(InetAddress address) throws IOException {
     try (ServerSocket server = new ServerSocket()) {
       server.bind(new InetSocketAddress(address, 0));
       try (Socket client = new Socket()) {

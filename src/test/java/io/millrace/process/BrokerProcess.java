@@ -82,7 +82,7 @@ final class BrokerProcess implements AutoCloseable {
           JAR + " is missing: run these tests through 'mvn verify', which packages it first");
     }
     List<String> command = new ArrayList<>(Programs.java());
-    command.addAll(SharedClasses.ofNode(arguments));
+    command.addAll(SharedClasses.options());
     command.addAll(List.of("-Xmx512m", "-jar", JAR.toString()));
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

@@ -68,7 +68,7 @@ final class CommandRun implements AutoCloseable {
 
   private static List<String> java() {
     List<String> command = new ArrayList<>(Programs.java());
-    command.addAll(SharedClasses.ofCommands());
+    command.addAll(SharedClasses.options());
     command.addAll(List.of("-Xmx1g", "-jar", BrokerProcess.JAR.toString()));
     return command;
   }

@@ -126,7 +126,7 @@ class ReadmeIT {
         .environment()
         .put(
             "MILLRACE_JAVA_OPTS",
-            "-XX:TieredStopAtLevel=1 " + String.join(" ", SharedClasses.ofCommands()));
+            "-XX:TieredStopAtLevel=1 " + String.join(" ", SharedClasses.options()));
     builder.environment().put("LC_ALL", "C");
     Process process = builder.start();
     try {

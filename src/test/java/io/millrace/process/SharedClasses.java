@@ -18,46 +18,28 @@ final class SharedClasses {
 
   private SharedClasses() {}
 
-  /** Arguments of a JVM that runs a command of the jar. */
-  static List<String> ofCommands() {
-    return Nodes.ALONE;
-  }
-
-  /**
-   * Arguments of a JVM that runs a node with these arguments: the archives that {@code
-   * scripts/millrace} uses too.
-   */
-  static List<String> ofNode(List<String> arguments) {
-    boolean clustered = arguments.stream().anyMatch(a -> a.startsWith("cluster.seeds="));
-    return clustered ? Nodes.CLUSTERED : Nodes.ALONE;
+  /** Arguments of a JVM that runs the jar: the archive that {@code scripts/millrace} uses too. */
+  static List<String> options() {
+    return Made.OPTIONS;
   }
 
   /** On first use, since not every run starts the jar. */
-  private static final class Nodes {
-    static final List<String> ALONE;
-    static final List<String> CLUSTERED;
+  private static final class Made {
+    static final List<String> OPTIONS;
 
     static {
-      makeByScript();
-      ALONE = archive(".jsa");
-      CLUSTERED = archive("-cluster.jsa");
+      runScript("--if-needed");
+      OPTIONS =
+          List.of(
+              "-XX:SharedArchiveFile=" + runScript("--find"),
+              "-Xlog:cds*=off",
+              "-Xlog:class+path=off");
     }
   }
 
-  /** As in {@code scripts/millrace}: an archive that does not fit is ignored without a word. */
-  private static List<String> archive(String ending) {
+  private static String runScript(String option) {
     Path jar = BrokerProcess.JAR;
-    Path archive = jar.resolveSibling(jar.getFileName().toString().replaceFirst("\\.jar$", ending));
-    return List.of(
-        "-XX:SharedArchiveFile=" + archive,
-        "-Xlog:cds=off",
-        "-Xlog:cds+dynamic=off",
-        "-Xlog:class+path=off");
-  }
-
-  private static void makeByScript() {
-    Path jar = BrokerProcess.JAR;
-    ProcessBuilder script = new ProcessBuilder("scripts/class-archive.sh", "--if-needed");
+    ProcessBuilder script = new ProcessBuilder("scripts/class-archive.sh", option);
     script.environment().put("MILLRACE_JAR", jar.toString());
     try {
       Path printed = Files.createTempFile("millrace-class-archive", ".log");
@@ -67,6 +49,7 @@ final class SharedClasses {
           process.destroy();
           throw new IllegalStateException("no archive of classes: " + Files.readString(printed));
         }
+        return Files.readString(printed).strip();
       } finally {
         Files.delete(printed);
       }
