@@ -23,7 +23,7 @@ choose_case() {
   local paced='LONGEST_WARM_UP_SECONDS=0 MEASURED_SECONDS=8' brief='WARM_UP_SECONDS=3 MEASURED_SECONDS=2'
   other='Kafka 4.4.0'
   case $1 in
-    start) minutes=2 script='starts.sh' long='' short='' ;;
+    start) minutes=3 script='starts.sh' long='' short='ARCHIVE_SECONDS=20' ;;
     returning) minutes=6 script='backlogs.sh catch-up' long='SCALE=0.4' short='SCALE=0.1 AGE_SECONDS=0' ;;
     quiet) minutes=3 script='quiet.sh' long='' short="PARTITIONS=30 $brief" ;;
     replicas) minutes=4 script='compare.sh kafka target/millrace.jar 3-replicas' long="$paced WARM_UP_SECONDS=60 RATE=3000" short="$paced $brief RATE=100" ;;

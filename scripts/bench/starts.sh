@@ -9,6 +9,7 @@
 # the launcher makes its class archive.
 #
 # Environment:  ROUNDS (3)   RESULTS (target/starts/results.tsv)   MILLRACE_CLASS_ARCHIVE (auto; off for a jar before 0.10.0)
+#               ARCHIVE_SECONDS (60, the longest wait for the launcher's archive)
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 fail() { echo "starts.sh: $*" >&2; exit 1; }
@@ -67,13 +68,21 @@ start_brokers() {
   for ((i = 0; i < partitions; i++)); do retry acknowledges "$address" "$i"; done
 }
 
-has_archive() { [[ -n $("$root/scripts/class-archive.sh" --find) ]] || { sleep 1 && return 1; }; }
+# await_archive: the launcher makes it at the lowest priority, so on a busy machine that can take very long.
+await_archive() {
+  local script=$root/scripts/class-archive.sh deadline=$((SECONDS + ${ARCHIVE_SECONDS:-60}))
+  while [[ -z $("$script" --find) ]] && ((SECONDS < deadline)); do sleep 1; done
+  kill_brokers
+  [[ -z $("$script" --find) ]] || return 0
+  echo 'starts.sh: the launcher has not made its class archive yet, so class-archive.sh makes it now' >&2
+  "$script"
+}
 
 # first_start: brings the system's files into the page cache.
 first_start() {
   local nodes=1 begun
   start_brokers
-  [[ $system = kafka || $MILLRACE_CLASS_ARCHIVE != auto ]] || retry has_archive
+  [[ $system = kafka || $MILLRACE_CLASS_ARCHIVE != auto ]] || await_archive
   kill_brokers
 }
 
